@@ -110,7 +110,7 @@ export default defineConfig({
           name: 'processes',
           include: processes,
           exclude: [...smoke, ...alone],
-          // These processes spend most of their time waiting for signal timings.
+          // These tests can run in parallel, because their processes mostly wait for lamp changes.
           maxWorkers: 3,
           sequence: { groupOrder: 2 },
         },

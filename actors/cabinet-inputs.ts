@@ -51,8 +51,8 @@ export class CabinetInputs {
   }
 
   /**
-   * Re-emits the inputs that are forced on. Called after a reconnect, when the cabinet also reports
-   * its active inputs again.
+   * Emits an event for each input that an operator override forces on. Called after a reconnect,
+   * when the cabinet also reports its active inputs again.
    */
   resendForced(): void {
     for (const [name, on] of this.#forced) if (on) this.#emit(name, true);

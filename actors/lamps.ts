@@ -70,14 +70,15 @@ export interface LampHandlers {
 /** A node's connection to its lamp driver, as returned by {@link OpenLamps}. */
 export interface LampPort {
   /**
-   * Sends a lamp sequence to the driver. All timestamps refer to the node's clock. If the error
-   * bound of the driver's clock exceeds `sequence.boundMs`, the port sends nothing and calls
-   * `ready` with the current bound.
+   * Sends a lamp sequence to the driver. All timestamps refer to the node's clock. If the node's
+   * estimate of the driver's clock may be wrong by more than `sequence.boundMs`, this method sends
+   * nothing and reports the actual error bound through the `ready` handler.
    */
   show(sequence: Omit<ShowLampsRequest, 'type'>): void;
   /**
-   * Executes an operator override: ends every green, then switches the lamps to flashing or dark.
-   * If a port omits this method, the lamps stay red or flash, as they do when no commands arrive.
+   * Executes an operator override: ends every green, then flashes the lamps or switches them off.
+   * If an implementation omits this method, the lamps stay red or flash, as they do when no
+   * commands arrive.
    */
   flash?(order: Flash & Pick<ShowLampsRequest, 'ticket' | 'boundMs'>): void;
   /**
@@ -124,8 +125,9 @@ export const lampsActor = (
       digest: digestOf(intersection),
     };
     /**
-     * True once the duplicate id check has passed. If a duplicate node commanded the lamps earlier,
-     * its newer incarnation would make the driver reject the node that is already running.
+     * True once the node has confirmed that no other node uses its id. If a node with a duplicate
+     * id sent lamp commands before this check, its newer incarnation would make the driver reject
+     * the original node.
      */
     let isSettled = false;
     let ready: { boundMs: number } | undefined;

@@ -68,11 +68,12 @@ export const reportFailures = (wiring: NodeWiring, options: ResolvedNodeOptions)
 };
 
 /**
- * Requests a restart: calls `yielded` if the node is merging into another cluster, or `outlived` if
- * a newer incarnation has superseded it.
+ * Requests a restart from the caller. Invokes the `yielded` callback if the node is joining another
+ * cluster, or the `outlived` callback if a newer incarnation has superseded it.
  */
 export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
-  // The callbacks stop the node, so they must wait until the bus has delivered the current event.
+  // The restart callbacks stop the node, so defer them until the bus has delivered the current
+  // event.
   const defer = (callback: () => void) => void options.clock.setTimeout(callback, 0);
   wiring.watch((event) => {
     if (event.type === 'merge.yielded') defer(() => options.yielded?.(event.group));

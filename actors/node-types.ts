@@ -100,8 +100,8 @@ export interface NodeOptions {
    */
   readonly outlived?: (by: number) => void;
   /**
-   * Restart count: how many times this process has already restarted the node because it was
-   * superseded (see `outlived`). Defaults to 0.
+   * Number of times that this process has already restarted the node because peers had seen a newer
+   * incarnation of it (see the `outlived` callback). Defaults to 0.
    */
   readonly outbids?: number;
   /**
@@ -205,11 +205,14 @@ export interface GreenwaveNode {
    * @param by The name of the acknowledging operator.
    */
   acknowledge(about: string, by: string): void;
-  /** Sends all nodes a forecast of vehicles that are approaching from another district. */
+  /**
+   * Multicasts a forecast of the vehicles that are approaching from another district to all nodes.
+   */
   tell(forecast: Forecast): void;
   /**
-   * The node's active alarms. `standing` lists them. With `raise` and `end`, the caller can raise
-   * and clear alarms for faults that the node cannot detect, such as a failed disk.
+   * The node's active alarms. The `standing` method lists them. The `raise` and `end` methods let
+   * the caller raise and clear alarms for faults that the node cannot detect, such as a failed
+   * disk.
    */
   readonly alarms: Pick<AlarmTracker, 'standing' | 'raise' | 'end'>;
   /** Returns the number of rejected messages by reason (`why`) and source. */

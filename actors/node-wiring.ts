@@ -21,7 +21,7 @@ import { storageActor, storageEvents } from './storage.ts';
 import { clockActor } from './wake-up-timers.ts';
 import { wireActor, wireEvents } from './wire/wire.ts';
 
-/** A node's options after the default clocks have been applied. */
+/** A node's options, with default clocks filled in where the caller provided none. */
 export interface ResolvedNodeOptions extends NodeOptions {
   readonly clock: Clock;
   readonly wall: () => number;

@@ -10,8 +10,8 @@ import type { Deliver } from './bus/bus.ts';
 import type { Clock } from './bus/clock.ts';
 
 /**
- * The current time as minutes since midnight, timetable day names, and milliseconds since the Unix
- * epoch.
+ * The current time in three forms: minutes since midnight, the day names that plan schedules match,
+ * and milliseconds since the Unix epoch.
  */
 type TimeOfDay = { readonly minute: number; readonly wallMs: number } & Partial<Days>;
 

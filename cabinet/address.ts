@@ -110,7 +110,8 @@ export const createSocketDirectory = (path: string): void => {
 export const isListening = (path: string): Promise<boolean> =>
   new Promise((resolve) => {
     const socket = connect({ path });
-    // A timeout means that the driver is busy or paused, so it still counts as alive.
+    // A connection timeout means that the driver is busy or paused, so the driver is still
+    // considered running.
     socket.setTimeout(CONNECT_TIMEOUT_MS, () => finish(true));
     const finish = (isAlive: boolean) => {
       socket.destroy();

@@ -3,9 +3,9 @@
  * flashing lamps. A pedestrian head has only two bulbs, so its clearance interval is shown as
  * flashing green, which cannot be mistaken for red.
  *
- * Switch operations are ordered so that it is safe to stop after any of them: a bulb that releases
- * traffic is lit only after every green and amber that must end is off, and no head goes dark in
- * between.
+ * Switch operations are ordered so that it is safe to stop after any of them. A bulb that lets
+ * traffic proceed is lit only after every green and amber that must end is off, and no head goes
+ * dark in between.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';

@@ -1,8 +1,8 @@
 /**
- * Validates a sequence before any lamp follows it: against the current lamps, against itself, and
- * against the accepted sequences of other nodes. The actual lamps are checked again at every
- * change. This earlier check tells a node immediately what is wrong with its plan, including the
- * signal groups and times involved.
+ * Validates a lamp sequence before it is executed. The sequence must be consistent in itself, with
+ * the current lamp states, and with the accepted sequences of other nodes. The actual lamps are
+ * checked again at every change. Validating in advance gives the node an immediate error that names
+ * the signal groups and times involved.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -31,12 +31,12 @@ import {
  */
 export const MAX_HORIZON_MS = 300_000;
 
-/** A signal group with its current state and its future timeline. */
+/** A signal group with its current lamp state and its scheduled lamp states. */
 export interface GroupSchedule {
   readonly group: Group;
   readonly shown: HeadState;
   readonly timeline: Timeline | undefined;
-  /** True if the sequence being validated commands this signal group. */
+  /** True if the lamp sequence being validated includes this signal group. */
   readonly isCommanded: boolean;
 }
 
@@ -55,7 +55,9 @@ const ALLOWED_TRANSITIONS: Partial<Record<Lamp, readonly Lamp[]>> = {
   amber: ['red'],
 };
 
-/** Returns the reason for rejecting the commanded timelines, or undefined if they are valid. */
+/**
+ * Returns the reason for rejecting the commanded lamp schedules, or undefined if they are valid.
+ */
 export const validateSchedules = (
   table: ConflictTable,
   schedules: readonly GroupSchedule[],
@@ -205,7 +207,8 @@ type ExpandedSchedule = GroupSchedule & { readonly intervals: readonly LampInter
 
 /**
  * Describes the first time at which signal group `b` lets traffic proceed while the conflicting
- * signal group `a` is active or in its red clearance. Returns undefined if there is no such time.
+ * signal group `a` still lets traffic proceed or is in its red clearance. Returns undefined if
+ * there is no such time.
  */
 const findConflict = (
   table: ConflictTable,

@@ -45,8 +45,8 @@ export interface LampsClientHandlers {
    */
   readonly onRegistered: (line: LampsEntered) => void;
   /**
-   * Called after each further clock synchronisation, which may have improved the estimate from
-   * `clockOffset`.
+   * Called after each clock synchronisation except the first. The estimate that `clockOffset`
+   * returns may then be more accurate.
    */
   readonly onClockSync: () => void;
   /** Called when the driver accepts or rejects a sequence. */
@@ -87,7 +87,10 @@ export interface NodeSequence {
   readonly timelines: Timelines;
 }
 
-/** An operator override to flashing or dark lamps, with its end time on the node's clock. */
+/**
+ * An operator override that makes the lamps flash or go dark, with its end time on the node's
+ * clock.
+ */
 export interface NodeFlash {
   readonly counter: number;
   readonly lamps: LampsFlash['lamps'];
@@ -101,7 +104,8 @@ export interface LampsClient {
    */
   send(sequence: NodeSequence): boolean;
   /**
-   * Sends an override to flashing or dark lamps. Returns false under the same conditions as `send`.
+   * Sends an operator override that makes the lamps flash or go dark. Returns false if the client
+   * is disconnected or the clock offset is not known yet.
    */
   flash(override: NodeFlash): boolean;
   /** Announces that this incarnation will send no more commands. */

@@ -17,7 +17,7 @@ const LEFT_COUNTER = Number.MAX_SAFE_INTEGER;
 
 type FencedCommand = Pick<LampsSequence, 'incarnation' | 'counter' | 'timelines'>;
 
-/** Returns the id of the node that commands a signal group. */
+/** Returns the id of the node that controls a signal group. */
 export const commanderOf = ({ node, nodes }: Intersection, group: string): string | undefined =>
   node ?? (nodes && Object.hasOwn(nodes, group) ? nodes[group] : undefined);
 

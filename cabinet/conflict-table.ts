@@ -16,13 +16,13 @@ import type { Group, Intersection } from '../protocol/district/district.ts';
 export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
 
 /**
- * The claim (priority given to road users) of each lamp state. Traffic must still yield on amber
- * after a permissive green, so `claimOf` also considers the previous claim.
+ * The traffic priority of each lamp state. Traffic must still yield on amber after a permissive
+ * green, so `claimOf` also considers the previous priority.
  */
 const CLAIMS: Record<Lamp, Claim> = {
   red: 'none',
-  // On red-amber, traffic is about to start, so it conflicts with every signal group that this
-  // signal group does not yield to.
+  // Traffic is about to start on red-amber, so red-amber is treated like a permissive green in
+  // conflict checks.
   redAmber: 'yielding',
   green: 'protected',
   greenPermissive: 'yielding',
@@ -32,10 +32,7 @@ const CLAIMS: Record<Lamp, Claim> = {
   dark: 'none',
 };
 
-/**
- * Returns the claim (priority given to road users) of `lamp`, given the claim of the preceding lamp
- * state.
- */
+/** Returns the traffic priority of a lamp state, given the priority of the preceding lamp state. */
 export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
   lamp === 'amber' && previous === 'yielding' ? 'yielding' : CLAIMS[lamp];
 
@@ -54,7 +51,7 @@ export interface HeadState {
    */
   readonly sinceMs: number;
   /**
-   * The time at which the sequence scheduled the change. New sequences are validated against this
+   * The time for which the lamp change was scheduled. New lamp sequences are validated against this
    * time.
    */
   readonly dueMs: number;
@@ -66,8 +63,8 @@ export interface HeadState {
   /** The time at which the green was actually lit. The minimum green is enforced from this time. */
   readonly greenLitMs: number;
   /**
-   * The claim (priority given to road users) that the signal group had before it turned red. It
-   * determines the red clearance.
+   * The traffic priority that the signal group had before it turned red. It determines whether a
+   * red clearance is required.
    */
   readonly previousClaim: Claim;
   /**
@@ -115,7 +112,9 @@ export const computeMaxShutdownMs = ({ groups }: Intersection): number =>
   );
 
 export interface ConflictTable {
-  /** Returns true if the claims (traffic priorities) of two signal groups conflict. */
+  /**
+   * Returns true if two signal groups may not have the given traffic priorities at the same time.
+   */
   readonly hasConflict: (a: GroupClaim, b: GroupClaim) => boolean;
 }
 
@@ -152,8 +151,8 @@ const indexPairs = (list: readonly (readonly [string, string])[]) => {
 };
 
 /**
- * Returns the first pair of signal groups whose claims (traffic priorities) conflict, or undefined
- * if there is none.
+ * Returns the first pair of signal groups whose lamp states conflict, or undefined if there is
+ * none.
  */
 export const findFirstConflict = (
   table: ConflictTable,

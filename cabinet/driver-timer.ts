@@ -9,8 +9,8 @@ export interface DriverClock {
   now(): number;
   /**
    * Returns the same time as `now`, but without side effects. `now` may also check for a host
-   * suspension, which changes the lamps, so use `read` while lamps are being switched. Defaults to
-   * `now`.
+   * suspension and change the lamps as a result, so use `read` while lamps are being switched. If
+   * `read` is omitted, `now` is used.
    */
   read?(): number;
   setTimeout(callback: () => void, ms: number): unknown;

@@ -69,22 +69,25 @@ export interface DriverOptions {
 
 /** The result of an operator's command to clear a latch. */
 export interface ClearLatchResult {
-  /** The cause of the latch. Absent if the driver was not latched. */
+  /** The fault that latched the driver. Absent if the driver was not latched. */
   readonly reason?: string;
   /** The reason why the latch could not be cleared. */
   readonly refused?: string;
 }
 
-/** A node's command to the driver: `lamps.sequence` without its envelope. */
+/** A node's command to the driver: the payload of a `lamps.sequence` message. */
 export type SequenceCommand = Omit<LampsSequence, 'type' | 'intersection'>;
 
-/** An operator override to flashing or dark lamps: `lamps.flash` without its envelope. */
+/**
+ * An operator override that makes the lamps flash or go dark: the payload of a `lamps.flash`
+ * message.
+ */
 export type FlashCommand = Omit<LampsFlash, 'type' | 'intersection'>;
 
 /** The current mode of a driver and its cause. */
 export interface DriverStatus {
   readonly mode: DriverMode;
-  /** The cause of the latch, if the driver is latched. */
+  /** The fault that latched the driver in flashing mode, if any. */
   readonly reason?: string;
   readonly ordered?: OverrideDisplay;
 }
@@ -97,8 +100,8 @@ export interface Driver {
    */
   accept(command: SequenceCommand): { refused?: string };
   /**
-   * Ends every green, then shows flashing or dark lamps until `untilMs` or the next sequence. If
-   * the override is rejected, returns the reason and changes nothing.
+   * Ends every green, then flashes the lamps or switches them off until `untilMs` or the next lamp
+   * command. If the override is rejected, returns the reason and changes nothing.
    */
   flash(node: string, override: FlashCommand): { refused?: string };
   /**
@@ -126,7 +129,10 @@ export interface Driver {
   checkSensedLamps(lamps: Lamps): void;
   /** Latches the driver because the lamps do not follow their commands. */
   fail(reason: string): void;
-  /** Discards all sequences after the host, and therefore its monotonic clock, was suspended. */
+  /**
+   * Discards all lamp sequences after a host suspension, during which the monotonic clock did not
+   * advance.
+   */
   handleSuspension(byMs: number): void;
   /**
    * Clears the latch after an operator has inspected the lamps. The driver restarts with steady
@@ -157,14 +163,14 @@ class LampDriver implements Driver {
   readonly #timer: DriverTimer;
   #safetyChecker: SafetyChecker;
   #mode: DriverMode = 'steady';
-  /** The cause of the latch. */
+  /** The fault that latched the driver in flashing mode. */
   #latchReason = '';
   /**
-   * Set while the persisted latch is being deleted. Records whether a new lamp fault occurred
-   * during the deletion.
+   * Defined only while the persisted fault latch is being deleted. Records whether a new lamp fault
+   * occurred during the deletion.
    */
   #clearing: { hasFailed: boolean } | undefined;
-  /** The active operator override to flashing or dark lamps. */
+  /** The active operator override that makes the lamps flash or go dark. */
   #override: Pick<FlashCommand, 'lamps' | 'untilMs'> | undefined;
   #timelines = new Map<string, Timeline>();
   /** The end of the start-up all-red interval. No green may start before this time. */
@@ -395,8 +401,8 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Stops the driver or falls back to flashing. Called when all sequences have finished and the
-   * junction is clear.
+   * Called when all lamp sequences have finished and the junction is clear. Completes a pending
+   * shutdown, or otherwise falls back to flashing.
    */
   #handleIdle(nowMs: number): void {
     if (this.#mode === 'ending') {
@@ -477,9 +483,9 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Switches to flashing red immediately after a host suspension. The right of way may have expired
-   * in the meantime, and another lamp driver may already show a conflicting green. Amber is
-   * skipped, because it would still let traffic enter.
+   * Switches to flashing red immediately after a host suspension. The granted green time may have
+   * expired during the suspension, and another lamp driver may already show a conflicting green.
+   * Amber is skipped, because it would still let traffic enter.
    */
   #flashRedImmediately(nowMs: number): void {
     this.#timelines.clear();

@@ -11,8 +11,8 @@ export const latchFile = (folder: string, intersection: string): string =>
   join(folder, `${encodeURIComponent(intersection)}.latch`);
 
 /**
- * Reads the stored cause of the latch, or undefined if there is no latch. An unreadable file counts
- * as latched.
+ * Reads the stored fault that latched the driver, or returns undefined if there is none. If the
+ * file is unreadable, the driver is considered latched.
  */
 export const readLatch = async (file: string): Promise<string | undefined> => {
   try {

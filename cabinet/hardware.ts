@@ -16,7 +16,7 @@ export interface Hardware {
    *
    * @param requested - The bulbs to light, keyed by signal group id.
    * @throws If a switch operation fails. Before throwing, the implementation must attempt every
-   * operation that stops traffic, and must not light any further bulb that releases traffic.
+   * operation that stops traffic, and must not light any further bulb that lets traffic proceed.
    */
   light(requested: Bulbs): void;
   /**

@@ -43,7 +43,7 @@ import {
  */
 export type OverrideDisplay = 'amber' | 'dark' | 'red';
 
-/** Returns the state that the accepted sequences specify for a signal group. */
+/** Returns the lamp state that the accepted commands currently specify for a signal group. */
 export type TargetLookup = (group: string) => TargetState;
 
 interface Head {
@@ -54,8 +54,9 @@ interface Head {
    */
   heldUntilMs?: number;
   /**
-   * The scheduled start of a green that the driver interrupted with amber and red because it
-   * changed from protected to permissive. Undefined if no green is interrupted.
+   * The time at which an interrupted green was scheduled to start. The driver interrupts a green
+   * with amber and red when it changes from protected to permissive. Undefined if no green is
+   * interrupted.
    */
   interruptedGreenSinceMs?: number | undefined;
 }
@@ -115,8 +116,8 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the current state and future timeline of each signal group, as they would be if the new
-   * timelines (`commanded`) replaced the current ones (`accepted`).
+   * Returns the current lamp state and the scheduled lamp states of each signal group, assuming
+   * that the new schedules (`commanded`) replace the current ones (`accepted`).
    */
   buildSchedules(
     commanded: Timelines,
@@ -145,7 +146,7 @@ export class SignalHeads {
       .join(' with ');
   }
 
-  /** Returns timelines that end every green as soon as its minimum green has elapsed. */
+  /** Returns lamp schedules that end every green as soon as its minimum green has elapsed. */
   endGreens(): Map<string, Timeline> {
     const lit = [...this.#heads.values()].filter(({ shown }) => isGreen(shown.lamp));
     return new Map(
@@ -174,8 +175,8 @@ export class SignalHeads {
   }
 
   /**
-   * Restores the default tolerance for late starts once a green has started on time and no other
-   * green is waiting.
+   * Resets the permitted start delay of greens to its default, once a green has started on time and
+   * no other green is waiting to start.
    */
   #resetToleranceIfOnTime(nowMs: number, getTarget: TargetLookup): void {
     const heads = [...this.#heads.values()];
@@ -201,8 +202,8 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the red signal groups whose remaining scheduled green is shorter than the minimum
-   * green.
+   * Returns the signal groups that are still red although their green is due, and no longer have
+   * enough time for their minimum green.
    */
   findSkippedGreens(nowMs: number, getTarget: TargetLookup): string[] {
     return [...this.#heads.values()]
@@ -237,8 +238,8 @@ export class SignalHeads {
   }
 
   /**
-   * Switches all signal groups to flashing: the configured pattern (`described`), or all red if the
-   * lamps are unreliable.
+   * Switches all signal groups to flashing. Pass `described` for the configured flash pattern, or
+   * `red` for all-red flash if the lamps are unreliable.
    */
   flash(nowMs: number, pattern: 'described' | 'red'): void {
     for (const head of this.#heads.values()) {
@@ -313,8 +314,8 @@ export class SignalHeads {
   }
 
   /**
-   * Interrupts a green with amber and red although the sequence continues it. Later greens may be
-   * delayed by the length of the interruption.
+   * Interrupts a green with amber and red, even though the node scheduled the green to continue.
+   * Later greens may be delayed by the length of the interruption.
    */
   #interruptGreen(head: Head): void {
     head.interruptedGreenSinceMs = head.shown.greenSinceMs;
@@ -366,22 +367,25 @@ export class SignalHeads {
 }
 
 /**
- * Returns the claim (traffic priority) of a signal group for conflict checks. The claim stays
+ * Returns the traffic priority of a signal group for conflict checks. The signal group counts as
  * protected while vehicles that entered on a protected green may still be in the junction.
  */
 const claimAt = ({ claim, insideUntilMs = 0 }: HeadState, nowMs: number): Claim =>
   claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
 
-/** Returns the earliest time at which an interrupted green may resume. */
+/**
+ * Returns the earliest time at which a green may resume after the driver has interrupted it with
+ * amber and red.
+ */
 const computeResumeMs = (head: Head): number =>
   Math.max(clearanceEndMs(head), head.shown.sinceMs + MIN_RED_BEFORE_RESUME_MS);
 
 const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
 /**
- * Returns the earliest time at which a green may end: the minimum green after it was actually lit,
- * which may be slightly later than scheduled. At a shared intersection a green ends on schedule
- * instead, because its right of way expires then.
+ * Returns the earliest time at which a green may end. The minimum green is counted from when the
+ * lamp was actually lit, which may be slightly later than scheduled. At a shared intersection a
+ * green ends on schedule instead, because the time granted for it expires then.
  */
 const computeEarliestGreenEndMs = (
   { group, shown }: Head,

@@ -92,8 +92,8 @@ export class LampOutput {
 
   #update(nowMs: number): void {
     const fault = this.#detectFault(nowMs);
-    // Schedule the timer before reporting, because the fault handler synchronously outputs new lamp
-    // states.
+    // Schedule the timer before reporting a fault, because the fault handler synchronously outputs
+    // new lamp states.
     this.#scheduleUpdate(nowMs);
     if (!this.#isStarted) return;
     if (!fault) {

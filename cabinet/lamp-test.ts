@@ -13,8 +13,8 @@ import { hostClock } from './host-clock.ts';
 import { FAULT_THRESHOLD_MS } from './lamp-output.ts';
 
 /**
- * Lamp states that together cover every bulb combination of a signal head. `dark` covers the off
- * half of the flash cycle.
+ * Lamp states that together cover every bulb combination of a signal head. `dark` also tests the
+ * off phase of a flashing lamp.
  */
 const LAMPS: readonly Lamp[] = ['redAmber', 'green', 'amber', 'dark', 'red'];
 /** Interval between checks while waiting for the bulbs to follow a command. */

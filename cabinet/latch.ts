@@ -4,9 +4,9 @@
  * restart.
  */
 
-/** Storage for the cause of a latch that survives driver restarts. */
+/** Stores the fault that latched a lamp driver, so that the latch survives a driver restart. */
 export interface Latch {
-  /** Returns the cause of the latch, or undefined if there is no latch. */
+  /** Returns the fault that latched the driver, or undefined if the driver is not latched. */
   read(): string | undefined;
   /**
    * Stores the cause of the latch, or clears the latch if `reason` is undefined. Returns an error

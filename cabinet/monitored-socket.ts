@@ -107,8 +107,8 @@ export class MonitoredSocket {
         undefined,
       );
     }
-    // Not awaited, so that the caller can finish its setup before the first connection event is
-    // handled.
+    // The `stat` call is not awaited, so that the caller can finish its setup before the first
+    // connection event is handled.
     void this.#statSocket().then((stats) => {
       this.#ownStats = stats ?? 'gone';
     });
@@ -185,8 +185,8 @@ const removeStaleSocket = async (path: string, served: string): Promise<void> =>
   if (!stats.isSocket()) throw new CabinetError(`${path} exists but is not a socket`);
   if (await isListening(path))
     throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
-  // Another driver may have replaced the socket since the check, so move it aside and probe it
-  // again before deleting it.
+  // Another driver may have replaced the socket file since it was probed, so rename the file and
+  // probe it again before deleting it.
   const movedPath = `${path}.${process.pid}`;
   await rename(path, movedPath);
   if (await isListening(movedPath)) {

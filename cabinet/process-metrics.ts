@@ -5,8 +5,8 @@
 import type { ProcessMetrics } from '../protocol/host-status.ts';
 
 /**
- * Length of one measurement window. The maximum timer lag covers the current and the previous
- * window.
+ * Length of one window for measuring timer lag. The reported maximum covers the current and the
+ * previous window.
  */
 const WINDOW_MS = 60_000;
 

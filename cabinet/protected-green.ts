@@ -21,14 +21,14 @@ import {
 import { type TargetState, targetStateAt } from './timeline.ts';
 
 /**
- * Minimum red time before an interrupted green resumes, regardless of the signal group's red
- * clearance.
+ * Minimum red time before a green resumes after the driver has interrupted it, regardless of the
+ * signal group's red clearance.
  */
 export const MIN_RED_BEFORE_RESUME_MS = 1_000;
 
 /**
- * Another signal group of the intersection, with its current claim (traffic priority) and its
- * target lamp state.
+ * Another signal group of the intersection, with its current traffic priority and its target lamp
+ * state.
  */
 export interface OtherGroup {
   readonly group: string;
@@ -67,9 +67,9 @@ export const computeClearanceMs = (group: Group): number => {
 };
 
 /**
- * Returns the state that a signal group would have if the driver had not interrupted its green. The
- * green started at `greenSinceMs` and follows the `accepted` timeline. New sequences are validated
- * against this state.
+ * Returns the state that a signal group would have if the driver had not interrupted its green with
+ * amber and red. The green started at `greenSinceMs` and follows the schedule in `accepted`. New
+ * lamp sequences are validated against this state.
  */
 export const computePlannedState = (
   shown: HeadState,

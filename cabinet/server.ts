@@ -96,7 +96,8 @@ export interface Cabinet {
   /** Returns the number of connected clients that are registered as nodes. */
   countRegisteredNodes(): number;
   /**
-   * Discards all earlier commands after the host, and therefore its monotonic clock, was suspended.
+   * Discards all earlier commands after a host suspension, during which the monotonic clock did not
+   * advance.
    */
   handleSuspension(byMs: number): void;
   /** Stops listening and leaves all signal heads red. The drivers must be stopped first. */
@@ -196,8 +197,8 @@ class CabinetServer implements Cabinet {
   }
 
   handleSuspension(byMs: number): void {
-    // Drop all connections, because buffered lines were sent before the suspension. Nodes that were
-    // also suspended must reconnect.
+    // Drop all connections, because any buffered commands were sent before the host was suspended.
+    // Nodes that were also suspended must reconnect.
     for (const { socket } of this.#clients) socket.destroy();
     for (const driver of this.drivers.values()) driver.handleSuspension(byMs);
   }
@@ -242,7 +243,7 @@ class CabinetServer implements Cabinet {
 
   #receive(client: ConnectedClient, line: LineFromNode): void {
     const nowMs = this.#options.clock.now();
-    // Reading the clock may have detected a suspension and closed this connection.
+    // `clock.now()` also checks for a host suspension, which closes all connections.
     if (client.socket.destroyed) return;
     if (line.type === 'lamps.time') {
       this.#send(client, { type: 'lamps.time', id: line.id, nowMs });

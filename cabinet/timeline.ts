@@ -1,9 +1,10 @@
 /**
- * Looks up the target state of a timeline at a given time. Sequences can arrive early or late, so a
- * driver never executes one from its first step; it always looks up the state for the current time.
+ * Looks up a signal group's target lamp state in its timeline (its list of lamp states with end
+ * times). Commands can arrive early or late, so a driver never executes a timeline from its first
+ * step; it always looks up the state for the current time.
  *
  * A timeline describes one signal group rather than the whole intersection, because at a shared
- * intersection several nodes each send their own part.
+ * intersection each node schedules only its own signal groups.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -11,14 +12,13 @@ import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { isGreen } from './conflict-table.ts';
 
 /**
- * Maximum delay with which a green still counts as having started on time, since timers are never
- * exact.
+ * Maximum start delay for which a green still counts as on time. Timers always fire slightly late.
  */
 export const START_TOLERANCE_MS = 250;
 /**
- * The tolerance for late green starts when one driver controls the whole intersection. That driver
- * can extend a late green to the minimum green and delay the following greens, so a busy host with
- * consistently late timers does not skip greens.
+ * The permitted start delay of a green when one driver controls the whole intersection. That driver
+ * can extend a late green to the minimum green and delay the following greens. A busy host whose
+ * timers are always late therefore does not skip greens.
  */
 export const SINGLE_DRIVER_START_TOLERANCE_MS = 1_000;
 
@@ -28,10 +28,12 @@ export const SINGLE_DRIVER_START_TOLERANCE_MS = 1_000;
  */
 export const TOLERANCE_MS = 50;
 
-/** The state that a timeline specifies at a given time. */
+/** The lamp state that a signal group is scheduled to show at a given time. */
 export interface TargetState {
   readonly lamp: Lamp;
-  /** The scheduled start of this lamp state, or `nowMs` if the timeline does not specify it. */
+  /**
+   * The scheduled start of this lamp state, or `nowMs` if the schedule does not specify a start.
+   */
   readonly fromMs: number;
   /**
    * The start of the current green, or of the green that follows the current red-amber. That green
@@ -44,8 +46,8 @@ export interface TargetState {
 }
 
 /**
- * Returns the state that `timeline` specifies at `nowMs`. A finished or missing timeline yields
- * red.
+ * Returns the lamp state that is scheduled for `nowMs`. Returns red if the schedule (`timeline`) is
+ * missing or has ended.
  */
 export const targetStateAt = (timeline: Timeline | undefined, nowMs: number): TargetState => {
   const steps = timeline ?? [];
@@ -83,11 +85,11 @@ const findNextGreen = (steps: Timeline, index: number): TargetState['nextGreen']
   return green && { lamp: green.lamp, fromMs: steps[next - 1]?.untilMs ?? 0 };
 };
 
-/** Returns the time of the timeline's next step, or undefined if the timeline has finished. */
+/** Returns the time of the next scheduled lamp change, or undefined if the schedule has ended. */
 export const nextChangeMs = (timeline: Timeline | undefined, nowMs: number): number | undefined =>
   timeline?.find(({ untilMs }) => untilMs > nowMs)?.untilMs;
 
-/** Returns true if the timeline has no remaining steps. */
+/** Returns true if all scheduled lamp states have ended. */
 export const isTimelineFinished = (timeline: Timeline | undefined, nowMs: number): boolean =>
   nextChangeMs(timeline, nowMs) === undefined;
 

@@ -55,7 +55,10 @@ export const concerns = {
   witness: witnessMachine,
 } as const;
 
-/** A node's child machines by name: `concerns`, or modified copies of those machines. */
+/**
+ * The child machines of a node, keyed by name. These are either the defaults (`concerns`) or
+ * modified copies of them.
+ */
 export type NodeMachines = typeof concerns;
 
 /** Input of `nodeMachine`: the node's identity, configuration and persisted state. */

@@ -9,8 +9,8 @@ export interface Stored {
   readonly group: { readonly group: string; readonly voters: readonly Voter[] } | null;
   readonly ballot: StoredBallot | null;
   /**
-   * The cluster in which this node has been a member long enough for all greens granted by any
-   * previous cluster to have expired.
+   * The name of the node's cluster. It is stored once the node has been a member long enough for
+   * all greens granted by any previous cluster to have expired.
    */
   readonly settled: { readonly group: string } | null;
   /**

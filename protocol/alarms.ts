@@ -37,8 +37,8 @@ export const alarmTable = {
 export type AlarmKind = keyof typeof alarmTable;
 
 /**
- * Maximum number of active alarms per node. Any alarms beyond this limit are assumed to share a
- * cause with the listed ones.
+ * Maximum number of active alarms per node. Further alarms are not listed, on the assumption that
+ * they have the same cause as the listed ones.
  */
 export const ALARMS_MAX = 100;
 /** Maximum length of an alarm's reason, in characters. */
@@ -63,9 +63,9 @@ export const alarmSchema = Type.Object({
   sinceMs: Type.Number(),
   by: Type.Optional(Type.String({ maxLength: 64 })),
 });
-/** An active alarm in the list of one node. */
+/** An active alarm, as tracked by a single node. */
 export type Alarm = Static<typeof alarmSchema>;
-/** An active alarm in the district's list, with the node that raised it. */
+/** An active alarm in the district-wide alarm list, with the id of the node that raised it. */
 export type DistrictAlarm = Alarm & { readonly node: string };
 
 /** A journal line about an alarm, without its timestamp. */

@@ -31,7 +31,7 @@ export const nodeStatusSchema = Type.Object({
   node: name,
   process: processMetricsSchema,
   intersection: Type.Optional(name),
-  /** The control mode of the last stage that turned green. */
+  /** The control mode that was in effect when a stage last turned green. */
   mode: Type.Optional(name),
   leader: Type.Optional(name),
   term: count,
@@ -68,7 +68,7 @@ export const nodeStatusSchema = Type.Object({
     ),
   ),
 });
-/** The single line that a node writes to each client of its status socket. */
+/** The status report that a node writes, as a single line, to each client of its status socket. */
 export type NodeStatus = Static<typeof nodeStatusSchema>;
 
 const statusValidator = schemaCheck(nodeStatusSchema);

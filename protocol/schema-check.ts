@@ -18,7 +18,10 @@ const DEFAULT_ERRORS_MAX = 8;
  */
 const canCompile = 'process' in globalThis;
 
-/** Creates a validator. The schema is compiled on first use, because a process needs only a few. */
+/**
+ * Creates a validator. The schema is compiled on first use, because a process uses only a few of
+ * the schemas.
+ */
 export const schemaCheck = <S extends TSchema>(schema: S): SchemaCheck<Static<S>> => {
   let validate: ((value: unknown) => boolean) | undefined;
   return {

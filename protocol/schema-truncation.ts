@@ -15,9 +15,9 @@ interface Shape {
 }
 
 /**
- * Returns a copy of the value in which each array and object is truncated after `errorsMax`
- * children that are invalid or exceed its size limit. An invalid value therefore stays invalid.
- * Unions are left unchanged.
+ * Returns a truncated copy of the value. Each array or object is cut off once it contains
+ * `errorsMax` items that are invalid or beyond its size limit. An invalid value therefore stays
+ * invalid. Values with a union schema are left unchanged.
  */
 export const truncateInvalid = (value: unknown, schema: Shape, errorsMax: number): unknown => {
   if (value === null || typeof value !== 'object') return value;

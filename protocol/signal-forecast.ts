@@ -3,9 +3,9 @@
  * correspond to those of SAE J2735 (SPaT: minEndTime, maxEndTime, likelyTime, confidence) and RSMP
  * status S0025.
  *
- * Times are relative to the message, because host clocks differ. As in SPaT, they have a resolution
- * of a tenth of a second. They are rounded outwards, so the bounds still hold after a few
- * milliseconds of network delay.
+ * Times are relative to when the message was sent, because host clocks differ. As in SPaT, they
+ * have a resolution of a tenth of a second. Lower bounds are rounded down and upper bounds up, so
+ * the bounds still hold after a few milliseconds of network delay.
  */
 import { type Static, Type } from './schema.ts';
 

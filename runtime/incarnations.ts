@@ -22,8 +22,8 @@ export interface PreviousIncarnation {
 export type OpenStore = (previous?: PreviousIncarnation) => Promise<Store>;
 
 /**
- * Returns a function that opens the store in the directory `data`. Without a directory, each store
- * is in memory, and only the cluster to join is carried over from the previous incarnation.
+ * Returns a function that opens the node's store in the directory `data`. If no directory is given,
+ * every restart gets a new in-memory store, which retains only the cluster to join.
  */
 export const createStoreOpener =
   (data: string | undefined, report: (message: string, alarm?: AlarmKind) => void): OpenStore =>
@@ -35,15 +35,17 @@ export const createStoreOpener =
     return volatileStore(identity, { ...emptyStoredState, group });
   };
 
-/** The node options through which an incarnation requests a restart. */
+/** The callbacks, passed as node options, through which the running node requests a restart. */
 export interface RestartOptions {
-  /** Must be called when the node has left its cluster to join the cluster `group`. */
+  /**
+   * Must be called when the node has left its cluster to join another one. `group` is the id of the
+   * new cluster.
+   */
   readonly yielded: (group: string) => void;
-  /** Must be called when peers have seen the newer incarnation `by` of this node. */
+  /** Must be called when peers have seen a newer incarnation of this node; `by` is its number. */
   readonly outlived: (by: number) => void;
   /**
-   * Number of restarts so far that were caused by peers having seen a newer incarnation
-   * (`outlived`).
+   * The number of times the node has restarted because peers had seen a newer incarnation of it.
    */
   readonly outbids: number;
 }

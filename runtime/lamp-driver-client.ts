@@ -10,9 +10,9 @@ import type { ShowLampsRequest } from '../protocol/cluster/event.ts';
 import { isNewerSequence, type LastSequence } from '../protocol/cluster/incarnation.ts';
 
 /**
- * Margin added to the measured clock error bound before it is reported to the node. It absorbs slow
- * responses on a busy host. An improved bound is reported only if it is better by at least this
- * margin.
+ * Safety margin added to the measured error bound between the node's clock and the lamp driver's
+ * clock. It allows for slow responses on a busy host. A smaller bound is reported to the node only
+ * if it improves by at least this margin.
  */
 const BOUND_MARGIN_MS = 10;
 
@@ -101,8 +101,8 @@ export const lampsAt =
       if (ticket !== undefined) pending = { counter, ticket };
       const currentBoundMs = client.clockOffset()?.boundMs ?? 0;
       if (currentBoundMs > boundMs) {
-        // The lamp command assumes a tighter clock error bound than the current one. Drop the
-        // command and report the current bound, so that the node recomputes its lamp sequence.
+        // The lamp command was computed with a smaller clock error bound than the one now measured.
+        // Drop the command and report the new bound, so that the node recomputes its lamp sequence.
         readiness.updateBound(currentBoundMs);
       } else if (!send()) handlers.refused('the lamp driver is not connected');
     };
@@ -137,8 +137,8 @@ class Readiness {
   }
 
   /**
-   * Reports an improved clock error bound. Otherwise a node that started on a busy host would keep
-   * its first, imprecise bound forever.
+   * Report the clock error bound when it becomes smaller. Otherwise a node that started on a busy
+   * host would keep its initial, large bound forever.
    */
   onClockSync(measuredMs: number): void {
     const isBetter = addMargin(measuredMs) + BOUND_MARGIN_MS <= this.#boundMs;

@@ -17,8 +17,8 @@ interface LampDriver {
   /** The driver process, if this process started it. */
   readonly child?: ChildProcess;
   /**
-   * True if the driver was started independently of this node. Its lamp changes then appear in no
-   * journal unless this node records them.
+   * True if the lamp driver was started independently of this node. In that case the node must
+   * record the lamp changes, or they would be missing from the journal.
    */
   readonly isExternal: boolean;
 }
@@ -30,7 +30,7 @@ export interface LampDriverOptions {
   readonly intersection: Intersection;
   /** The socket of an existing driver, or `own` for the intersection's default socket. */
   readonly socket: string | undefined;
-  /** Additional arguments of `greenwave lamps` for a new driver. */
+  /** Additional arguments to pass to `greenwave lamps` when starting a new driver. */
   readonly driverArguments: readonly string[];
   /** If true, a new driver writes its journal to the standard output of this process. */
   readonly sharesJournal: boolean;

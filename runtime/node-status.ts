@@ -33,13 +33,14 @@ export class NodeStatusCollector {
     if (event.type === 'wire.said') this.#sentBytes += event.bytes;
     else if ('bytes' in event) this.#receivedBytes += event.bytes;
     else if (event.type === 'election.elected') {
-      // The same election can be reported again when the node learns of it from peers.
+      // Count each election only once. The node may report it again after learning of it from
+      // peers.
       if (event.term !== this.#electedTerm) this.#elections += 1;
       this.#electedTerm = event.term;
     } else if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'phases.changed') {
-      // `endedBy` gives the reason why the previous green ended. The first event has no previous
-      // green, so it is not counted.
+      // `endedBy` gives the reason why the previous green ended. Ignore it for the very first
+      // green, which has no predecessor.
       if (this.#mode !== undefined) increment(this.#greenEnds, event.endedBy ?? 'forceOff');
       this.#mode = event.mode;
       increment(this.#greens, event.mode);

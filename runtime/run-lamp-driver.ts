@@ -1,7 +1,7 @@
 /**
- * Runs the lamp drivers for intersections on this host. Each driver has its own socket, and its
- * latch persists across restarts. Used by `greenwave lamps` and by drivers with custom hardware
- * (`docs/lamp-driver.md`).
+ * Runs the lamp drivers for intersections on this host. Each driver has its own socket, and an
+ * intersection that is latched to flashing after a fault stays latched across restarts. Used by
+ * `greenwave lamps` and by drivers with custom hardware (`docs/lamp-driver.md`).
  */
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
 import type { OperatorAuthenticator } from '../cabinet/connected-client.ts';
@@ -64,10 +64,7 @@ export interface LampsOptions {
 
 /** A handle to the lamp drivers that {@link runLamps} started. */
 export interface RunningLamps {
-  /**
-   * Returns true if a node is connected, or if road users may still be moving on the current
-   * signals.
-   */
+  /** Returns true if a node is connected, or if the lamps may still be allowing traffic to move. */
   isNeeded(): boolean;
   /**
    * Immediately latches all intersections to flashing red, until an operator clears the latch.
@@ -102,8 +99,8 @@ export interface RunningLamps {
  */
 export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => {
   const cabinets: Cabinet[] = [];
-  // Start an I/O process for disk access. If one already handles this process's output, it is
-  // reused.
+  // Start a child process for disk access, or reuse the one that already writes this process's
+  // output.
   openIo('ignore');
   const { operators, unwatch } = watchOperatorKeys(options);
   const lateness = new TimerLag();
@@ -136,8 +133,9 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
       driversOf(cabinets).some((driver) => driver.isBusy()),
     fail: (reason) => {
       for (const driver of driversOf(cabinets)) deferErrors(driver.fail.bind(driver))(reason);
-      // If the process exits now, flashing lamps must not be left dark. Prepend the listener,
-      // because another `exit` listener terminates the process immediately (`program.ts`).
+      // Close the lamp hardware on exit, so that flashing lamps are not left dark. This `exit`
+      // listener must run first, because the one in `program.ts` terminates the process
+      // immediately.
       process.off('exit', close).prependOnceListener('exit', close);
     },
     end: async () => {

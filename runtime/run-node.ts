@@ -86,7 +86,7 @@ export interface RunNodeOptions extends KeyOptions {
   readonly ended: (end: ExitReason) => void;
   /** The node's clock. Defaults to the host's clock. */
   readonly clock?: Clock;
-  /** Wraps the transport of each incarnation. */
+  /** Wraps the node's transport. Called again each time the node restarts. */
   readonly through?: (transport: Transport) => Transport;
   /** The WebSocket URL of an inspector to which the node streams its statecharts. */
   readonly inspect?: string;
@@ -102,15 +102,16 @@ export interface ExitReason {
    * - `refused`: the store, the network or a key cannot be used.
    */
   readonly why: 'failed' | 'duplicate' | 'refused';
-  /** A human-readable explanation. */
+  /** A human-readable explanation of why the node exited. */
   readonly reason: string;
 }
 
 /** A handle to a node that {@link runNode} started. It stays valid across incarnations. */
 export interface RunningNode {
   /**
-   * Returns the current incarnation. Do not cache the result: a new incarnation starts when the
-   * node's cluster merges into another, or when peers have seen a newer incarnation.
+   * Returns the running instance (incarnation) of the node. Do not cache the result: the node
+   * restarts as a new incarnation when its cluster merges into another, or when peers have seen a
+   * newer incarnation.
    */
   now(): GreenwaveNode;
   /**
@@ -158,8 +159,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const keyring = loadKeyring(district.name, address, options);
   const open = createStoreOpener(options.data, report);
   const store = await open();
-  // Record the operator key's id for `greenwave recover` only if the store exists. If it does not,
-  // that failure has already been reported and there is nothing to recover.
+  // Record the operator key's id for `greenwave recover`, but only if the store exists. A missing
+  // store has already been reported as a failure, and leaves nothing to recover.
   if (options.data !== undefined && hasStore(options.data)) {
     pinOperatorKey(options.data, keyring, report);
   }
@@ -212,8 +213,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const onRestartError = (error: unknown) => {
     const cause = error instanceof Error ? error.message : String(error);
     const reason = `${id} cannot start its next incarnation: ${cause}`;
-    // The store was closed for the restart. If another process has opened it since then, that
-    // process is a duplicate of this node.
+    // The store was closed during the restart. If another process has opened it in the meantime,
+    // that process is running a duplicate of this node.
     if (error instanceof StoreInUseError) return ended({ why: 'duplicate', reason });
     ended({ why: error instanceof OperatorError ? 'refused' : 'failed', reason });
   };

@@ -109,7 +109,8 @@ export class SensorSockets {
       const server = createServer((socket) => {
         nodes.add(socket);
         socket.on('close', () => nodes.delete(socket));
-        // Errors need no handling, because `close` follows. Nodes send no data on this socket.
+        // Socket errors need no handling, because a `close` event always follows. Nodes send no
+        // data on this socket.
         socket.on('error', () => {});
         socket.resume();
       });

@@ -36,7 +36,7 @@ export const serveStatus = (options: StatusSocketOptions): { close(): void } => 
   const server = createServer((socket) => {
     readers.add(socket);
     socket.on('close', () => readers.delete(socket));
-    // Errors need no handling, because `close` follows.
+    // Socket errors need no handling, because a `close` event always follows.
     socket.on('error', () => {});
     socket.setTimeout(READ_TIMEOUT_MS, () => socket.destroy());
     socket.resume();

@@ -22,7 +22,10 @@ const FINE_RESOLUTION_MS = 10;
 const COARSE_RESOLUTION_MS = 1000;
 
 export interface Suspension {
-  /** Checks for a suspension immediately. Call it before acting on the clock's time. */
+  /**
+   * Checks for a host suspension immediately. Call this before making a decision based on the
+   * current time.
+   */
   look(): void;
   stop(): void;
 }
@@ -31,9 +34,9 @@ export interface Suspension {
 export const hostUptimeMs = (): number => uptime() * 1000;
 
 /**
- * Checks for a suspension every 100 ms and on each call to `look`. Calls `report` with the time by
- * which the clock fell behind the uptime (negative if it ran ahead). `lateness` records how late
- * the periodic checks run.
+ * Checks for a host suspension every 100 ms, and whenever the returned `look` function is called.
+ * Calls `report` with the amount by which the monotonic clock fell behind the uptime (negative if
+ * it ran ahead). `lateness` records how late the periodic checks run.
  */
 export const watchSuspension = (
   clock: DriverClock,

@@ -14,8 +14,8 @@ import { LAYERS } from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
 /**
- * Local events that no machine or effect actor handles. Each entry names the code that consumes the
- * event from the journal or the event bus.
+ * Local events that no machine or I/O actor handles. Each entry names the code that reads the event
+ * from the journal or the event bus.
  */
 const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'wire.refused': 'operators: the sender of a rejected message and the reason',
@@ -40,7 +40,10 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'node.forecast': 'the operator command or gateway that requested the forecast',
   'node.acknowledge': 'the alarm list of each node',
 };
-/** Events that the `wire` actors of two nodes exchange directly. They never reach the event bus. */
+/**
+ * Events that the network actors (`wire`) of two nodes exchange directly. They never reach the
+ * event bus.
+ */
 const WIRE_ONLY_EVENTS = ['wire.challenge', 'wire.proof'];
 const REQUESTS = [
   'wire.send',
@@ -240,7 +243,7 @@ describe('pure code', () => {
     const found = within('actors', 'simulation').filter(
       ({ code, path }) =>
         /\b(Math\.random|process\.)/.test(code) ||
-        // `compiled` logs a warning if the installed version of XState is untested.
+        // The `compiled` function logs a warning if the installed version of XState is untested.
         (path !== 'simulation/stepper/compiled-machine.ts' && /\bconsole\./.test(code)) ||
         (path !== 'actors/bus/clock.ts' &&
           /(?<![\w.])(performance\.|setTimeout\(|new Date\b)/.test(code)),

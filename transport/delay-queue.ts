@@ -38,7 +38,7 @@ export class DelayQueue {
   #isCut: boolean;
   /**
    * The reason why the connection was lost. The loss is not reported while the simulated link is
-   * cut, because a real sender could not detect it yet.
+   * down, because a real sender could not detect it yet.
    */
   #lossReason: Loss | undefined;
   #timer: unknown;

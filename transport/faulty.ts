@@ -22,8 +22,8 @@ import type { Address, Handlers, Loss, Origin, Port, Transport } from './transpo
 export interface PeerFaults {
   readonly node: string;
   /**
-   * The peer's listening address. Until it is known, unicast messages to this peer are not cut or
-   * slowed.
+   * The peer's listening address. Link faults are applied to unicast messages for this peer only
+   * once the address is known.
    */
   readonly address?: Address;
   readonly isCut: boolean;

@@ -65,8 +65,8 @@ export interface KeySet {
    */
   readonly operatorPrivate?: KeyObject;
   /**
-   * The operator-signed grant that specifies which commands `operatorPrivate` may sign (see
-   * `operator-grant.ts`).
+   * The operator-signed certificate that specifies which commands the delegated key
+   * `operatorPrivate` may sign (see `operator-grant.ts`).
    */
   readonly grant?: string;
 }
@@ -123,7 +123,8 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   }
 
   /**
-   * The limits on the commands that a delegated key may sign. Undefined if there is no valid grant.
+   * The restrictions on the commands that a delegated key may sign. Undefined if the key has no
+   * valid delegation certificate.
    */
   get limits(): OperatorLimits | undefined {
     const { grant, operatorPublic } = this.#keySet;
@@ -206,8 +207,8 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     ) {
       return { by: 'node' };
     }
-    // A signature has several valid base64 encodings. This is harmless, because the MAC covers the
-    // exact text.
+    // The same signature can have several valid base64 encodings. An attacker cannot exploit this,
+    // because the MAC covers the encoded text.
     const encodedSignature = text.toString(
       'latin1',
       bodyLength + signaturePrefixBytes.length,
@@ -248,8 +249,9 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   }
 
   /**
-   * Verifies the signature of a text. Returns an empty object for the operator key, the limits for
-   * a delegated key with a valid `grant`, or undefined if verification fails.
+   * Verifies the signature of a text. Returns an empty object if the main operator key signed it,
+   * or the key's restrictions if a delegated key with a valid certificate (`grant`) signed it.
+   * Returns undefined if verification fails.
    */
   verifySigner(
     text: string,

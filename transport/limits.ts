@@ -16,9 +16,9 @@ export const QUEUE_BYTES_MAX = 8 * 1024 * 1024;
 export const DROPPABLE_QUEUE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 
 /**
- * Maximum number of datagrams passed to the kernel but not yet sent: one limit for droppable
- * datagrams and one for all. If they are too low, bursts are truncated; if they are too high, a
- * stalled network card wastes memory.
+ * Maximum number of datagrams passed to the kernel but not yet sent: one limit for low-priority
+ * datagrams and one for all datagrams. If the limits are too low, bursts lose datagrams; if they
+ * are too high, a stalled network card wastes memory.
  */
 export const PENDING_DROPPABLE_DATAGRAMS_MAX = 2_048;
 export const PENDING_DATAGRAMS_MAX = 8_192;

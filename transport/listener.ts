@@ -90,7 +90,7 @@ export class Listener {
   /** Enforces the per-host connection limit on a new connection, before the TLS handshake. */
   #admit(socket: Socket) {
     const host = socket.remoteAddress;
-    if (host === undefined) return void socket.destroy(); // The socket is already closed.
+    if (host === undefined) return void socket.destroy(); // The peer has disconnected.
     const count = this.#connectionsByHost.get(host) ?? 0;
     if (count >= CONNECTIONS_PER_HOST_MAX) {
       socket.destroy();
@@ -109,7 +109,7 @@ export class Listener {
 
   #read(socket: Socket) {
     const host = socket.remoteAddress;
-    if (host === undefined) return void socket.destroy(); // The socket is already closed.
+    if (host === undefined) return void socket.destroy(); // The peer has disconnected.
     const disconnect = (reason: string) => {
       socket.destroy();
       this.#options.onError('peer', `disconnected ${host}: ${reason}`);

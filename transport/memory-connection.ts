@@ -30,8 +30,8 @@ export class MemoryConnection {
   /** The number of queued frames whose simulated latency has elapsed. */
   #dueCount = 0;
   /**
-   * The receiver of the port that accepted the connection. If the host later opens a new port, that
-   * port receives nothing from this connection.
+   * The message handler of the port that accepted this simulated connection. If the host later
+   * opens a new port, that port receives nothing from this connection.
    */
   #receiver: Receiver | undefined;
   #state: 'connecting' | 'established' | 'ended' = 'connecting';
@@ -41,8 +41,8 @@ export class MemoryConnection {
    */
   #blockedBy: 'loss' | 'cut' | undefined;
   /**
-   * Number of times that a simulated link has been restored. A timeout that started before the
-   * latest restoration is ignored.
+   * Number of times that the simulated link has been repaired. A timeout is ignored if it was
+   * started before the latest repair.
    */
   #repairs = 0;
   #hasTimeout = false;
@@ -73,7 +73,8 @@ export class MemoryConnection {
    * Handles the closing of the peer's port. The peer's host sends a reset if the link allows it.
    */
   handlePeerClose() {
-    // A connection that is still pending is refused later, in its handshake.
+    // If the connection is not established yet, its simulated handshake will fail later with
+    // `refused`.
     if (this.#state !== 'established') return;
     const { links } = this.#options;
     const receiveReset = () => {

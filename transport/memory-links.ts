@@ -53,8 +53,8 @@ export interface MemoryOptions {
 }
 
 /**
- * Receives the messages for one open port. A port opened later on the same host has a different
- * receiver.
+ * The message handler of one open port. A port that is opened later on the same host has a
+ * different handler.
  */
 export type Receiver = Pick<Handlers, 'heard'>;
 
@@ -71,7 +71,7 @@ export interface Host {
    * same partition.
    */
   side: number;
-  /** The receiver of the port that is currently open on this host. */
+  /** The message handler of the port that is currently open on this host. */
   receiver: Receiver | undefined;
 }
 
@@ -168,8 +168,9 @@ export class MemoryLinks {
   }
 
   /**
-   * Adds a host to the delivery batch of a randomly chosen latency bucket. Buckets from
-   * `LATENCY_STEPS` upwards hold reordered datagrams.
+   * Chooses a random latency for a destination host, and adds the host to the batch that is
+   * delivered with that latency. Batches with an index of `LATENCY_STEPS` or higher are delayed
+   * further to simulate reordering.
    */
   #addToBatch(host: Host, batches: (Host[] | undefined)[]) {
     const isReordered = this.chance(this.faults.reorderRatio);

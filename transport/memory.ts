@@ -56,8 +56,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Drops all messages from `from` to `to` until `mend` is called. The opposite direction is not
-   * affected.
+   * Drops all messages from host `from` to host `to` until the link is restored with the `mend`
+   * method. The opposite direction is not affected.
    */
   cut(from: string, to: string): void {
     this.#links.cut(this.#getOrCreateHost(from), this.#getOrCreateHost(to));
@@ -71,7 +71,9 @@ export class MemoryNetwork {
     this.#links.delay(this.#getOrCreateHost(from), this.#getOrCreateHost(to), ms);
   }
 
-  /** Restores a link that `cut` has cut. Any additional latency remains. */
+  /**
+   * Restores a link that was disconnected with the `cut` method. Any additional latency remains.
+   */
   mend(from: string, to: string): void {
     this.#links.restore(this.#getOrCreateHost(from), this.#getOrCreateHost(to));
     this.#notifyRepair();

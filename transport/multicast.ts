@@ -17,7 +17,9 @@ import {
 } from './limits.ts';
 import type { Address } from './transport.ts';
 
-/** Number of membership checks between reloads of the host's addresses. */
+/**
+ * The host's IP addresses are reloaded after this many checks of the multicast group membership.
+ */
 const POLLS_PER_REFRESH = 10;
 
 export interface MulticastOptions {

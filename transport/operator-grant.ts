@@ -25,14 +25,14 @@ export interface Grant {
 }
 
 /**
- * Adds a domain separation prefix that no message or signed operator text starts with, so that a
- * grant signature is not valid for anything else.
+ * Adds a domain separation prefix that no message or other signed text starts with, so that the
+ * signature of a delegation certificate is not valid for anything else.
  */
 const encodeForSigning = (content: string): Buffer => Buffer.from(`greenwave grant\n${content}`);
 
 /**
- * Creates a signed grant that lets a delegated key issue commands within `limits`. `key` is the
- * public key, encoded as in key files.
+ * Creates a signed certificate that lets a delegated key issue the commands allowed by `limits`.
+ * `key` is the delegated public key, encoded as in key files.
  */
 export const createGrant = (
   operatorPrivate: KeyObject,
@@ -43,8 +43,8 @@ export const createGrant = (
 };
 
 /**
- * Verifies and parses a grant. Returns undefined if it is malformed or not signed with the operator
- * key.
+ * Verifies and parses a delegation certificate. Returns undefined if it is malformed or not signed
+ * with the operator key.
  */
 export const readGrant = (text: string, operatorPublic: KeyObject): Grant | undefined => {
   const [content = '', signature = ''] = text.split('.');
@@ -63,17 +63,18 @@ export const readGrant = (text: string, operatorPublic: KeyObject): Grant | unde
 const GRANT_PREFIX = ',"grant":"';
 
 /**
- * Formats the grant as a JSON field, to be appended to a message whose closing brace has been
- * removed.
+ * Formats a delegation certificate as the JSON field `grant`, to be appended to a message whose
+ * closing brace has been removed.
  */
 export const formatGrantField = (text: string): string => `${GRANT_PREFIX}${text}"`;
 
 /**
- * Extracts the trailing grant field of a message, if it has one. The grant is not verified and may
- * be forged.
+ * Extracts the delegation certificate (the trailing `grant` field) from a message, if it has one.
+ * The certificate is not verified and may be forged.
  */
 export const extractGrant = (message: Buffer): string | undefined => {
-  // A message without a grant ends with the closing brace of its payload instead of a quote.
+  // A message without a `grant` field ends with the closing brace of its payload instead of a
+  // quotation mark.
   if (message.at(-1) !== 0x22) return undefined;
   const offset = message.lastIndexOf(GRANT_PREFIX);
   return offset < 0

@@ -76,8 +76,9 @@ const toUtcTime = (ms: number): LocalTime => {
 const DAY_MS = 86_400_000;
 
 /**
- * Returns the day names (day of the week, `holiday` or date) that a timetable can match, for `date`
- * and for the day before. `date` has the format `2026-12-24`. Holiday dates may omit the year.
+ * Returns the names by which a plan schedule can refer to `date` and to the day before: a day of
+ * the week, `holiday` or a date. `date` has the format `2026-12-24`. Holiday dates may omit the
+ * year.
  */
 export const getDayNames = (date: string, holidays: readonly string[]): Days => {
   const previousDate = new Date(Date.parse(date) - DAY_MS).toISOString().slice(0, 10);

@@ -110,7 +110,7 @@ export class AlarmTracker {
         this.end('nodeLost', event.peer);
         return;
       case 'replica.committed':
-        // Clear the `nodeLost` alarm of a node that is removed from the district. It may have
+        // Clear the `nodeLost` alarm of a peer that is removed from the district. The peer may have
         // failed, restarted and left gracefully while this node was down.
         if (event.command.kind === 'district.dismiss') this.end('nodeLost', event.command.node);
         return;

@@ -17,7 +17,7 @@ const INVALIDATING_EVENTS: ReadonlySet<string> = new Set([
   'lamps.shown',
   'phases.changed',
 ]);
-/** Changes within this interval are combined into one forecast. */
+/** Debounce interval: all lamp changes within this interval produce a single forecast update. */
 const BATCH_INTERVAL_MS = 50;
 
 export interface ForecastPublisherOptions {

@@ -34,14 +34,17 @@ const BATCH_INTERVAL_MS = 100;
  * serialised.
  */
 const RECORDS_MAX = 2000;
-/** After a batch, the feed pauses for at least this multiple of the batch's processing time. */
+/**
+ * After sending a batch, the inspector feed pauses for at least this multiple of the time that it
+ * spent serialising the batch.
+ */
 const PAUSE_FACTOR = 5;
 
 /** The destination of inspection messages. */
 export interface InspectorOutput {
   /**
-   * The state of the output: `shut` if no viewer is connected, or `full` if records are being
-   * dropped. Viewers are notified of dropped records later.
+   * The state of the inspector output: `shut` if no viewer is connected, or `full` if the buffer
+   * has overflowed and records are being dropped. Viewers are notified of dropped records later.
    */
   readonly state: 'shut' | 'open' | 'full';
   send(messages: readonly string[]): void;
@@ -181,8 +184,8 @@ export class InspectorFeed {
   }
 
   /**
-   * Returns the feed's record of an actor, and creates the record on first use. The first use is
-   * when the actor starts, so it already has a name and a snapshot.
+   * Returns the data that the inspector feed tracks for an actor, and creates it on the first call.
+   * The first call happens when the actor starts, so the actor already has a name and a snapshot.
    */
   #register(actor: AnyActorRef): ObservedActor {
     const existing = this.#actors.get(actor);

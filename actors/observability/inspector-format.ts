@@ -49,7 +49,8 @@ const definitions = new WeakMap<object, string>();
  */
 export const serialiseDefinition = (actor: AnyActorRef, name: string): string => {
   const { config } = ((actor as { logic?: unknown }).logic ?? {}) as { config?: object };
-  // Callback logic also has a `config` property, but its value is a function.
+  // XState callback actors also have a `config` property, but its value is a function instead of a
+  // machine definition.
   if (typeof config !== 'object') return JSON.stringify({ id: name });
   const serialised = definitions.get(config) ?? JSON.stringify(config, replaceFunctions);
   definitions.set(config, serialised);

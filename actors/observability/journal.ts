@@ -41,8 +41,9 @@ export const createJournal = (options: JournalOptions) => {
     return cause === undefined ? {} : { cause };
   };
   /**
-   * Returns the payload of the message being sent. The network actor emits `wire.said` while it is
-   * still handling the `wire.send` request, so that request is the current event.
+   * Returns the payload of the message being sent. The network actor emits its sent notification
+   * (`wire.said`) while it is still handling the `wire.send` request, so that request is the
+   * current event.
    */
   const getContentsField = () => {
     if (!options.hasContents || trace.currentEvent?.type !== 'wire.send') return {};

@@ -59,7 +59,7 @@ export interface AdmissionOptions {
   readonly keyed:
     | { readonly seal: MessageAuthenticator; readonly proof: FreshnessChallenge }
     | undefined;
-  /** Called for a duplicate message that could only be detected after decoding. */
+  /** Called for a duplicate message that was detected only after it had been decoded. */
   readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
 }
 
@@ -78,7 +78,7 @@ export class Admission {
   readonly #seenMacs = new SeenMacs();
   readonly #duplicateBudget: TokenBucket;
   /**
-   * The incarnation of each peer in the membership view. Messages from other incarnations are
+   * The incarnation of each peer in the membership list. Messages from other incarnations are
    * dropped.
    */
   readonly #incarnations = new Map<string, number>();
@@ -107,7 +107,7 @@ export class Admission {
     this.#termBound.advanceTo(term);
   }
 
-  /** Called when an incarnation of a peer joins the membership view. */
+  /** Called when an incarnation of a peer is added to the membership list. */
   onPeerJoined(peer: string, incarnation: number): void {
     this.#incarnations.set(peer, incarnation);
     this.#rateLimit.onPeerJoined(peer);
@@ -211,8 +211,8 @@ export class Admission {
   #isOurDistrict({ district, from }: ReceivedMessage & { district: unknown }): boolean {
     const { node, keyed, rejections } = this.#options;
     if (district === node.district) return true;
-    // Without keys, several districts may share a network. With keys, an authentic message from
-    // another district means that the other district uses our key.
+    // If authentication is disabled, several districts may share a network. If it is enabled, an
+    // authentic message from another district means that the other district uses the same key.
     const detail = () => `the message belongs to district ${JSON.stringify(district)}`;
     if (keyed) rejections.add({ why: 'another district', source: from, detail });
     return false;
@@ -225,7 +225,8 @@ export class Admission {
   #isDuplicateId(message: ReceivedMessage): boolean {
     const { node } = this.#options;
     if (!isChallengeOrProof(message) && !DUPLICATE_ID_MESSAGES.has(message.type)) return false;
-    // A cloned disk has the same store id, but every start has a distinct incarnation.
+    // A node that runs on a cloned disk has the same store id as the original, so compare the
+    // incarnations too.
     const isOtherStore = 'store' in message && message.store !== node.store;
     return message.incarnation !== node.incarnation || isOtherStore;
   }
@@ -266,8 +267,8 @@ export class Admission {
   }
 
   /**
-   * Checks a received log index against the node's own log. The lookup is slow, so it is only done
-   * for large indices.
+   * Checks that a received log index is not implausibly far ahead of the node's own log. Reading
+   * the node's last index is slow, so this check runs only for large indices.
    */
   #isPlausibleIndex(index: number): boolean {
     this.#indexBound.advanceTo(this.#options.getLastLogIndex());

@@ -11,15 +11,15 @@
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /**
- * Maximum amount by which a received term may exceed the node's own, and the amount by which that
- * bound may grow per second. Real elections never use this many terms. At this rate, bogus terms
- * need four thousand years to exhaust the range.
+ * Maximum amount by which a received term may exceed the node's own term. The limit can also grow
+ * by this amount once per second. Real elections never use this many terms, and forged terms would
+ * need four thousand years to exhaust the integer range.
  */
 export const TERM_STEP_MAX = 65_536;
 /**
- * Maximum amount by which a received log index may exceed the node's own, and the amount by which
- * that bound may grow per second. No real log grows this fast. At this rate, bogus indices need
- * seventeen years to exhaust the range.
+ * Maximum amount by which a received log index may exceed the node's last index. The limit can also
+ * grow by this amount once per second. No real log grows this fast, and forged indices would need
+ * seventeen years to exhaust the integer range.
  */
 export const INDEX_STEP_MAX = 16_777_216;
 /** Minimum interval between two increases of the upper bound on accepted terms or log indices. */
@@ -48,13 +48,14 @@ export class CounterBound {
       this.#bound = Math.max(this.#bound, value + this.#step);
       this.#raisedAtMs = this.#now();
     }
-    // Raise the bound before it is reached, so that the next legitimate message is not rejected.
+    // Raise the upper limit on received terms or log indices before the node reaches it, so that
+    // the next legitimate message is not rejected.
     if (value > this.#bound - this.#step / 2) this.#raise();
   }
 
   /**
-   * Returns true if the value is within the bound. Otherwise raises the bound, at most once per
-   * second.
+   * Returns true if a received term or log index is within the current upper limit. Otherwise
+   * returns false and raises the limit, at most once per second.
    */
   allows(value: number): boolean {
     if (value <= this.#bound) return true;
@@ -93,8 +94,8 @@ export const latestTermOf = (message: ReceivedMessage): number => {
 };
 
 /**
- * Returns the log index that a message would advance the receiver to, or 0 if the message specifies
- * none.
+ * Returns the log index that the receiver would reach by applying a message, or 0 if the message
+ * contains no log index.
  */
 export const logIndexOf = (message: ReceivedMessage): number => {
   const { index = 0, prevIndex = 0 } = message as LogFields;

@@ -21,8 +21,8 @@ const CHALLENGE_INTERVAL_MS_MIN = 200;
 /** Maximum backoff interval between challenges to a sender that does not respond. */
 const CHALLENGE_INTERVAL_MS_MAX = 5_000;
 /**
- * Once the challenge backoff reaches this interval, the node assumes that the sender's messages are
- * replays or that the sender cannot receive challenges.
+ * If the backoff between unanswered challenges grows to this interval, the node assumes that the
+ * sender's messages are replays or that the sender cannot receive challenges.
  */
 const UNRESPONSIVE_BACKOFF_MS = 1_600;
 /** Maximum number of unverified senders to track. The oldest is evicted first. */

@@ -1,6 +1,6 @@
 /**
  * Rate-limits incoming messages before they reach the machines, so that a flood from one sender
- * cannot delay the others. Each peer in the membership view has its own limit, and all other
+ * cannot delay the others. Each peer in the membership list has its own limit, and all other
  * senders share one.
  *
  * High-priority messages have a separate limit, so that votes and acknowledgements are never
@@ -17,8 +17,8 @@ const LOW_PRIORITY_RATE = { aSecond: 500, atOnce: 1_000 };
 /** Per-peer limit for high-priority messages, set above the maximum throughput of the log. */
 const HIGH_PRIORITY_RATE = { aSecond: 20_000, atOnce: 40_000 };
 /**
- * Shared limit for all senders outside the membership view. It is sufficient for a thousand nodes
- * that start simultaneously.
+ * Shared rate limit for all senders that are not in the membership list. It is sufficient for a
+ * thousand nodes that start simultaneously.
  */
 const UNKNOWN_SENDER_RATE = { aSecond: 1_000, atOnce: 2_000 };
 
@@ -69,8 +69,8 @@ export interface Rate {
 }
 
 /**
- * A token bucket that refills continuously at `aSecond` tokens per second, up to a burst size of
- * `atOnce`.
+ * A token bucket that refills continuously. `aSecond` is the refill rate in tokens per second, and
+ * `atOnce` is the burst size.
  */
 export class TokenBucket {
   readonly #rate: Rate;

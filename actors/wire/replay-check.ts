@@ -14,7 +14,8 @@ type ReceivedMessage = DecodedMessage['message'];
 type Freshness = 'new' | 'repeated' | 'unproven' | 'neither';
 
 /**
- * A live node sends a new message at least this often. The value covers a few heartbeat intervals.
+ * A running node sends at least one new message within this timeout, which spans a few heartbeat
+ * intervals.
  */
 const IDLE_TIMEOUT_MS = 1_000;
 
@@ -36,7 +37,10 @@ export class ReplayCheck {
   readonly #windows: ReplayWindows;
   readonly #challenge: FreshnessChallenge | undefined;
 
-  /** `proof` challenges unknown senders, and is undefined if the node has no keys. */
+  /**
+   * The `proof` argument sends replay challenges to unknown senders. It is undefined if the node
+   * has no authentication keys.
+   */
   constructor(now: () => number, proof: FreshnessChallenge | undefined) {
     this.#windows = new ReplayWindows(now);
     this.#challenge = proof;
@@ -46,8 +50,9 @@ export class ReplayCheck {
    * Classifies a message:
    * - `new`: the message should be delivered to the machines.
    * - `repeated`: the message was received before.
-   * - `unproven`: the sender has ignored several challenges.
-   * - `neither`: the message is a challenge or proof, or its sender is not verified yet.
+   * - `unproven`: the sender has ignored several replay challenges.
+   * - `neither`: the message is a replay challenge or a response to one, or its sender is not
+   *   verified yet.
    */
   check({ message, counter, life: senderKey }: DecodedMessage, { via }: Origin): Freshness {
     const proof = this.#challenge;
@@ -68,8 +73,8 @@ export class ReplayCheck {
       if (!this.#windows.isIdle(senderKey, IDLE_TIMEOUT_MS)) return 'repeated';
     }
     this.#respondIfChallenged(message, proof);
-    // Only multicast messages need a replay challenge, because a new connection cannot replay
-    // messages from an earlier one.
+    // Only multicast messages need a replay challenge, because messages recorded on one TLS
+    // connection cannot be replayed on another.
     if (via === 'all' && !isProof(message, senderKey, proof)) {
       return proof.challenge(senderKey) ? 'unproven' : 'neither';
     }

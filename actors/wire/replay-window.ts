@@ -13,14 +13,20 @@ const INCARNATIONS_MAX = 2000;
  * window size.
  */
 class CounterWindow {
-  /** The total number of received messages when this window was last used, for LRU eviction. */
+  /**
+   * A logical timestamp for LRU eviction: the total message count at the time this replay window
+   * was last used.
+   */
   usedAt = 0;
-  /** The time at which this window was last used. */
+  /** The time at which this replay window was last used, in milliseconds. */
   usedMs = 0;
   readonly #seen = new Uint32Array(WINDOW_SIZE / 32);
   #highest: number;
 
-  /** If `rejectsEarlier` is true, the window accepts only message counters above `highest`. */
+  /**
+   * Creates a replay window. If `rejectsEarlier` is true, all message counters up to `highest` are
+   * treated as already received.
+   */
   constructor(highest: number, rejectsEarlier: boolean) {
     this.#highest = highest;
     if (rejectsEarlier) this.#seen.fill(0xffff_ffff);
@@ -64,7 +70,7 @@ export class ReplayWindows {
     return true;
   }
 
-  /** Returns true if a window exists for this sender incarnation. */
+  /** Returns true if a replay window exists for this sender incarnation. */
   has(senderKey: string): boolean {
     return this.#windows.has(senderKey);
   }
@@ -79,8 +85,8 @@ export class ReplayWindows {
   }
 
   /**
-   * Starts a new window for an incarnation that has proved to be live. Only later counters are
-   * accepted, because earlier ones may be replays.
+   * Starts a new replay window for a sender incarnation that has proved that it is running. Only
+   * message counters above `counter` are accepted, because lower ones may be replays.
    */
   begin(senderKey: string, counter: number): void {
     this.#windows.delete(senderKey);

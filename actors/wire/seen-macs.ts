@@ -8,7 +8,9 @@ import {
   TAG_CHARS,
 } from '../../protocol/cluster/message-authentication.ts';
 
-/** Cache capacity, sufficient for several minutes of a district's datagrams. */
+/**
+ * Capacity of the MAC cache, sufficient for all datagrams that a district sends in several minutes.
+ */
 const MACS_MAX = 8_192;
 const TAG_OFFSET_FROM_END = TAG_CHARS + MAC_SUFFIX.length;
 
@@ -19,8 +21,8 @@ export class SeenMacs {
   #next = 0;
 
   /**
-   * Returns true if a message with the same MAC was already verified. A modified message with that
-   * MAC would fail verification, so it can be dropped too.
+   * Returns true if a message with the same MAC was already verified. The new message is then
+   * either a duplicate or a modified copy that would fail verification, so it can be dropped.
    */
   has(bytes: Uint8Array): boolean {
     return bytes.length > MAC_FIELD_CHARS && this.#macs.has(tagOf(bytes));

@@ -50,18 +50,19 @@ export const wireEvents = [
 /** Maximum number of peer addresses to store. */
 const ADDRESSES_MAX = 2000;
 /**
- * The node is considered under high load once consecutive batches that are too large for a datagram
- * total this many log entries. Cluster bootstrap stays below this threshold.
+ * Threshold for high replication load: the total number of log entries in consecutive batches that
+ * were too large for a datagram. Cluster bootstrap stays below this threshold.
  */
 const LOAD_ENTRIES_MIN = 32;
 /**
- * The node is no longer considered under high load once no replication batch has exceeded the
- * datagram size for this long.
+ * High replication load is considered over once every batch of log entries has fitted in a datagram
+ * for this long.
  */
 const LOAD_TIMEOUT_MS = 200;
 /**
- * Maximum number of peers for which short replication messages switch to TCP under load. With more
- * peers, the switch costs more than it saves.
+ * Under high load, short replication messages are sent over TCP instead of multicast, but only if
+ * there are at most this many peers. With more peers, the separate TCP sends cost more than they
+ * save.
  */
 const LOAD_PEERS_MAX = 16;
 /**
@@ -136,12 +137,16 @@ class Wire {
   readonly #addresses = new Map<string, Address>();
   readonly #admission: Admission;
   readonly #challenge: FreshnessChallenge | undefined;
-  /** The last announcement, which is repeated after responding to a challenge. */
+  /**
+   * The node's last announcement, which is sent again after the node responds to a replay
+   * challenge.
+   */
   #announcement: Message | undefined;
   #counter = 0;
   /**
-   * Detects high replication load. `entries` counts the log entries in recent batches that were too
-   * large for a datagram. The count resets at `untilMs` unless another such batch is sent.
+   * State for detecting high replication load. `entries` counts the log entries recently sent in
+   * batches that were too large for a datagram. The count resets at `untilMs`, and each oversized
+   * batch postpones the reset.
    */
   #load = { entries: 0, untilMs: 0 };
   #port: Port | undefined;

@@ -52,7 +52,7 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
     ],
     examples: [
       {
-        does: 'Show the city that uses the NATS server on this machine',
+        does: 'Show all districts that report to the NATS server on this machine',
         run: 'greenwave centre --nats nats://127.0.0.1:4222',
         isEndless: true,
       },

@@ -1,8 +1,8 @@
 /**
  * `greenwave check`: runs the model checker. Each model runs in its own process, with at most one
  * process per CPU core. The command fails if an invariant is violated or a state space is not fully
- * explored. It also fails if a required condition is never reached, because the invariants would
- * then hold vacuously.
+ * explored. It also fails if a state that the model must reach is unreachable, because the
+ * invariants might then hold vacuously.
  */
 
 import pc from 'picocolors';

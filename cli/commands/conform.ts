@@ -28,8 +28,8 @@ import {
 import { formatFindings, formatMissingNode } from '../output/conformance-text.ts';
 
 /**
- * Offset added to the district's TCP port to get the first port that the emulated cluster members
- * try to bind.
+ * The emulated cluster members bind to TCP ports that start at the district's TCP port plus this
+ * offset.
  */
 const PORT_OFFSET = 100;
 const STEPS_MAX = 1_000;

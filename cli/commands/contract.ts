@@ -38,9 +38,10 @@ export const contractCommand: DocumentedCommand = new DocumentedCommand('contrac
         'changes the listed keys. The change has two steps: first every node prepares to ' +
         'accept both configurations, then all nodes switch to the new one. If the command is ' +
         'interrupted, run it again to complete the pending change.',
-      'The output lists the members that were absent during the change. They receive the ' +
-        'new configuration when they rejoin. So does any node whose district file contains a ' +
-        'recent earlier configuration. You should still deploy the new file to every node.',
+      'The output lists the nodes that were unreachable during the change. They receive the ' +
+        'new configuration when they rejoin. A node whose district file contains one of the ' +
+        'recent previous configurations also receives it. You should still deploy the new ' +
+        'file to every node.',
     ],
     examples: [
       {

@@ -161,7 +161,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     ],
     examples: [
       {
-        does: 'Measure your own scenario',
+        does: 'Measure the vehicle delay in your own scenario',
         run: 'greenwave drive town.sumocfg --amber 3',
         needs: 'SUMO',
       },

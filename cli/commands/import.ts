@@ -108,8 +108,8 @@ export const runImport = async (
   }
   if (output !== '-') withWriteErrors(output, () => assertWritableFile(output));
   const result = await importFile(file, options, times);
-  // A network too large for one district is written as input for `greenwave split`, and does not
-  // match the district schema.
+  // If the network is too large for one district, the output does not match the district schema. It
+  // is still written, as input for `greenwave split`.
   const needsSplit = isCity(result.district);
   const $schema = output === '-' ? SCHEMA_URL : relativeSchemaPath(output);
   const district = needsSplit ? result.district : { $schema, ...result.district };

@@ -34,8 +34,8 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
         'that may issue only certain commands. Nodes accept the key immediately ' +
         'and reject all commands outside its scope. To revoke a restricted key, ' +
         'rotate the keys without including its file.',
-      'A key file that missed a rotation step is out of date, so the nodes reject its user. ' +
-        '`greenwave key repair` updates it from the key file that the nodes use.',
+      'If a key file was left out of a rotation step, the nodes reject anyone who uses it. ' +
+        '`greenwave key repair` updates such a file from the key file that the nodes use.',
     ],
     examples: [
       {

@@ -135,7 +135,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     const recordLine = handleCrashes({
       name: 'lamps',
       folder: options.crashes ?? crashFolder(district),
-      // The lamp driver is the last line of defence. After a driver crash, the intersection keeps
+      // The lamp driver is the final safety layer. After a driver crash, the intersection keeps
       // flashing until an operator inspects it and clears the fault.
       enterSafeState: (reason) => running?.fail(reason),
       report: (message) => printError(`greenwave: ${message}`),

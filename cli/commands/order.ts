@@ -99,7 +99,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
       },
     ],
     exits: {
-      0: 'the override was committed and the lamps show it',
+      0: 'the override was committed and is in effect at the signals',
       1:
         'the override was committed, but an intersection did not ' +
         'respond or its lamps did not change in time',

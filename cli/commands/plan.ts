@@ -78,8 +78,8 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
       'A manually applied plan stays active until it is replaced, or released with ' +
         '`--automatic`. After a release, the district again selects plans by time of day and ' +
         'traffic.',
-      'The command does not wait for a node if all of its signal groups turn green only on ' +
-        'demand.',
+      'The command does not wait for the plan to take effect on a node whose signal groups ' +
+        'all turn green only on demand.',
     ],
     examples: [
       {
@@ -104,8 +104,8 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
       },
     ],
     exits: {
-      0: 'the plan was committed and all lamps follow it',
-      1: 'the plan was committed, but not all lamps followed it in time',
+      0: 'the plan was committed and is in effect at all signals',
+      1: 'the plan was committed, but did not take effect at all signals in time',
       2: USAGE_OR_DISTRICT_ERROR,
     },
   })

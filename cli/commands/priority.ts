@@ -40,8 +40,8 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
         'least half of the remainder. No stage is skipped and the plan’s offset is preserved: ' +
         'the other signal groups regain their time within one or two cycles.',
       'The request has no effect during preemption. At a shared intersection, greens are ' +
-        'granted about 20 seconds in advance, and the request affects only greens that have ' +
-        'not been granted yet.',
+        'scheduled about 20 seconds in advance, and the request affects only greens that have ' +
+        'not been scheduled yet.',
     ],
     examples: [
       {

@@ -58,7 +58,7 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
         run: 'greenwave recover districts/arterial.json n1 --data store/n1',
       },
     ],
-    exits: { 0: 'the store was shown or recovered' },
+    exits: { 0: 'the contents of the store were printed, or the recovery succeeded' },
   })
   .action(async (file: string, node: string, options: Options) => {
     const district = readDistrict(file);

@@ -85,7 +85,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   )
   .option(
     '--apart',
-    'bootstrap on a partitioned network, without the expected node count (`expect`)',
+    'bootstrap the cluster on a partitioned network, with no expected node count (`expect`) set',
   )
   .option('--orders', 'also issue operator overrides: yellow flash, dark mode and manual control')
   .addOption(

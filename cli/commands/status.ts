@@ -26,8 +26,8 @@ import { printResult } from '../output/result.ts';
 import { formatStatusLines } from '../output/status-text.ts';
 
 /**
- * Default listening time. Nodes send three heartbeats per second and an announcement every five
- * seconds, so this is long enough to receive both.
+ * Default time to listen for nodes. Nodes send three heartbeats per second and an announcement
+ * every five seconds, so this is long enough to receive both.
  */
 const LISTEN_S = 5.5;
 

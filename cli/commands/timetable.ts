@@ -49,12 +49,15 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
         prints: 'The hours in the district file apply.…',
       },
       {
-        does: 'Let the leader select the plan at all times, then revert to the district file',
+        does: 'Enable automatic plan selection all day, then revert to the schedule in the district file',
         run: `greenwave timetable --set "daily 00:00 ${AUTOMATIC_PLAN}"\ngreenwave timetable --from-file`,
         prints: 'committed as entry 45 after 12 ms\ncommitted as entry 46 after 12 ms',
       },
     ],
-    exits: { 0: 'the timetable was shown or committed', 2: USAGE_OR_DISTRICT_ERROR },
+    exits: {
+      0: 'the timetable was printed, or the change was committed',
+      2: USAGE_OR_DISTRICT_ERROR,
+    },
   })
   .action(async (file: string | undefined, options: Options) => {
     const { set, fromFile } = options;

@@ -5,10 +5,10 @@
 import { extname } from 'node:path';
 
 /**
- * Corrects the position of the district file in the arguments. `missing` is the argument that was
- * parsed as the district file but does not exist. If another argument is an existing file, returns
- * the arguments with that file moved to the correct position. Returns undefined if `missing` has a
- * file extension, because it was then intended as a file name.
+ * Suggests a corrected argument list if the district file was passed in the wrong position.
+ * `missing` is the argument that was parsed as the district file but does not exist. If another
+ * argument names an existing file, that argument is moved to the district file's position. Returns
+ * undefined if `missing` has a file extension, because the user then meant it as a file name.
  */
 export const reorderArguments = (
   args: readonly string[],

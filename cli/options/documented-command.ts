@@ -61,8 +61,8 @@ export class DocumentedCommand extends Command {
   }
 
   /**
-   * Removes Commander's "(preset: …)" suffix, because option descriptions already state the preset
-   * value.
+   * Removes Commander's "(preset: …)" suffix from the help text, because the option descriptions
+   * already state that value.
    */
   override createHelp(): Help {
     const help = super.createHelp();

@@ -141,7 +141,7 @@ export const jobsOption = (): Option =>
     .argParser(integerInRange(1, JOBS_MAX))
     .default(availableParallelism(), 'one per core');
 
-/** Creates `--contents`, for commands that print node journals. */
+/** Creates the `--contents` option, which adds message payloads to the printed journal. */
 export const contentsOption = (): Option =>
   new Option('--contents', 'with --json: include message payloads (about 20 % more output)');
 
@@ -170,7 +170,9 @@ export const operatorOptions = (): Option[] => [
   new Option('--json', 'print the result as JSON'),
 ];
 
-/** Creates `--crashes`, for long-running commands. */
+/**
+ * Creates the `--crashes` option, which sets the crash report directory of a long-running command.
+ */
 export const crashesOption = (): Option =>
   new Option(
     '--crashes <dir>',
@@ -221,7 +223,10 @@ export const parseIndexList = (text: string): number[] => {
   return text === '' ? [] : text.split(',').map(Number);
 };
 
-/** Creates `--reach`, for commands that run or read a SUMO scenario. */
+/**
+ * Creates the `--reach` option, which sets the directory in which a SUMO scenario may read and
+ * write files.
+ */
 export const reachOption = (): Option =>
   new Option(
     '--reach <folder>',

@@ -4,8 +4,8 @@
  */
 
 /**
- * Returns the options that share a hyphen-separated part with `typed`. If there are none, returns
- * the options within edit distance 1.
+ * Returns the options whose names have a hyphen-separated word in common with the mistyped option
+ * `typed`. If there are none, returns the options within edit distance 1.
  */
 export const findSimilarOptions = (typed: string, options: readonly string[]): string[] => {
   const parts = splitOptionName(typed);
@@ -15,7 +15,10 @@ export const findSimilarOptions = (typed: string, options: readonly string[]): s
   return related.length > 0 ? related : options.filter((option) => isMistyped(typed, option));
 };
 
-/** Splits an option name into its parts, without `no`: `--no-page` gives `page`. */
+/**
+ * Splits an option name at its hyphens and drops the `no` prefix. For example, `--no-page` yields
+ * `page`.
+ */
 const splitOptionName = (option: string): string[] =>
   option.split('-').filter((part) => part !== '' && part !== 'no');
 

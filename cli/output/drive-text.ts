@@ -100,7 +100,7 @@ export const formatDriveOutcome = (
       : 'no waits at red',
     ...(outcome.waitedInLine > 0
       ? [
-          `${outcome.waitedInLine} road users queued through more than one red, for up ` +
+          `${outcome.waitedInLine} road users waited through more than one red interval, for up ` +
             `to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
         ]
       : []),

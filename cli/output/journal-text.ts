@@ -66,7 +66,10 @@ const formatLocalEvent = (event: Fact): string | undefined => {
   }
 };
 
-/** Returns a hint for rejection codes whose remedy is not obvious. */
+/**
+ * Returns advice on how to fix a rejected message, for the rejection codes whose remedy is not
+ * obvious.
+ */
 const remedyOf = (code: string | undefined): string =>
   code === 'contractMismatch' ? ' (both nodes must use the same district file)' : '';
 
@@ -82,8 +85,8 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
     case 'error':
       return pc.red(line.message);
     case 'alarm':
-      // Show only acknowledgements, because other journal lines report when an alarm is raised or
-      // cleared.
+      // Show only alarm acknowledgements, because other journal lines already report when an alarm
+      // is raised or cleared.
       if (line.standing !== 'acknowledged') return undefined;
       return pc.cyan(`${line.by} acknowledged ${line.about ?? line.node} (${line.alarm})`);
     default:

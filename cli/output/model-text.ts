@@ -50,7 +50,8 @@ export const formatModelResult = (result: ModelResult): string => {
     const expected = `${count(known.states)} states and ${count(known.transitions)} transitions`;
     sometimes.unshift(pc.yellow(`  expected ${expected}: a machine or the model has changed`));
   }
-  // If there is a counterexample, show it instead of the reachability conditions.
+  // If the model checker found a counterexample, show it instead of the results of the reachability
+  // checks.
   const rest = result.diagram === undefined ? sometimes : ['', result.diagram];
   return [colour(`  ${verdict}: ${figures}`), ...rest].join('\n');
 };

@@ -6,8 +6,8 @@ import { formatJournalLine, formatLogTime } from './journal-text.ts';
 
 /**
  * Creates a function that prints journal lines as text. `isStarting` returns true if this process
- * started the lamp driver. In that case, the first connection failure (`lamps.lost`) is expected
- * and is not printed.
+ * started the lamp driver. In that case, the first failure to connect to the driver (`lamps.lost`)
+ * is expected and is not printed.
  */
 export const createJournalPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
   let isFirst = true;

@@ -20,7 +20,7 @@ export const formatPreemptionCall = (call: CallOutcome): string => {
     `${formatDuration(commitMs)},${when} ${formatOutcome(call)}`;
   if (nodes.length < 2) return line;
   const table = new Table({
-    head: ['node', 'received after', 'gave way after', 'green after'],
+    head: ['node', 'received after', 'conflicting green ended after', 'green after'],
     style: { head: [], border: [] },
   });
   for (const { node, takenMs, gaveMs, litMs } of nodes) {
@@ -72,8 +72,8 @@ export const formatLocalCall = (
 };
 
 /**
- * Returns the note that a `--local` preemption at a shared intersection needs consensus, because
- * other nodes must end their conflicting greens.
+ * Returns a note for `--local` preemption at a shared intersection. Such a call needs consensus,
+ * because other nodes must end their conflicting greens.
  */
 const formatSharedNote = ({ intersections }: District, intersection: string): string => {
   const found = intersections.find(({ id }) => id === intersection);

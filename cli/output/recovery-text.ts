@@ -22,7 +22,7 @@ export const formatRecoveryResult = (
   const next = result.recovered
     ? `Created cluster ${result.recovered.group} with ${node} as its ` +
       `only voter. Start ${node}, then the other nodes.`
-    : 'Nothing was changed. Use --yes to start generation ' +
-      `${generation + 1} with ${node} as its only voter.`;
+    : 'Nothing was changed. Use --yes to create a new cluster ' +
+      `(generation ${generation + 1}) with ${node} as its only voter.`;
   return [...contents, next].join('\n');
 };

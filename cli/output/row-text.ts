@@ -10,8 +10,8 @@ const formatTimestamp = (time: Date): string =>
     .replace(/(\.000)?Z$/, '');
 
 /**
- * Formats a number with nine significant digits. This preserves 32-bit floats, which Oregon DOT's
- * performance measure tables use.
+ * Formats a number with nine significant digits. This is enough for 32-bit floats, the type used in
+ * the performance measure tables of the Oregon Department of Transportation.
  */
 const formatNumber = (value: number): string => `${Number(value.toPrecision(9))}`;
 

@@ -42,8 +42,8 @@ export const formatSplit = (summary: ReturnType<typeof summariseSplit>, output: 
   return [
     `${table}`,
     ...(hidden > 0 ? [`and ${hidden} more`] : []),
-    `${Math.round(100 * lostCoupling)} % of the coupling between ` +
-      'neighbouring intersections crosses district borders',
+    `${Math.round(100 * lostCoupling)} % of the total coupling index (the benefit of ` +
+      'coordinating neighbouring signals) is on links that cross district borders',
     `${city}: ${districts.length} districts of ${range} intersections, written to ${output}\n`,
   ].join('\n');
 };

@@ -31,8 +31,8 @@ export const formatStatusLines = (
 ];
 
 /**
- * Formats one table of nodes per cluster. The "no nodes found" message is omitted if messages were
- * rejected, because the rejection warnings are more specific.
+ * Formats one table of nodes per cluster. If incoming messages were rejected, the text "no nodes
+ * found" is omitted, because the warnings about those messages are more specific.
  */
 const formatClusterTables = (
   { nodes, groups }: DistrictStatus,

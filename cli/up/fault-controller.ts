@@ -75,7 +75,7 @@ export class FaultController {
     this.#sendAll();
   }
 
-  /** Updates the active faults and returns the messages for the journal. */
+  /** Updates the set of active faults, and returns log messages that describe the change. */
   #apply(action: NetworkAction): string[] {
     switch (action.kind) {
       case 'cut':

@@ -1,7 +1,7 @@
 /**
- * The actions that the web UI can perform on the district of `greenwave up`: sending POSIX signals
- * to node processes, injecting network faults, and issuing operator commands. The lamp driver
- * process cannot be targeted, because it is the last line of defence for lamp safety.
+ * The actions that the web UI can perform on a district run by `greenwave up`: sending POSIX
+ * signals to node processes, injecting network faults, and issuing operator commands. No action can
+ * affect the lamp driver process, because that process enforces lamp safety.
  */
 import type { ChildProcess } from 'node:child_process';
 import type { Stop } from '../../protocol/cluster/route.ts';

@@ -1,7 +1,7 @@
 /**
- * Simulates traffic for a live district by running the queue model in real time, on the monotonic
- * clock. Vehicles obey the lamp states that the lamp driver reports. Nodes read the simulated
- * sensors from a socket, as they would read real sensors.
+ * Simulates traffic for a live district by running the built-in queue-based traffic model in real
+ * time, on the monotonic clock. Vehicles obey the lamp states that the lamp driver reports. Nodes
+ * read the simulated sensors from a socket, as they would read real sensors.
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';

@@ -45,7 +45,8 @@ export interface RestartPolicyOptions {
 }
 
 /**
- * The host's random source, clock and timers. A pending restart does not keep this process alive.
+ * The real random number generator, clock and timers. A pending restart timer does not keep this
+ * process alive.
  */
 export const hostTimers: Pick<RestartPolicyOptions, 'random' | 'now' | 'later'> = {
   random: Math.random,

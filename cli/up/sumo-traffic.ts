@@ -169,7 +169,8 @@ export class SumoTraffic implements TrafficSource {
   }
 
   /**
-   * Steps SUMO in real time. Each step uses the lamp states at its midpoint, as in `drive-run.ts`.
+   * Advances SUMO in real time. Each simulation step uses the lamp states at the midpoint of that
+   * step, as in `drive-run.ts`.
    */
   async #drive(simulation: RunningScenario): Promise<void> {
     const stepMs = simulation.stepS * 1000;

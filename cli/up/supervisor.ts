@@ -45,8 +45,8 @@ const NODE_STOP_TIMEOUT_MS = 4000;
 const LAMPS_STOP_GRACE_MS = 15_000;
 
 /**
- * Maximum number of nodes that start concurrently with the lamp driver. With more, the CPU load
- * would make the driver miss its deadlines.
+ * Maximum number of nodes that start concurrently with the lamp driver. Starting more would raise
+ * the CPU load enough for the driver to miss its deadlines.
  */
 const EARLY_NODES_MAX = 3 * availableParallelism();
 
@@ -212,8 +212,8 @@ export class Supervisor {
     this.#display(line);
     this.#traffic?.handleJournalLine(line);
     this.#network.handleJournalLine(line);
-    // Node processes load in parallel with the lamp driver, but wait until it is ready before they
-    // start. Otherwise they would report a lost connection to the driver.
+    // Node processes load their code in parallel with the lamp driver, but start only once the
+    // driver is ready. Otherwise they would report a lost connection to the driver.
     if (line.kind === 'lamps' && !this.#hasLamps) {
       this.#hasLamps = true;
       this.#traffic?.begin();

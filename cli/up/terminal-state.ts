@@ -1,7 +1,7 @@
 /**
  * The state behind the terminal view of `greenwave up`: the district's current state, and the
  * counters and safety violations for the summary. The state is computed by the same reducer as in
- * the web UI (`journal-model/`).
+ * the web UI (`visualizer/model/apply-line.ts`).
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -53,8 +53,9 @@ export interface TrafficSummary {
 export class TerminalState {
   readonly district: District;
   /**
-   * The most recent `traffic` journal line. It is stored separately because `DistrictView` has
-   * traffic statistics only if the journal includes road geometry, and SUMO runs do not record any.
+   * The most recent `traffic` journal line. It is stored separately because the district model
+   * keeps traffic statistics only if the journal includes road geometry, which SUMO runs do not
+   * record.
    */
   traffic: TrafficRecord | undefined;
   readonly #view: DistrictView;

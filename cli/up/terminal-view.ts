@@ -95,8 +95,8 @@ const createLiveView = (state: TerminalState): TerminalView => {
   let loading: Promise<void> | undefined;
   /** Imports `log-update` on first use, because the import takes as long as starting a node. */
   const load = async () => {
-    // Without `showCursor`, `log-update` would hide and show the cursor itself, using blocking
-    // writes to the terminal.
+    // Set `showCursor`. Otherwise the `log-update` library would hide and show the cursor itself,
+    // using blocking writes to the terminal.
     draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
     redraw();
   };
@@ -134,7 +134,7 @@ const createLiveView = (state: TerminalState): TerminalView => {
   };
 };
 
-/** Routine events that are not printed as individual lines. */
+/** Routine event types, which the terminal output omits. */
 const HIDDEN_EVENTS = new Set([
   'phases.changed',
   'membership.joined',
@@ -163,7 +163,7 @@ const createLineFormatter = () => {
 
 const formatConvergence = ({ nodes }: TerminalState): string => {
   const up = nodes.filter(isRunning);
-  return `${up.length} nodes share one view, leader ${up[0]?.leader}, term ${up[0]?.term}`;
+  return `${up.length} nodes agree on the membership, leader ${up[0]?.leader}, term ${up[0]?.term}`;
 };
 
 const formatNodeTable = (state: TerminalState): string => {
@@ -235,7 +235,7 @@ const formatSummary = (summary: RunSummary): string => {
           ].join('\n'),
         );
   return [
-    `${nodes} nodes for ${seconds} s: largest view ${largestView}, last leader ` +
+    `${nodes} nodes ran for ${seconds} s: at most ${largestView} members, last leader ` +
       `${leader ?? 'none'} in term ${term}, ${leaderChanges} leader changes, ` +
       `${commit} commands committed, ${lampLines} lamp changes, ` +
       `${summary.refused} messages rejected, ${summary.errors} errors.`,

@@ -48,7 +48,8 @@ export const PATTERN_CHANGE = 131;
 export const CYCLE_LENGTH_CHANGE = 132;
 export const OFFSET_CHANGE = 133;
 /**
- * Split change of phase 1. Phases 2 to 16 use the next 15 codes, and phases 17 to 32 start at 203.
+ * Event code for a change of the split of phase 1. Phases 2 to 16 use the next 15 codes, and the
+ * codes for phases 17 to 32 start at 203.
  */
 export const SPLIT_CHANGE_FIRST = 134;
 export const SPLIT_CHANGE_17 = 203;

@@ -38,8 +38,8 @@ export const builtInMachineSource = (subject: TestableMachine, output: string): 
 });
 
 /**
- * Default event domain for a machine whose module exports none: no input, and the default examples
- * for each event type that the machine accepts.
+ * The default test inputs for a machine whose module exports none: no machine input, and the
+ * default example events for each event type that the machine accepts.
  */
 const DEFAULT_EVENT_DOMAIN: EventDomain = { starts: { 'a machine': undefined } };
 

@@ -51,8 +51,8 @@ export class History {
   #messages: Buffer[] = [];
   #messageBytes = 0;
   /**
-   * The number of dropped messages that are still at the front of the array. `#start` is the
-   * absolute index of the array's first element, counted over all messages ever received.
+   * The number of evicted messages that have not yet been removed from the front of the array.
+   * `#start` is the index of the array's first element among all messages ever received.
    */
   #dropped = 0;
   #start = 0;
@@ -100,7 +100,7 @@ export class History {
     const copy = Buffer.from(bytes);
     const existing = this.#actors.get(id);
     if (type === '@xstate.actor') {
-      // Delete any previous entry, so that a restarted actor moves to the end of the order.
+      // Delete any previous entry, so that a restarted actor is listed last.
       this.#delete(id);
       this.#set(id, { node, definition: copy, snapshot: undefined });
     } else if (type === '@xstate.snapshot' && existing)

@@ -20,7 +20,10 @@ export class Viewer {
   readonly #onDropped: (count: number) => void;
   #initialParts: Part[] = [];
   #initialIndex = 0;
-  /** The end position of the history when the current replay of definitions started. */
+  /**
+   * The position of the end of the message history at the time when the server last started to send
+   * the actor definitions to this viewer.
+   */
   #replayStart = 0;
   #position = 0;
   #isWaiting = false;
@@ -34,8 +37,8 @@ export class Viewer {
   }
 
   /**
-   * Sends messages until the history is exhausted or the send buffer is full. Call it when the
-   * history grows.
+   * Sends buffered messages to the viewer until it is up to date or its send buffer is full. Call
+   * this whenever a new message is stored.
    */
   pump(): void {
     if (this.#isWaiting || this.#socket.readyState !== WebSocket.OPEN) return;
@@ -67,7 +70,7 @@ export class Viewer {
       const bytes = this.#nextInitialPart();
       if (bytes) return bytes;
       this.#position = this.#history.first;
-      // Restart the replay if messages newer than the definitions were dropped while the
+      // Start again if messages that this viewer still needs were evicted while the actor
       // definitions were being sent.
       if (this.#position > this.#replayStart)
         return this.#restart(this.#position - this.#replayStart);

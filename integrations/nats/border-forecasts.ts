@@ -33,7 +33,10 @@ const { intersection, streets } = messages['arrivals.forecast'].payload.properti
 const borderForecastSchema = Type.Object({
   /** Unix time at which the forecast was sent. */
   atMs: Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
-  /** `intersection` and `streets` have the same meaning as in `arrivals.forecast`. */
+  /**
+   * The fields `intersection` and `streets` have the same meaning as in the `arrivals.forecast`
+   * event.
+   */
   intersection,
   streets,
 });
@@ -45,11 +48,11 @@ interface Neighbour {
   readonly leaving: Set<string>;
   /** Streets from the neighbouring district to this district. */
   readonly arriving: Set<string>;
-  /** Intersections of the neighbouring district at which the arriving streets start. */
+  /** The intersections in the neighbouring district from which streets lead into this district. */
   readonly origins: Set<string>;
   /**
-   * Local intersections whose last exported forecast contained vehicles. Each such forecast must be
-   * cancelled later.
+   * The local intersections whose latest forecast to a neighbouring district announced vehicles.
+   * Each such forecast must be withdrawn later.
    */
   readonly open: Set<string>;
   /** Rate limiter state: the current second, and the number of messages received in that second. */

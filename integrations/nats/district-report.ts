@@ -15,7 +15,10 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type CityEvent, type DistrictMap, SUMMARY_ALARMS_MAX, type Summary } from './messages.ts';
 
-/** The publishing district and gateway, and the time on the gateway's clock. */
+/**
+ * Identifies the district and gateway that publish a message, and holds the current time on the
+ * gateway's clock.
+ */
 export interface ReportHeader {
   readonly district: string;
   readonly gateway: string;
@@ -73,8 +76,8 @@ export const buildSummary = (
 };
 
 /**
- * Returns a key for detecting summary changes. It excludes timestamps, the commit index and the
- * gateway name.
+ * Returns a key for detecting changes in the district's status summary. The key ignores timestamps,
+ * the commit index and the gateway name.
  */
 export const summaryChangeKey = ({
   atMs: _,

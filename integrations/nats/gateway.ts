@@ -20,12 +20,16 @@ import {
 import type { CityEvent, DistrictMap, Summary } from './messages.ts';
 import { outboxMachine } from './outbox.ts';
 
-/** Intervals for publishing the summary, polling for changes and publishing the map. */
+/**
+ * The intervals at which the gateway publishes the status summary, polls for changes and publishes
+ * the street map.
+ */
 const SUMMARY_INTERVAL_MS = 10_000;
 const POLL_INTERVAL_MS = 1_000;
 const MAP_INTERVAL_MS = 60_000;
 /**
- * A pause in monitoring of at least this length is reported, because an alarm may have been missed.
+ * If no gateway monitors the district for at least this long, the gap is reported, because an alarm
+ * may have been missed.
  */
 const MONITORING_GAP_MS = 3 * SUMMARY_INTERVAL_MS;
 /** Delay before retrying after the server did not respond. */
@@ -39,13 +43,13 @@ export interface StorageEngine {
    */
   readonly keep: (event: CityEvent, done: (isStored: boolean) => void) => void;
   /**
-   * Replaces the stored summary or map. Failures are harmless, because both are republished
-   * periodically.
+   * Replaces the stored status summary or street map of the district. A failed write is harmless,
+   * because both are republished periodically.
    */
   readonly replace: (message: Summary | DistrictMap) => void;
   /**
-   * Fetches the latest summary from any gateway. Calls `done` with null if there is none, and with
-   * undefined if the server did not respond.
+   * Fetches the district's latest status summary, whichever gateway published it. Calls `done` with
+   * null if there is none, and with undefined if the server did not respond.
    */
   readonly lastSummary: (done: (summary: Summary | null | undefined) => void) => void;
 }
@@ -62,13 +66,13 @@ interface GatewayOptions {
   readonly district: District;
   readonly engine: StorageEngine;
   readonly clock: GatewayClock;
-  /** The name of this gateway, unique for each run. */
+  /** The name of this gateway, which is unique to each start of the process. */
   readonly gateway: string;
   /** Called for each event when it is queued for publishing. */
   readonly onEvent?: (event: CityEvent) => void;
 }
 
-/** The state of an observer's replica. */
+/** The observer's copy of the replicated state. */
 export interface ReplicaStatus {
   readonly state: State;
   readonly leader?: string | null;
@@ -76,7 +80,10 @@ export interface ReplicaStatus {
   readonly commit: number;
 }
 
-/** True if events may have gone unpublished between this summary and the start of the gateway. */
+/**
+ * True if some events may never have been published between the given status summary and the start
+ * of this gateway.
+ */
 const mayHaveMissedEvents = (
   { commit, atMs, toldMs: publishedUntilMs }: Summary,
   start: Pick<Summary, 'commit' | 'atMs'>,
@@ -112,7 +119,8 @@ export class Gateway {
     this.#outbox.on('outbox.lost', ({ events }) => {
       const { gateway, atMs } = this.#header();
       const id = `lost ${gateway} ${atMs}`;
-      // Defer the write: the outbox is still processing the event that caused the overflow.
+      // Defer this call, because the outgoing queue is still processing the event that made it
+      // overflow.
       clock.setTimeout(
         () => this.#enqueue({ id, kind: 'unwatched', text: `${events} events were lost` }),
         0,
@@ -121,7 +129,10 @@ export class Gateway {
     this.#outbox.start();
   }
 
-  /** Receives every event on the observer's bus, starting before the district is discovered. */
+  /**
+   * Handles each event on the event bus of the gateway's observer. Events may arrive before the
+   * district has been discovered.
+   */
   record = (event: (Emitted | InboundMessage) & { at: number }): void => {
     switch (event.type) {
       case 'genesis.formed':
@@ -160,8 +171,9 @@ export class Gateway {
   }
 
   /**
-   * Starts publishing, after reporting any monitoring gap since the last stored summary. No gap is
-   * reported if another running gateway publishes all events up to this gateway's start time.
+   * Starts publishing. If the district has been unmonitored since the last stored status summary,
+   * that gap is reported first. There is no gap if a second gateway is running and publishes all
+   * events from before this gateway started.
    */
   #startPublishing(start: Pick<Summary, 'commit' | 'atMs'>, before?: Summary): void {
     if (this.#isClosed) return;
@@ -195,8 +207,8 @@ export class Gateway {
   }
 
   /**
-   * Reports a gap if entries up to `index` were skipped. An observer that has fallen behind may
-   * receive a snapshot and never see the entries before it.
+   * Reports a monitoring gap if the gateway missed log entries up to `index`. This happens when a
+   * lagging observer catches up from a snapshot instead of the log.
    */
   #reportSkippedEntries(index: number): void {
     const { index: last, atMs: sinceMs } = this.#lastEntry;

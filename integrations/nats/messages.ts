@@ -1,7 +1,7 @@
 /**
- * Schemas of the messages that a district publishes to the control centre. A summary contains only
- * counts and exceptions, so that it stays small in a large district. Any intersection that it does
- * not list is in normal operation.
+ * Schemas of the messages that a district publishes to the control centre. A status summary
+ * contains only counts and the intersections in an abnormal state, so that it stays small in a
+ * large district. Any intersection that it does not list is in normal operation.
  */
 import { alarmSchema } from '../../protocol/alarms.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
@@ -10,11 +10,13 @@ import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
 /**
- * Maximum number of events in a log chunk: about 300 kB, against the server's payload limit of 1
- * MB.
+ * Maximum number of events in a log chunk. A full chunk is about 300 kB, well below the NATS
+ * server's payload limit of 1 MB.
  */
 export const CHUNK_ROWS_MAX = 20_000;
-/** Maximum number of alarms listed in a summary. Further alarms are only counted. */
+/**
+ * Maximum number of alarms listed in a district's status summary. Further alarms are only counted.
+ */
 export const SUMMARY_ALARMS_MAX = 100;
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
@@ -39,14 +41,14 @@ export const summarySchema = Type.Object({
   leader: Type.Optional(idSchema),
   term: count,
   commit: count,
-  /** The server has stored all events that this gateway observed up to this time. */
+  /** The NATS server has stored every event that this gateway observed before this timestamp. */
   toldMs: timestamp,
   /** Number of member nodes (`nodes`), and how many of them are reachable (`present`). */
   nodes: count,
   present: count,
   intersections: count,
   plan: Type.Optional(Type.Object({ id: idSchema, cycleS: Type.Number() })),
-  /** Intersections that are not running their normal stages, grouped by state. */
+  /** The intersections that are not in normal operation, grouped by state. */
   unserved: ids,
   latched: ids,
   flashing: ids,
@@ -108,8 +110,8 @@ export type CityEvent = Static<typeof eventSchema>;
 
 /**
  * A chunk of an intersection's high-resolution event log: all events from `fromMs` (inclusive) to
- * `untilMs` (exclusive). A chunk normally starts where the previous chunk ended. If the cabinet
- * deleted events before they were forwarded, `lostMs` is the length of the gap.
+ * `untilMs` (exclusive). A chunk normally starts where the previous chunk ended. If events were
+ * deleted from the local log before they could be forwarded, `lostMs` is the length of the gap.
  */
 export const logChunkSchema = Type.Object({
   ...headerFields,

@@ -42,7 +42,10 @@ export const signedOrderSchema = Type.Object({
   lifetimeMs: Type.Integer({ minimum: 1, maximum: LIFETIME_MS_MAX }),
   command: Type.Unsafe<RemoteCommand>(Type.Union([commandSchema, acknowledgementSchema])),
   proof: Type.Optional(Type.String({ maxLength: 100 })),
-  /** The grant that specifies the signing key's permissions, if the key has limited permissions. */
+  /**
+   * The signed statement of the signing key's permissions. Present only if those permissions are
+   * limited.
+   */
   grant: Type.Optional(Type.String({ maxLength: 10_000 })),
 });
 export type SignedOrder = Static<typeof signedOrderSchema>;
@@ -101,8 +104,8 @@ export class OrderAuthoriser {
   }
 
   /**
-   * Returns the reason why this gateway rejects all signed or all unsigned commands, or undefined
-   * if it accepts them.
+   * Checks whether this gateway accepts signed or unsigned commands at all, whichever the caller
+   * specifies. Returns the reason for rejecting them, or undefined if they are accepted.
    */
   findObjection(isSigned: boolean): string | undefined {
     const { keys, acceptsUnsignedOrders, district } = this.#options;

@@ -61,7 +61,7 @@ export const outboxMachine = setup({
     reportLoss: emit({ type: 'outbox.lost', events: OVERFLOW_DROP_COUNT }),
     write: emit(({ context: { waiting } }): OutboxRequest => {
       const [first] = waiting;
-      if (!first) throw new Error('cannot write from an empty outbox');
+      if (!first) throw new Error('a write was requested, but the event queue is empty');
       return { type: 'engine.write', ...first };
     }),
   },
@@ -79,8 +79,8 @@ export const outboxMachine = setup({
       on: {
         'engine.kept': [
           { guard: 'isFirst', target: 'next' },
-          // The event that was just stored was dropped from the queue during the write, so continue
-          // with the current head of the queue.
+          // The queue overflowed during the write and has already dropped the stored event, so
+          // continue with the current head of the queue.
           { target: 'writing', reenter: true },
         ],
         'engine.failed': 'pausing',

@@ -20,7 +20,7 @@ export const EVENT_BATCH_MAX = 2_000;
 const EVENTS_MAX = 10_000;
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
-/** A gateway name or a random identifier. */
+/** Schema of a short identifier, such as a gateway name or a random request id. */
 export const tokenSchema = Type.String({ minLength: 1, maxLength: 64 });
 
 export const querySchema = Type.Object({
@@ -45,8 +45,8 @@ export const querySchema = Type.Object({
   ]),
   after: Type.Optional(count),
   /**
-   * Set in a `gateway` query if the client intends to send operator commands. Specifies whether the
-   * client can sign them.
+   * Present in a `gateway` query only if the client intends to send operator commands. It states
+   * whether the client can sign those commands.
    */
   orders: Type.Optional(Type.Enum(['signed', 'unsigned'])),
 });
@@ -61,7 +61,7 @@ export type RelayedMessage = Extract<Message, { type: (typeof RELAYED_TYPES)[num
   readonly from: string;
   readonly group: string;
   readonly incarnation: number;
-  /** Time since the gateway received the message. */
+  /** Time since the gateway received this message from the node, in milliseconds. */
   readonly agoMs: number;
 };
 
@@ -122,7 +122,7 @@ export type GatewayResponses = {
     : never;
 };
 
-/** Validator for the error response, which can replace any other response. */
+/** Validator for the error response, which the gateway may send in reply to any query. */
 export const errorResponseCheck = schemaCheck(
   Type.Object({
     refusal: Type.String({ maxLength: 100_000 }),

@@ -17,14 +17,17 @@ export const toSubjectToken = (name: string): string =>
     })
     .join('');
 
-/** Returns the subjects of one district, given its token. Pass `*` to match all districts. */
+/**
+ * Returns the NATS subjects of one district, given its name escaped as a subject token. Pass `*` to
+ * match all districts.
+ */
 export const subjectsOf = (district: string) => {
   const subject = (suffix: string) => `${ROOT}.${district}.${suffix}`;
   return {
     all: subject('>'),
     /** The district's status, published every ten seconds and on every change. */
     summary: subject('summary'),
-    /** The positions of the district's intersections and streets. */
+    /** Subject for the district's map: the positions of its intersections and streets. */
     map: subject('map'),
     /** The district's events, with one subject per event. */
     events: subject('event.>'),
@@ -32,9 +35,11 @@ export const subjectsOf = (district: string) => {
     /** The high-resolution event logs, with one subject per intersection. */
     logs: subject('log.>'),
     log: (intersection: string) => subject(`log.${toSubjectToken(intersection)}`),
-    /** Messages between the districts of a corridor. */
+    /**
+     * Subject for the messages between districts that coordinate their signals along a corridor.
+     */
     corridor: (name: string) => subject(`corridor.${toSubjectToken(name)}`),
-    /** Forecasts of vehicles travelling from this district to another. */
+    /** Subject for the forecasts of vehicles that travel from this district to another. */
     platoons: (to: string) => subject(`platoon.${toSubjectToken(to)}`),
     /** Operator queries (`ask`) and commands (`order`), using request-reply. */
     ask: subject('ask'),
@@ -47,8 +52,9 @@ export const subjectsOf = (district: string) => {
 };
 
 /**
- * Returns the stream names on a district's server. `past` buffers events and logs for the control
- * centre, and `last` holds the latest summary and map.
+ * Returns the names of the two JetStream streams on a district's server. The stream `past` buffers
+ * events and logs for the control centre. The stream `last` holds the latest status summary and
+ * street map.
  */
 export const streamsOf = (district: string) => ({
   past: `greenwave-${toSubjectToken(district)}`,

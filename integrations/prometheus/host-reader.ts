@@ -93,8 +93,8 @@ export class HostReader {
   }
 
   /**
-   * Requests the driver's PID before its status. A driver from an older release logs an error for a
-   * status request, so each such process receives the request only once.
+   * Queries a lamp driver's PID and then its status. Older releases log an error for each status
+   * request, so their PIDs are remembered and the request is not repeated.
    */
   async #readDriver(id: string): Promise<Reading<LampsStatus>> {
     const path = cabinetSocket(this.#district, id);
@@ -131,8 +131,8 @@ type LineHandler<T> = (
 ) => void;
 
 /**
- * Connects to a Unix socket, and passes each received line to `onLine` until the callback ends the
- * exchange. Resolves with undefined on a timeout or connection failure.
+ * Connects to a Unix socket, and passes each received line to `onLine` until that callback signals
+ * completion. Resolves with undefined on a timeout or connection failure.
  */
 const exchange = <T>(
   path: string,

@@ -71,7 +71,7 @@ export const findApproachLanes = (
 
 /**
  * Returns a function that traces a lane upstream, preferring straight connections. The trace ends
- * at another stop line, or at a merge where only one of several branches could be monitored.
+ * at the previous stop line or at a merge, because it could follow only one of the merging lanes.
  */
 const createUpstreamTracer = (network: SumoNetwork): ((lane: SumoLane) => ApproachSegment[]) => {
   const { edges, connections } = network;

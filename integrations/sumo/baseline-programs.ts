@@ -16,15 +16,15 @@ export type BaselineControl = (typeof BASELINE_CONTROLS)[number];
 const MIN_DURATION_S = 5;
 const MAX_DURATION_S = 50;
 
-/** The baseline control mode and its change intervals. */
+/** The control mode of a benchmark baseline, with its amber and red clearance times. */
 export interface BaselineTiming {
   readonly control: BaselineControl;
   /** Duration of every amber. Default: the value in the network. */
   readonly amberS?: number | undefined;
   /**
-   * Red clearance to insert between an amber and the next green if the network has none. The time
-   * is subtracted from that green, because programs stay coordinated only if their cycle length is
-   * unchanged.
+   * The red clearance to insert between an amber and the next green if the network has none. The
+   * next green is shortened by this time, so that the cycle length is unchanged and the signals
+   * stay coordinated.
    */
   readonly redClearanceS?: number;
 }

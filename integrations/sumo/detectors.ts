@@ -18,7 +18,7 @@ export interface LoopSite {
   /** Length of the detection zone, starting at `positionM`. Undefined for a point detector. */
   readonly lengthM?: number;
   readonly distanceM: number;
-  /** The approach lanes that vehicles reach from this loop. `groups` lists their signal groups. */
+  /** The approach lanes downstream of this loop. `groups` lists their signal groups. */
   readonly lanes: string[];
   readonly groups: string[];
 }
@@ -44,8 +44,8 @@ export interface AreaSite {
 /** Setback of the stop-line loop, which puts the loop under the first queued vehicle. */
 const STOP_LINE_SETBACK_M = 2;
 /**
- * Length of the zone that replaces the loop on bicycle lanes. Bicycles are short and stop at
- * varying positions.
+ * Length of the detection zone on bicycle lanes. It is used instead of a point detector, because
+ * bicycles are short and stop at varying positions.
  */
 const BICYCLE_ZONE_M = 10;
 /**
@@ -55,8 +55,8 @@ const BICYCLE_ZONE_M = 10;
  */
 const ADVANCE_TRAVEL_S = 5;
 /**
- * An advance loop is placed downstream of a merge if the merge is more than this travel time from
- * the stop line.
+ * If lanes merge more than this travel time upstream of the stop line, the advance loop is placed
+ * downstream of the merge.
  */
 const MERGE_TRAVEL_S_MIN = 2;
 /**
@@ -119,9 +119,9 @@ export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => 
 };
 
 /**
- * Returns the largest setback at which all vehicles of a lane still pass its advance loop. The loop
- * must be downstream of the zone where SUMO inserts vehicles, and of any merge that is far enough
- * from the stop line.
+ * Returns the largest distance from the stop line at which an advance loop still detects every
+ * vehicle on a lane. The loop must be downstream of the zone where SUMO inserts vehicles. It must
+ * also be downstream of any merge, unless the merge is close to the stop line.
  */
 const computeAdvanceSetbackM = ({ speedMps, stretches }: ApproachLane): number => {
   const startOf = ({ endM, lane }: ApproachSegment) => endM + lane.lengthM;

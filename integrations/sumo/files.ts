@@ -36,7 +36,10 @@ export const streamNetworkText = (
   charactersMax = NETWORK_CHARACTERS_MAX,
 ): AsyncIterable<string> => streamChunks(file, charactersMax);
 
-/** True if a file may contain one of these ASCII strings. This scan is much faster than parsing. */
+/**
+ * True if a file may contain one of the given ASCII strings. Scanning the raw bytes is much faster
+ * than parsing the XML.
+ */
 export const mayContainAny = async (file: string, texts: readonly string[]): Promise<boolean> => {
   const overlap = Math.max(...texts.map(({ length }) => length)) - 1;
   let tail = Buffer.alloc(0);

@@ -16,9 +16,7 @@ import { edge, person } from './traci/variables.ts';
 export interface PedestrianSensor {
   /** Returns the TraCI commands to send before the first step. */
   begin(): readonly Command<unknown>[];
-  /**
-   * Returns the TraCI commands to send before the next step. Each command is returned only once.
-   */
+  /** Returns and clears the TraCI commands that are queued for the next simulation step. */
   next(): readonly Command<unknown>[];
   /** Returns the pedestrians who are waiting after a step. */
   observe(observations: Observations): WaitingPedestrian[];

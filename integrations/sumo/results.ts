@@ -39,8 +39,8 @@ export class Results {
     const results = new Results(folder, scenario);
     const prefix = optionOf(scenario.values, 'prefix') ?? '';
     await mkdir(join(folder, dirname(`${prefix}-`)), { recursive: true });
-    // SUMO replaces `TIME` in the prefix with its start time, so such paths cannot be tested in
-    // advance.
+    // SUMO replaces `TIME` in `output-prefix` with its start time, so such output paths cannot be
+    // checked in advance.
     if (!prefix.includes('TIME')) {
       for (const option of ['trips', 'statistics'] as const)
         await results.#write(option, prefix, []);
@@ -66,7 +66,7 @@ export class Results {
       // Enables emission output for every vehicle, using SUMO's model for its class (HBEFA3).
       '--device.emissions.probability',
       '1',
-      // SUMO 1.24 and later also support tabular output formats.
+      // Force XML output, because in SUMO 1.24 and later a scenario can select a tabular format.
       ...(this.#scenario.values.has('output.format') ? ['--output.format', 'xml'] : []),
       ...(isCoarse ? ['--precision', `${PRECISION_MIN}`] : []),
     ];
@@ -103,7 +103,8 @@ export class Results {
   }
 
   /**
-   * Writes one of the scenario's outputs. Consumes all of `text` even if the output is disabled.
+   * Writes one of the output files that the scenario specifies. `text` is always read to the end,
+   * even if that output is disabled.
    */
   async #write(
     option: 'trips' | 'statistics',
@@ -149,7 +150,10 @@ async function* streamWholeElements(file: string): AsyncGenerator<string> {
   yield rest;
 }
 
-/** The line prefix of the opening and closing tags of the root element's children. */
+/**
+ * The text that precedes the opening or closing tag of a direct child of the XML root element: a
+ * line break, indentation and `<`.
+ */
 const CHILD_TAG_PREFIX = '\n    <';
 
 /** Removes the trips and emission data that the scenario's own options did not request. */

@@ -123,7 +123,8 @@ const assertOptionsInScope = (scope: FileScope, values: SumoConfig['values']): v
 const INCLUDE_DEPTH_MAX = 16;
 
 /**
- * A section of an additional file: its programs up to the next `<include>`, and the included file.
+ * One section of a SUMO additional file: the signal programs before an `<include>` element, and the
+ * file that the element includes.
  */
 type FileSection = { readonly programs: SumoProgram[]; readonly included?: string };
 
@@ -153,7 +154,10 @@ const checkRoutes = async (file: string, scope: FileScope, depth = 0): Promise<v
   }
 };
 
-/** A route file that contains none of these strings has no device output files and no includes. */
+/**
+ * Every include or device output file in a route file contains one of these strings, so a file
+ * without them need not be parsed.
+ */
 const REFERENCE_MARKERS = ['.file', '<include', '&#', '<!DOCTYPE'];
 
 const parseSections = async (

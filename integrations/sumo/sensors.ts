@@ -1,8 +1,7 @@
 /**
- * Produces sensor readings from SUMO: subscribes to the variables that the selected sensor type
- * (sensing level) needs, and converts them after each step. Variables that real sensors of that
- * type could not measure are not requested. The `vehicles` type includes each vehicle's next turn,
- * as connected vehicles would report it.
+ * Produces sensor readings from SUMO. It subscribes to the TraCI variables that real sensors of the
+ * selected type could measure, and converts their values after each simulation step. The sensor
+ * type `vehicles` also includes each vehicle's next turn, as connected vehicles would report it.
  */
 
 import {
@@ -44,7 +43,8 @@ export interface Sensors {
   /** The additional file that SUMO must load, if any. */
   readonly file?: string;
   /**
-   * Returns the TraCI commands to send before the first step, given the vehicles already running.
+   * Returns the TraCI commands to send before the first simulation step. The argument lists the
+   * vehicles that are already in the network.
    */
   begin(vehicles: readonly string[]): readonly Command<unknown>[];
   /** Returns the readings of every intersection after a step. */
@@ -54,13 +54,14 @@ export interface Sensors {
    * Call it after `read`.
    */
   edges?(nowS: number): ReadonlyMap<string, readonly DetectorEdge[]>;
-  /**
-   * Returns the TraCI commands to send before the next step. Each command is returned only once.
-   */
+  /** Returns and clears the TraCI commands that are queued for the next simulation step. */
   next(): readonly Command<unknown>[];
 }
 
-/** Creates the sensors for these intersections. `lights` is not called until SUMO is running. */
+/**
+ * Creates the sensors for the given intersections. The `lights` callback is first called after SUMO
+ * has started.
+ */
 export const createSensors = (
   sensing: Sensing,
   sensedNetwork: SensedNetwork,
@@ -193,8 +194,8 @@ const createVehicleSensors = (
   const junctionsByIntersection = indexJunctions(intersections, network);
   let linksByKey: ReadonlyMap<string, LinkInfo> | undefined;
   /**
-   * The current approach of each vehicle. A vehicle inside a junction keeps the approach that it
-   * came from.
+   * The approach (intersection, signal group and lane) of each vehicle. A vehicle inside a junction
+   * stays assigned to the approach from which it entered.
    */
   let approaches: ReadonlyMap<string, Approaching> = new Map();
   let pendingIds: readonly string[] = [];
@@ -242,7 +243,8 @@ const createVehicleSensors = (
 };
 
 /**
- * Returns a vehicle's approach: its current lane, or the lane that it must change to for this link.
+ * Returns a vehicle's approach to a signalised link. The lane is the vehicle's current lane if that
+ * leads to the link, and otherwise the link's first incoming lane.
  */
 const approachOf = ({ intersection, group, lanes }: LinkInfo, lane: string): Approaching => ({
   intersection,

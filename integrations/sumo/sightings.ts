@@ -11,12 +11,11 @@ import { vehicle } from './traci/variables.ts';
 
 export interface SightingSensor {
   /**
-   * Returns the TraCI commands to send before the first step, given the vehicles already running.
+   * Returns the TraCI commands to send before the first simulation step. The argument lists the
+   * vehicles that are already in the network.
    */
   begin(vehicles: readonly string[]): readonly Command<unknown>[];
-  /**
-   * Returns the TraCI commands to send before the next step. Each command is returned only once.
-   */
+  /** Returns and clears the TraCI commands that are queued for the next simulation step. */
   next(): readonly Command<unknown>[];
   /**
    * Returns each vehicle's next signal and its distance after a simulation step. `departed` lists
@@ -27,12 +26,16 @@ export interface SightingSensor {
 
 const vehicleSubscription = createSubscription(vehicle, ['signalsAhead', 'speedMps']);
 
-/** Creates a sensor that tracks all vehicles. `lights` is not called until SUMO is running. */
+/**
+ * Creates a sensor that tracks all vehicles. The `lights` callback is first called after SUMO has
+ * started.
+ */
 export const createSightingSensor = (
   sensing: Sensing,
   lights: () => readonly MatchedLight[],
 ): SightingSensor => {
-  // The `vehicles` sensor type already subscribes to each vehicle's next traffic lights.
+  // With the sensor type `vehicles`, the TraCI subscription to each vehicle's upcoming traffic
+  // lights already exists.
   const isSubscribed = sensing === 'vehicles';
   let signalsByLink:
     | ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>>

@@ -48,7 +48,8 @@ export interface SumoProgram {
 }
 
 /**
- * Pseudo program type for a WAUT (a program switching schedule) and for its junction assignments.
+ * A placeholder program type for entries that represent a WAUT (SUMO's program switching schedule)
+ * or the assignment of a WAUT to a junction.
  */
 const WAUT_TYPE = 'WAUT';
 
@@ -129,8 +130,9 @@ export const programElements: Readonly<
 
 /**
  * Merges the programs of each traffic light. A later program replaces an earlier one with the same
- * id, and a `<tlLogic>` without phases only changes the offset. A traffic light's last program in
- * the result is active at the begin time, and may have been selected by a WAUT.
+ * id, and a `<tlLogic>` without phases only changes the offset. In the result, the program that is
+ * active when the simulation begins comes last. That program may have been selected by a WAUT
+ * (SUMO's program switching schedule).
  */
 export const mergePrograms = (
   programs: readonly SumoProgram[],

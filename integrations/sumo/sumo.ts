@@ -191,7 +191,10 @@ class SumoProcess {
   }
 }
 
-/** Returns the SUMO options that this client needs. They follow the caller's arguments. */
+/**
+ * Returns the SUMO command-line options that this client needs. They are appended to the caller's
+ * arguments.
+ */
 const buildClientArguments = ({ args, program }: SumoOptions, port: number): string[] => [
   '--remote-port',
   `${port}`,
@@ -202,7 +205,8 @@ const buildClientArguments = ({ args, program }: SumoOptions, port: number): str
   // Without its data directory, SUMO would download the XML schemas, and reject every file when
   // offline.
   ...(args.includes('--xml-validation') ? [] : ['--xml-validation', 'never']),
-  // A scenario that sets `random` would otherwise use a different seed in each run.
+  // Override the scenario's `random` option, which would make SUMO use a different seed in each
+  // run.
   ...(args.includes('--seed') ? ['--random', 'false'] : []),
   // Slow the GUI down, because at full speed a simulated hour passes too quickly to watch.
   ...(program === 'sumo-gui' ? ['--start', '--quit-on-end', '--delay', GUI_DELAY_MS] : []),

@@ -12,8 +12,8 @@ export const ATTRIBUTES_MAX = 256;
 /** Maximum length of one value, such as the shape of a coastline or the lane list of a junction. */
 export const VALUE_CHARACTERS_MAX = 2 * 1024 ** 2;
 /**
- * Raises the buffer limit of `sax`, which its types do not declare, so that our own limit is
- * reached first.
+ * Raises the buffer limit of the `sax` parser, so that Greenwave's own length limit is reached
+ * first. The type definitions of `sax` do not declare this setting.
  */
 Object.assign(sax, { MAX_BUFFER_LENGTH: 2 * VALUE_CHARACTERS_MAX });
 
@@ -29,7 +29,7 @@ export interface XmlHandler {
   ) => void;
   /** Called at each closing tag, with the text directly inside the element. */
   readonly content?: (name: string, text: string) => void;
-  /** Throws the caller's own error type. */
+  /** Reports a parse error by throwing an error type that the caller chooses. */
   readonly fail: (message: string) => never;
 }
 

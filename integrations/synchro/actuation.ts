@@ -28,14 +28,17 @@ export interface ActuatedController extends Controller {
   /** The phases to which the offset is referenced. */
   readonly referencePhases: readonly number[];
   /**
-   * The distance from the stop line to the leading detector, for left-turn and other lanes. In
-   * metres.
+   * The distance from the stop line to the farthest upstream detector, in metres. Left-turn lanes
+   * and other lanes have separate values.
    */
   readonly sensorsM: { readonly left: number; readonly other: number };
 }
 
 const PRETIMED = 0;
-/** Synchro’s default leading detector distance of 50 feet, in metres. */
+/**
+ * Synchro’s default distance from the stop line to the farthest upstream detector: 50 feet,
+ * converted to metres.
+ */
 const DEFAULT_DETECTOR_DISTANCE_M = 15.24;
 
 /**

@@ -31,7 +31,7 @@ export interface Movement {
   readonly node: string;
   readonly heading: Heading;
   readonly turn: Turn;
-  /** The upstream node. `to` is the downstream node. */
+  /** `from` is the upstream Synchro node of the movement, and `to` is the downstream node. */
   readonly from: string;
   readonly to: string;
   /**
@@ -68,7 +68,7 @@ export type Heading = keyof typeof HEADINGS;
 
 const TURNS: Readonly<Record<string, Turn>> = { t: 's', r: 'r', r2: 'r', l: 'l', l2: 'l', u: 't' };
 const COLUMN = /^(nb|sb|eb|wb|ne|nw|se|sw)(t|r2?|l2?|u)$/;
-/** The turns that share the through lane, indexed by the value of `Shared`. */
+/** Maps the value of the UTDF record `Shared` to the turns that share the through lane. */
 const SHARED = ['', 'l', 'r', 'lr'];
 /** A movement has up to four protected phases and up to four permitted phases. */
 const PHASE_SLOTS = [1, 2, 3, 4];

@@ -13,8 +13,8 @@ const POINTS: readonly string[] = COMPASS;
 export interface GreenConflict {
   readonly movements: readonly [Movement, Movement];
   /**
-   * True if one of the two movements is a turn on the circular green of its through movement, and
-   * so must yield by law.
+   * True if one of the two movements is a turn that has no arrow signal and uses the circular green
+   * of the through movement. Such a turn must yield by law.
    */
   readonly isResolvedByYield: boolean;
 }

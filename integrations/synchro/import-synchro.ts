@@ -19,8 +19,8 @@ export interface SynchroImportOptions {
   /** The name of the district. Default: the file name without its extension. */
   readonly name?: string | undefined;
   /**
-   * The id of the only timing plan to import. Default: the first plan, plus every other plan that
-   * is compatible with it.
+   * If set, only the timing plan with this id is imported. By default, the first plan is imported,
+   * together with every plan that is compatible with it.
    */
   readonly plan?: string | undefined;
   /** UTDF files with more timing plans for the same streets. Cannot be combined with `plan`. */

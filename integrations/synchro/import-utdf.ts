@@ -21,13 +21,13 @@ import { buildDistrictPlans, listTimingPlans, type TimingPlan } from './timing-p
 
 export interface UtdfOptions extends DistrictNameOptions {
   /**
-   * The only timing plan to import. Default: the first plan, plus the compatible parts of the other
-   * plans.
+   * If set, only this timing plan is imported. By default, the first plan is imported, together
+   * with the parts of the other plans that are compatible with it.
    */
   readonly plan?: string;
   /**
-   * Timing plans from other files for the same network. `ownId` is the id for this file’s plan if
-   * it has none.
+   * Additional timing plans for the same network, read from other files. If the main file’s plan
+   * has no id, it is given the id `ownId`.
    */
   readonly more?: { readonly ownId: string; readonly plans: readonly TimingPlan[] };
 }
@@ -90,8 +90,9 @@ export const importUtdf = (
 };
 
 /**
- * Returns a warning that the file has other timing plans. They may not be importable in full,
- * because a district has one set of stages and amber times, while each Synchro plan has its own.
+ * Returns a warning that the file contains further timing plans. Those plans may be imported only
+ * in part, because all plans of a district share the same stages and amber times, whereas each
+ * Synchro plan defines its own.
  */
 const warnAboutOtherPlans = ({ plans, plan }: Tables, isPlanSelected: boolean): Warning[] => {
   const others = plans.filter((id) => id !== plan);
@@ -138,8 +139,8 @@ const buildIntersection = (controller: Controller, lamps: ImportedController['la
         'which will be skipped under fixed-time control',
     );
   }
-  // The imported stage sequence begins with the first stage, which may start later than the
-  // controller’s cycle, so shift the offset.
+  // Shift the offset, because the imported program begins at its first stage, which may start later
+  // than the controller’s cycle.
   const offsetS = wrapToCycle(program.offsetS + startS, controller.cycleS);
   return {
     description: {
@@ -154,8 +155,8 @@ const buildIntersection = (controller: Controller, lamps: ImportedController['la
 };
 
 /**
- * Lists the protected vehicle phases that are skipped: the timetable gives their signal group no
- * green when the phase starts.
+ * Lists the protected vehicle phases that the imported program skips, meaning that their signal
+ * group is not green when the phase starts.
  */
 const findSkippedPhases = (
   { greens, cycleS }: Timetable,

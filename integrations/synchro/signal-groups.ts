@@ -82,8 +82,8 @@ const buildVehicleGroup = (
   const minGreenS = longest((phase) => phase.minGreenS);
   const greenS = longest((phase) => phase.splitS - phase.amberS - phase.redClearanceS);
   const hasRecall = (recall: number) => own.some((phase) => phase.recall === recall);
-  // A coordinated phase has maximum recall only because of coordination, so it is imported with
-  // minimum recall.
+  // Import a coordinated phase with minimum recall, because its maximum recall setting is only a
+  // result of coordination.
   const recall =
     hasRecall(RECALL.maximum) && !isCoordinated
       ? 'maximum'
@@ -109,8 +109,8 @@ const buildVehicleGroup = (
 };
 
 /**
- * Builds a pedestrian signal group. The flashing don't walk interval becomes the amber time. The
- * maximum green is the split minus that interval, the vehicle amber and the red clearance.
+ * Builds a pedestrian signal group. Its amber time is the flashing don't walk time. Its maximum
+ * green is the split minus the flashing don't walk, vehicle amber and red clearance times.
  */
 const buildPedestrianGroup = (id: string, phase: Phase): NumberedGroup => {
   const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.flashingDontWalkS;
@@ -127,7 +127,7 @@ const buildPedestrianGroup = (id: string, phase: Phase): NumberedGroup => {
 };
 
 /**
- * The clockwise angle from a movement's approach leg to its exit leg, in eighths of a full circle.
+ * The clockwise angle from a movement's approach leg to its exit leg, in multiples of 45 degrees.
  */
 const EIGHTHS = { s: 4, l: 2, r: 6, t: 0 };
 

@@ -8,8 +8,8 @@ import { type Controller, type Phase, roundToMs, wrapToCycle } from './controlle
 import type { PhasedGroup } from './signal-groups.ts';
 
 /**
- * Concurrent phases that form a stage. `startS` is the latest start time among the phases that
- * begin in this stage.
+ * Concurrent phases that form a stage. The stage starts at `startS`, when the last of its newly
+ * starting phases turns green.
  */
 interface Column {
   readonly stage: Stage;
@@ -21,14 +21,14 @@ export interface Staging {
   readonly stages: Stage[];
   readonly adaptiveStages: Stage[];
   readonly program: Program;
-  /** The start time of the first stage within the program's cycle. */
+  /** The start time of the first stage, measured from the start of the signal cycle. */
   readonly startS: number;
 }
 
 /**
- * Builds the stages and the program. The phases at the same position in each ring form a stage. All
- * other concurrent combinations become stages for adaptive control, like those an actuated
- * controller can run.
+ * Builds the stages and the signal program. Phases that have the same position in their rings form
+ * a stage of the program. Every other combination of compatible phases becomes an extra stage,
+ * which only adaptive control uses.
  */
 export const buildStaging = (controller: Controller, lamps: readonly PhasedGroup[]): Staging => {
   const columns = new Map<string, Column>();
@@ -132,8 +132,8 @@ const computeGreens = (
   const others = phases.filter(({ number }) => permittedBy.includes(number));
   const isWalk = group.kind === 'pedestrian';
   /**
-   * Builds a green interval within a phase. Its amber time is the longer of the signal group's and
-   * the phase's.
+   * Builds a signal group's green interval within a phase. The amber time is the signal group's or
+   * the phase's, whichever is longer.
    */
   const green = (phase: Phase, [fromS, untilS]: Span): Green => {
     const amberS = Math.max(phase.amberS, isWalk ? 0 : group.amberS);
@@ -150,8 +150,8 @@ const computeGreens = (
     (isWalk ? phase.flashingDontWalkS : 0);
   const isShort = (phase: Phase) => greenS(phase) < group.minGreenS - 1e-6;
   /**
-   * True if an overlap stays green from this phase into the next, because one of the two phases is
-   * too short for a separate green.
+   * True if a signal group that two consecutive phases serve (an overlap) stays green across the
+   * phase change. This happens if either phase is too short for a separate green.
    */
   const continuesIntoNext = (phase: Phase) =>
     own.some(
@@ -225,7 +225,10 @@ const subtractSpans = (span: Span, cuts: readonly Span[]): Span[] =>
     [span],
   );
 
-/** Shifts a green so that it starts within the cycle. It may end in the next cycle. */
+/**
+ * Shifts a green interval by whole cycles so that it starts within the first cycle. The interval
+ * may end in the next cycle.
+ */
 const wrapGreen = (green: Green, cycleS: number): Green => {
   const fromS = wrapToCycle(green.fromS, cycleS);
   return { ...green, fromS, untilS: roundToMs(fromS + green.untilS - green.fromS) };

@@ -50,8 +50,8 @@ export const buildDistrictPlans = (
   const ids = makeIdsUnique(timingPlans.map(({ id }) => id));
   const plans: Plan[] = [];
   const warnings: Warning[] = [];
-  // Each later plan is limited to the intersections of the first plan. Otherwise, a later plan that
-  // covers more intersections would be active all day instead of the first plan.
+  // Restrict all other plans to the intersections that the first plan covers. Otherwise, a plan
+  // that covers more intersections would replace the first plan for the whole day.
   let eligible = intersections;
   for (const [k, controllers] of timings.entries()) {
     const id = ids[k] ?? '';

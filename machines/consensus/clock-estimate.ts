@@ -1,7 +1,7 @@
 /**
- * Clock estimates: the offset of a timescale (one leader's clock) from the node's local clock, and
- * the error bound of that offset. Pure helper functions for `timekeeper.ts` and for every machine
- * that stores an estimate.
+ * Estimates of a leader's clock: its offset from the node's local clock, and the maximum error of
+ * that offset. Pure helper functions for `timekeeper.ts` and for every machine that stores an
+ * estimate.
  */
 import type { Timing } from '../../protocol/district/timing.ts';
 import { maxDriftMs } from '../replicated-state/right-of-way.ts';
@@ -22,9 +22,9 @@ export interface Estimate extends Sample {
 }
 
 /**
- * Maximum number of clock estimates retained, one per leader term. Greens are granted in advance,
- * so if the leader changes every few seconds, a single green can depend on the clocks of many
- * leaders.
+ * Maximum number of clock estimates retained, one per Raft term. Greens are scheduled in advance on
+ * the current leader's clock. If the leader changes every few seconds, timing one green can
+ * therefore require estimates of many leaders' clocks.
  */
 const ESTIMATES_MAX = 16;
 

@@ -67,7 +67,8 @@ export interface Context extends LogEnd {
   readonly formerVoters: readonly Voter[];
   readonly leader: string | null;
   /**
-   * The leader that was lost most recently. It is skipped when the voters take turns to campaign.
+   * The most recent leader that this node lost contact with. It is skipped when the voters take
+   * turns to start an election.
    */
   readonly lostLeader: string | null;
   /** Number of failed election rounds since a leader was last known. */
@@ -639,8 +640,8 @@ export const electionMachine = setup({
           { guard: 'isQuorumCheck', target: 'follower.leaderless', actions: 'stepDown' },
         ],
         'replica.drained': { actions: 'transferLeadership' },
-        // Granted greens and the read lease are timed by the leader's clock, so the leader must
-        // step down after a clock jump.
+        // Scheduled greens and the read lease are timed by the leader's clock, so the leader must
+        // step down if its clock jumps.
         'clock.jumped': { target: 'follower.leaderless', actions: 'stepDown' },
       },
     },

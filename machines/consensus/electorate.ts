@@ -91,8 +91,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   const hasLeft = ({ node }: Voter) =>
     !state.members.some((member) => member.node === node) &&
     (context.dismissed.includes(node) || valueAt(peers, node)?.status === 'departed');
-  // Remove gracefully departed voters before dead ones, because a dead voter may have to stay in
-  // the voter set.
+  // Remove voters that left gracefully before voters that failed, because a failed voter may have
+  // to stay in the voter set.
   const dead = deadVoters.find(hasLeft) ?? deadVoters[0];
   // A replacement learner is promoted before a dead voter is removed.
   const hasEnoughVoters =
@@ -196,8 +196,8 @@ export const electorateMachine = setup({
       entry: [assign({ electedAt: ({ event }) => event.at }), 'scheduleCheck'],
       on: {
         'clock.due': { guard: 'isCheckDue', actions: ['proposeChange', 'scheduleCheck'] },
-        // Restart the check timer. The next check removes a peer that left gracefully, without
-        // waiting for `settleMs`.
+        // Restart the timer for checking the voter set. The next check removes a peer that left
+        // gracefully, without the usual grace period (`settleMs`).
         'membership.left': { actions: ['updatePeers', 'scheduleCheck'] },
         'election.elected': {
           guard: ({ context, event }) => event.leader !== context.id,

@@ -108,8 +108,8 @@ export type Events =
   | FactOf<'contract.changed'>;
 
 /**
- * Returns how long a new leader must wait before serving reads: the duration of a previous lease on
- * the slowest clock, as measured by the fastest clock.
+ * Returns how long a new leader must wait before serving reads: the previous leader's lease
+ * duration plus the worst-case drift between the two clocks.
  */
 export const formerLeaseMs = ({ leaseMs, clockDriftPpmMax }: LeaseBound): number =>
   (leaseMs * (1e6 + clockDriftPpmMax)) / (1e6 - clockDriftPpmMax);
@@ -338,8 +338,9 @@ export const leaseMachine = setup({
     'replica.configured': { actions: 'recordVoters' },
     'lease.ask': { actions: 'rejectAsFollower' },
     'lease.renew': { guard: 'canGrant', actions: 'sendGrant' },
-    // The lease must end before leadership is transferred. The lease and replica machines both
-    // receive `node.stopping` before any resulting message is sent.
+    // The lease must end before leadership is transferred. This order is guaranteed, because the
+    // lease and replica machines both handle `node.stopping` before the node sends any resulting
+    // message.
     'node.stopping': '.stopping',
   },
   states: {

@@ -59,13 +59,14 @@ interface RankContext extends VoterContext {
  */
 export const candidateRank = ({ attempt, lostLeader, ...self }: RankContext): number => {
   const { voters, id } = self;
-  // A node can be listed twice, with its lost store and with its new store, but gets only one
-  // position in the campaign order.
+  // A node that has lost its disk can appear in the voter set twice, with its old and its new store
+  // id. It still gets only one position in the order in which voters start elections.
   const candidates = [...new Set(voters.map(({ node }) => node))]
     .filter((node) => node !== lostLeader)
     .sort();
   const position = candidates.indexOf(id);
-  // A node that is not a candidate waits until every voter has had its turn, and then checks again.
+  // A node that is not eligible to start an election waits until every voter has had its turn, and
+  // then checks again.
   if (position < 0 || !isVoter(self)) return candidates.length + 1;
   return (position - (attempt % candidates.length) + candidates.length) % candidates.length;
 };

@@ -89,9 +89,9 @@ const validateProposal = (replica: Replica, command: Command): ProposalResult =>
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader can open a term']);
   if (isOnTimescale(command) && command.term !== term) {
-    // A right-of-way grant may only be appended in the term that issued it, because a new leader
-    // assumes that all earlier grants were proposed before its own term began. Grants issued by
-    // other leaders are therefore rejected.
+    // A command that grants right of way may only be appended in the term in which it was created.
+    // A new leader assumes that all such commands from earlier leaders were proposed before its own
+    // term began, so it rejects any that arrive later.
     return reject([
       `the command uses the leader clock of term ${command.term}, but the current term is ${term}`,
     ]);

@@ -23,8 +23,8 @@ import {
 /** The log is compacted when this many entries have been committed since the last snapshot. */
 const COMPACTION_THRESHOLD = 256;
 /**
- * Number of entries retained before a snapshot, so that slightly lagging followers do not need the
- * snapshot.
+ * Number of log entries that are kept after compaction, so that slightly lagging followers can
+ * catch up without a snapshot.
  */
 const TRAILING_ENTRIES = 128;
 
@@ -68,7 +68,7 @@ export interface Replica {
   readonly matched: number;
   /** Highest index persisted on the local disk. */
   readonly durable: number;
-  /** Highest index that has been passed to the network and to storage. */
+  /** Highest log index that the leader has sent to followers and submitted for writing to disk. */
   readonly sent: number;
   readonly ticket: number;
   /**
@@ -143,13 +143,13 @@ export const buildVoterEvents = (replica: Replica): Emitted[] => {
 };
 
 /**
- * Caches the state at the end of each log, with the snapshot that it is based on. The leader
- * validates each command against this state, and would otherwise reapply all uncommitted entries
- * every time.
+ * Caches the state that results from applying a whole log, together with the snapshot that the log
+ * starts from. The leader validates each command against this state, and would otherwise reapply
+ * all uncommitted entries every time.
  */
 const tentativeStateCache = new WeakMap<Log, { readonly base: Snapshot; readonly state: State }>();
 
-/** Returns the state that results from also applying the uncommitted entries. */
+/** Returns the state after applying all log entries, including the uncommitted ones. */
 export const tentativeState = ({ base, state, log, commit }: Replica): State => {
   const cached = tentativeStateCache.get(log);
   if (cached?.base === base) return cached.state;
@@ -278,9 +278,9 @@ const haveSameVoters = (before: Replica, next: Replica): boolean => {
 };
 
 /**
- * Returns the end of the log as reported to the other machines. Entries that the leader has not
- * flushed yet are excluded: no node has acknowledged them, so no vote may depend on them. The flush
- * then reports them all in a single event.
+ * Returns the last log index and term to report to the node's other state machines. Entries that
+ * the leader has not flushed yet are excluded, because no node has acknowledged them and no vote
+ * may depend on them. After the flush, a single event reports all of them.
  */
 const reportedEnd = ({ id, leader, log, sent, matched }: Replica) => {
   const last = lastIndexOf(log);

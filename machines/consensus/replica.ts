@@ -110,7 +110,10 @@ const createInitialContext = ({ id, store, timing, stored }: ReplicaInput): Repl
 
 const unchanged = (next: Replica): Step => ({ next, emits: [] });
 
-/** True if the replica has a base state, from either the cluster bootstrap or a snapshot. */
+/**
+ * True if the replica has an initial state to apply log entries to, from either the cluster
+ * bootstrap or a snapshot.
+ */
 const hasBase = ({ base }: Replica) => base.state.voters.length > 0;
 
 /**

@@ -174,8 +174,8 @@ export const timekeeperMachine = setup({
       };
     }),
     /**
-     * Starts a new timescale (this leader's cluster time) from the local clock. It reuses the last
-     * known offset, so that cluster time does not jump.
+     * Makes this new leader's clock the source of cluster time. The last known clock offset is
+     * kept, so that cluster time does not jump.
      */
     startTimescale: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.elected');

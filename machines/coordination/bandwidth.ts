@@ -41,7 +41,7 @@ export interface Band {
   readonly backS: number;
 }
 
-/** Step size of the search for the time at which the inbound band passes the first intersection. */
+/** Step size, in seconds, of the search for the best start time of the inbound green band. */
 const SEARCH_STEP_S = 0.1;
 /**
  * Discount factor for a one-way green band. Traffic flows in both directions, so two bands are
@@ -98,11 +98,12 @@ const cyclicDistance = (a: number, b: number, cycleS: number): number => {
 };
 
 /**
- * Finds the best time for the inbound band to pass the first intersection, and the resulting sum of
- * both bandwidths.
+ * Searches for the time at which the inbound green band should pass the first intersection to
+ * maximise the sum of both bandwidths. Returns that time and the sum.
  */
 const findBestInboundTime = (stops: readonly TwoWayStop[], cycleS: number) => {
-  // An intersection that is permanently green in either direction does not constrain the sum.
+  // An intersection that is always green in one direction does not limit the sum of the outbound
+  // and inbound bandwidths.
   const constraints = stops
     .filter(
       ({ out, back }) => Math.max(out.lengthS, back.lengthS) < cycleS - ALWAYS_GREEN_TOLERANCE_S,
@@ -147,8 +148,9 @@ const divideBand = (sum: number, limits: Widths, weights: Widths) => {
 };
 
 /**
- * Computes the offsets for the given bandwidths. Each offset lies between the ideal outbound and
- * inbound offsets, closer to the direction that has less spare green time.
+ * Computes the offsets that achieve the given bandwidths. Each offset lies between the ideal offset
+ * for outbound traffic and the ideal offset for inbound traffic. It is closer to the ideal of the
+ * direction with less spare green time.
  */
 const computeOffsets = (
   stops: readonly BandStop[],

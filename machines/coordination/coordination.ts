@@ -50,11 +50,14 @@ export interface CoordinationInput {
 }
 
 export interface Context extends CoordinationInput, PlanningState {
-  /** The plans as configured in the district file, before a timetable overrides their hours. */
+  /**
+   * The plans as configured in the district file, before an operator's timetable replaces their
+   * time-of-day schedules.
+   */
   readonly configuredPlans: readonly ConfiguredPlan[];
   /**
-   * Number of plan reviews (one per minute) since the active plan was adopted, capped at
-   * `CORRIDOR_EXPIRY_REVIEWS`.
+   * Number of plan checks since the active plan was adopted, capped at `CORRIDOR_EXPIRY_REVIEWS`.
+   * The leader checks the plan once a minute.
    */
   readonly reviews: number;
 }
@@ -76,13 +79,13 @@ export type Events =
 const REVIEW_INTERVAL_MS = 60_000;
 const MINUTES_PER_DAY = 1440;
 /**
- * Minimum number of plan reviews (one per minute) before a plan computed from measured traffic may
- * replace the active plan.
+ * Minimum time for which a plan stays active before a plan computed from measured traffic may
+ * replace it. Counted in plan checks, which run once a minute.
  */
 const REVIEWS_BEFORE_CHANGE_MIN = 5;
 /**
- * A corridor plan that spans several districts expires after this many plan reviews (one per
- * minute) unless it is renewed.
+ * A plan for a corridor through several districts expires unless it is renewed within this many
+ * plan checks, which run once a minute.
  */
 const CORRIDOR_EXPIRY_REVIEWS = 30;
 
@@ -125,8 +128,8 @@ export const coordinationMachine = setup({
       return event.command.kind === 'term.open' && event.term === context.term;
     },
     /**
-     * True if the committed command adds or removes a member and the active plan no longer covers
-     * the district.
+     * True if the committed command adds or removes a member, and the active plan no longer has
+     * timings for exactly the district's intersections.
      */
     invalidatesPlan: ({ context, event }) => {
       assertEvent(event, 'replica.committed');
@@ -153,8 +156,8 @@ export const coordinationMachine = setup({
       return event.command.kind === 'plan.adopt';
     },
     /**
-     * True if an operator has released a manually selected plan, so that the leader resumes
-     * automatic plan selection.
+     * True if the committed command ends an operator's manual plan selection, so that the leader
+     * selects plans automatically again.
      */
     releasesPlan: ({ event }) => {
       assertEvent(event, 'replica.committed');

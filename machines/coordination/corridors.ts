@@ -39,7 +39,8 @@ export const findCorridors = (
   const linksByEnds = new Map(validLinks.map((link) => [`${link.from} ${link.to}`, link]));
   const reverseOf = ({ from, to }: Link) => linksByEnds.get(`${to} ${from}`);
   const corridors: Corridor[] = [];
-  // Start with links that have no predecessor. The links that remain after that form loops.
+  // Start with the links that have no predecessor. Any links that are still unused afterwards form
+  // closed loops.
   for (const start of [...validLinks.filter((link) => !successors.has(link)), ...validLinks]) {
     for (const out of splitChain(followChain(start, next, usedLinks), reverseOf)) {
       const back = out.flatMap((link) => reverseOf(link) ?? []);

@@ -134,7 +134,10 @@ export const computeWebsterSplits = (
   }));
 };
 
-/** Returns the lowest degree of saturation that these stages can achieve in the reference cycle. */
+/**
+ * Returns the lowest degree of saturation that the stages can achieve with a cycle length of
+ * `REFERENCE_CYCLE_S`.
+ */
 export const computeSaturation = (
   intersection: Intersection,
   stages: readonly Stage[],
@@ -146,9 +149,10 @@ export const computeSaturation = (
   }).degree;
 
 /**
- * Allocates greens so that each lane group receives `ratio * wholeS + startS` seconds and no green
- * is below its minimum. A lane group that only one stage serves receives its green in that stage.
- * Any other lane group receives its missing green in the stage that reduces the total deficit most.
+ * Allocates green time to the stages so that each lane group receives `ratio * wholeS + startS`
+ * seconds, where `ratio` is its flow ratio. No green is shorter than its minimum. If several stages
+ * serve a lane group, the time that it still needs is added to the stage that most reduces the
+ * total shortfall of all lane groups.
  */
 const allocateGreens = (
   stages: readonly { readonly stage: Stage; readonly minS: number }[],

@@ -37,8 +37,8 @@ export const computePlanOffsets = (
   const intersections = new Map(planned.map((one) => [one.intersection.id, one]));
   const offsets = new Map(planned.map(({ intersection }) => [intersection.id, 0]));
   /**
-   * Maps each intersection to its set of coordinated intersections. Members of a set share the same
-   * array.
+   * Maps each intersection to the set of intersections whose offsets are already fixed relative to
+   * it. Members of a set share the same array.
    */
   const coordinatedSets = new Map(planned.map(({ intersection: { id } }) => [id, [id]]));
   for (const corridor of sortByFlow(corridors, intersections)) {
@@ -92,8 +92,8 @@ const sumFlows = (links: readonly Link[], intersections: IntersectionsById): num
   );
 
 /**
- * Splits a corridor into segments in which no two intersections are already coordinated with each
- * other.
+ * Splits a corridor into segments, so that no segment contains two intersections whose relative
+ * offset is already fixed.
  */
 const splitAtCoordinated = (
   { stops, out, back }: Corridor,

@@ -210,9 +210,9 @@ export const stagesOf = (intersection: Intersection): Stage[] => {
 };
 
 /**
- * Returns the result of `stagesOf` without redundant stages. A stage is redundant if each of its
- * signal groups has an equally good green in another stage, and reassigning its time does not
- * increase the degree of saturation.
+ * Returns the intersection's stages without the redundant ones. A stage is redundant if each of its
+ * signal groups has an equally good green in another stage, and giving its time to the other stages
+ * does not increase the degree of saturation.
  */
 export const selectNeededStages = (intersection: Intersection, flows: Flows): Stage[] => {
   const isServed = (stage: Stage, others: readonly Stage[]) =>

@@ -13,7 +13,7 @@ import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { fitToCycle } from './plan-builder.ts';
 import { planNameOf } from './plan-selection.ts';
 
-/** The changes that an operator requested, in seconds. */
+/** The changes to the cycle length, offsets and splits that an operator requested, in seconds. */
 export interface PlanChanges {
   readonly cycleS?: number | undefined;
   readonly offsets: readonly { readonly intersection: string; readonly offsetS: number }[];
@@ -81,8 +81,8 @@ const applySplitChanges = (
     return { stage, splitS, minS: description && found ? stageSecondsMin(description, found) : 0 };
   });
   const minS = targets.reduce((sum, one) => sum + one.minS, 0);
-  // If the minimum splits do not fit, all unspecified splits are scaled below their minimum, so
-  // that plan validation reports each of them.
+  // If the minimum splits do not fit in the cycle, scale every split that the operator did not
+  // specify to less than its minimum. Plan validation then reports each of those splits.
   const fitted =
     remainingS < minS
       ? targets.map((one) => ({ ...one, splitS: roundToTenth((one.minS * remainingS) / minS) }))

@@ -83,22 +83,23 @@ export const isSamePlan = (a: Plan | undefined, b: Plan): boolean =>
   a !== undefined && (a === b || serialiseTimings(a) === serialiseTimings(b));
 
 /**
- * True if an operator adopted the plan and it still covers the district. Such a plan stays active
- * regardless of the time of day, the traffic and leader changes.
+ * True if an operator selected the plan manually and it still has timings for exactly the
+ * district's intersections. Such a plan stays active regardless of the time of day, the traffic and
+ * leader changes.
  */
 const isOperatorPlan = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && coversDistrict(plan, state);
 
 /**
- * Id suffix for a plan that an operator has released to automatic selection. It cannot clash with a
- * leader's suffix, because leaders number their plans from 1.
+ * Suffix that marks a plan id when an operator ends manual plan selection. It cannot clash with the
+ * suffixes that leaders generate, because those are numbered from 1.
  */
 const RELEASED_SUFFIX = 't0.0';
 
 /**
- * Returns the same plan with an id that marks it as released to automatic selection, so that the
- * leader may replace it. A dedicated command is not used, because nodes running earlier versions
- * would not recognise it.
+ * Returns the same plan with an id suffix that ends manual plan selection, so that the leader may
+ * replace the plan. A dedicated command is not used, because nodes running earlier versions would
+ * not recognise it.
  */
 export const markPlanReleased = (plan: Plan): Plan => ({
   ...plan,
@@ -106,20 +107,20 @@ export const markPlanReleased = (plan: Plan): Plan => ({
 });
 
 /**
- * True if an operator has released the plan to automatic selection and no leader has selected
+ * True if an operator has switched back to automatic plan selection and no leader has selected
  * another plan since.
  */
 export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
 
 /**
- * True if the plan is under the leader's control, so that it may change with the traffic and the
- * time of day.
+ * True if the plan is subject to automatic selection, so that the leader may replace it when the
+ * traffic or the time of day changes.
  */
 export const isAutomaticPlan = (plan: Plan): boolean => suffixOf(plan) !== undefined;
 
 /**
- * Returns a plan's id without the leader's suffix, or `plan` for a computed plan that has no other
- * name.
+ * Returns a plan's id without the term and sequence number that the leader appended. Returns `plan`
+ * if nothing remains.
  */
 export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
 
@@ -148,8 +149,8 @@ const fitPlanToDistrict = (
 };
 
 /**
- * Returns the first configured plan that is valid for the district's current intersections, with
- * this leader's suffix appended to its id.
+ * Returns the first configured plan that is valid for the district's current intersections. The
+ * leader's term and a sequence number are appended to its id.
  */
 const findFirstFittingPlan = (
   plans: readonly ConfiguredPlan[],
@@ -187,7 +188,10 @@ const findDuePlan = (planning: PlanningState): Plan | undefined => {
   );
 };
 
-/** True if a leader adopted the plan for a time-of-day period that has now ended. */
+/**
+ * True if a leader selected the plan from the time-of-day schedule and its scheduled period has
+ * ended.
+ */
 const haveHoursEnded = (plan: Plan, planning: PlanningState): boolean => {
   const suffix = suffixOf(plan);
   if (planning.minute === null || suffix === undefined) return false;

@@ -26,17 +26,19 @@ import { applyEventToState, intersectionsOf } from '../replicated-state/apply-co
 export interface Absence {
   readonly member: Member;
   /**
-   * The active plan's timings for the departed member's intersection. Null while other nodes still
-   * control that intersection.
+   * The timings that the active plan had for the departed member's intersection. Null if other
+   * nodes still control that intersection.
    */
   readonly planned: IntersectionPlan | null;
-  /** Number of plan reviews (one per minute) since the member left the cluster. */
+  /**
+   * Minutes since the member left the cluster, counted by the leader's periodic check of the plan.
+   */
   readonly reviews: number;
 }
 
 /**
- * An offline intersection is treated as permanently removed after this many plan reviews (one per
- * minute).
+ * An intersection that has been offline for this many minutes is treated as permanently removed.
+ * The leader counts the minutes when it checks the plan.
  */
 const ABSENCE_REVIEWS_MAX = 10;
 
@@ -72,8 +74,8 @@ export const updateAbsences = (
 };
 
 /**
- * Increments the age of each departed member's record by one plan review (one minute), and removes
- * the expired records.
+ * Called once a minute. Increments the age of each record of a departed member, and removes the
+ * records that have expired.
  */
 export const reviewAbsences = (absences: readonly Absence[]): readonly Absence[] =>
   absences
@@ -85,8 +87,9 @@ export const hasAbsentMember = (absences: readonly Absence[], { members }: State
   absences.some(({ member }) => !members.some(({ node }) => node === member.node));
 
 /**
- * Returns the active plan with the previous timings restored for intersections that have rejoined
- * unchanged. Returns undefined if the result still does not cover all intersections.
+ * Returns the active plan after restoring the previous timings of each intersection that has
+ * rejoined with an unchanged configuration. Returns undefined if an intersection would still have
+ * no timings.
  */
 export const restoreReturnedIntersections = (
   state: State,

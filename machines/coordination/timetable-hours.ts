@@ -1,7 +1,7 @@
 /**
- * Converts an operator's timetable (`protocol/cluster/timetable.ts`) into plan hours in the format
- * of the district file, so that a single rule decides which plan is due. Pure helper functions for
- * `coordination.ts`.
+ * Converts an operator's timetable (`protocol/cluster/timetable.ts`) into time-of-day schedules in
+ * the format of the district file, so that the same code selects the scheduled plan in both cases.
+ * Pure helper functions for `coordination.ts`.
  */
 import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
 import { type Hours, WEEKDAYS } from '../../protocol/district/calendar.ts';
@@ -21,7 +21,8 @@ const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Ho
     [...(tables.find(({ number }) => number === week[day])?.switches ?? [])].sort(
       (a, b) => a.minute - b.minute,
     );
-  // The plan that is active at 00:00 on Monday is set by the last switch of the previous week.
+  // At 00:00 on Monday, the plan from the last timetable entry of the previous week is still
+  // active.
   const all = week.flatMap((_, day) => switchesOn(day));
   let activePlan = all.at(-1)?.plan;
   return week.flatMap((_, day) => {

@@ -24,8 +24,8 @@ export interface LaneGroup {
   readonly groups: readonly string[];
   readonly perHour: number;
   /**
-   * Flow ratio (Webster's y): the fraction of an hour that the lane group needs as green time, over
-   * all of its lanes.
+   * Flow ratio (Webster's y) of the lane group: its flow divided by the saturation flow of all its
+   * lanes. This is the fraction of time for which it needs green.
    */
   readonly ratio: number;
   /**

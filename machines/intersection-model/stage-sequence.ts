@@ -127,8 +127,8 @@ export interface Green {
   /** Id of the call that this green serves. */
   readonly call?: string;
   /**
-   * For an ad hoc stage created for a call: the id of the regular stage that determines its
-   * position in the cycle.
+   * Set for a temporary stage that was created for a call: the id of the configured stage whose
+   * position in the cycle it takes.
    */
   readonly cyclePosition?: string;
   /**
@@ -139,18 +139,19 @@ export interface Green {
   /** True if cluster time was still unknown when the end of this green was decided. */
   readonly isUnsynchronised?: true;
   /**
-   * Timeline of each signal group between the previous green and this one, if it differs from the
-   * standard stage change. Times are relative to the end of the previous green.
+   * The timed signal states of each signal group between the previous green and this one, if they
+   * differ from the usual amber and red clearance. Times are relative to the end of the previous
+   * green.
    */
   readonly change?: Timelines;
   /**
-   * Extra time that the green needs beyond `untilMs` to satisfy the minimum greens of its signal
-   * groups if no stage follows.
+   * Additional time after `untilMs` for which the signal groups must stay green to complete their
+   * minimum green. Applies only if no stage follows.
    */
   readonly minGreenDeficitMs?: number;
 }
 
-/** Returns the end time of a green that no other stage follows. */
+/** Returns the end time of a green that is the last one in its lamp sequence. */
 const finalEndMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number =>
   untilMs + minGreenDeficitMs;
 

@@ -347,8 +347,8 @@ export const detectorMachine = setup({
       const lateMs = event.at - event.atMs;
       const isLate = lateMs > STALL_THRESHOLD_MS;
       const [next] = scheduleNextCheck(context);
-      // Fast path: usually the peer whose deadline set this timer has sent a heartbeat in the
-      // meantime.
+      // Fast path: usually no peer has timed out, because the peer with the earliest deadline has
+      // sent a heartbeat since the timer was set.
       if (!isLate && next && next.atMs >= event.at + MIN_CHECK_DELAY_MS) return enqueue.emit(next);
       const { peers, outputs } = isLate
         ? { peers: compensateForStall(context, lateMs, event.at), outputs: [] }

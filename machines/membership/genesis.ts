@@ -76,7 +76,7 @@ export interface GenesisInput {
 export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
   /**
    * Discovered nodes that have no cluster yet. Each entry holds the node's store id, the discovery
-   * round in which it was last seen, and whether it takes part in ballots yet.
+   * round in which it was last seen, and whether it is ready to vote in Paxos ballots.
    */
   readonly groupless: Pairs<{
     readonly store: string;
@@ -86,8 +86,8 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
   /** Number of discovery windows that have ended without finding a cluster. */
   readonly round: number;
   /**
-   * Number of discovery windows since this node last took part in a ballot. The node may propose
-   * when this number reaches its position in the proposer order.
+   * Number of discovery periods since this node last took part in a Paxos ballot. Nodes propose in
+   * a fixed order, and this node may propose once the number reaches its rank in that order.
    */
   readonly windowsWaited: number;
   /** The highest round number of any ballot received. */
@@ -402,7 +402,10 @@ export const genesisMachine = setup({
         ],
       },
     },
-    /** An observer does not take part in ballots. */
+    /**
+     * An observer (a client that follows the cluster without joining) does not take part in Paxos
+     * ballots.
+     */
     watching: {
       on: {
         'membership.sighted': {

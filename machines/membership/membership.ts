@@ -113,8 +113,8 @@ export interface MembershipInput {
   readonly district: string;
   readonly contract: Contract;
   /**
-   * Timing parameters from the district file (`filed`), and the persisted configuration changes, if
-   * any (`agreed`).
+   * `filed` holds the timing parameters from the district file. `agreed` holds the persisted
+   * changes to the cluster configuration, if there are any.
    */
   readonly filed: Timing;
   readonly agreed: ContractState | null;
@@ -152,8 +152,8 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
   /** Incarnation and leave time of each peer that left gracefully. */
   readonly departed: Readonly<Record<string, DepartedPeer>>;
   /**
-   * The highest incarnation number of this node reported by a peer, the lamp driver or the log. The
-   * value is -1 if no reported number supersedes the current incarnation.
+   * The highest incarnation number that a peer, the lamp driver or the log has reported for this
+   * node. The value is -1 if none of them supersedes the current incarnation.
    */
   readonly reportedIncarnation: number;
   /**
@@ -272,8 +272,8 @@ export const membershipMachine = setup({
     listen: ({ context }) => context.timing.joinAnnounceMs * 2,
     announce: ({ context }) =>
       context.timing.announceMs * Math.max(1, sizeOf(context) / ANNOUNCEMENTS_PER_PERIOD),
-    // The response delay grows with the number of active nodes, so that a single response covers
-    // all requests received during the delay.
+    // The delay before responding to announcements grows with the number of active nodes, so that
+    // one response covers all announcements received during the delay.
     answer: ({ context }) =>
       (context.timing.joinAnnounceMs / 5) *
       Math.max(1, Math.max(sizeOf(context), context.announcementsReceived) / ALL_TO_ALL_MAX),
@@ -288,9 +288,9 @@ export const membershipMachine = setup({
       return isDuplicate(context, event);
     },
     /**
-     * True if another member has this node's id and a higher incarnation, which means that the
-     * duplicate id went undetected when one of them joined. If the incarnations are equal, the node
-     * with the greater store id sends the duplicate-id challenge.
+     * True if another member has this node's id and a higher incarnation number, which means that
+     * the duplicate id went undetected when one of them joined. If the numbers are equal, the node
+     * with the greater store id is the one that starts the duplicate-id check.
      */
     isNewerDuplicate: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -302,7 +302,7 @@ export const membershipMachine = setup({
       );
     },
     /**
-     * True if the sender of a duplicate-id challenge was already a member while this node was
+     * True if the other node that claims this node's id was already a member while this node was
      * paused, partitioned or not yet started.
      */
     isChallengerEstablished: ({ context, event }) => {
@@ -333,8 +333,8 @@ export const membershipMachine = setup({
         // Nodes without a cluster already announce themselves often enough, so they need not
         // respond to each other.
         (context.group !== '' || event.group !== '' || event.phase !== 'member') &&
-        // An observer needs a response from every node, which is affordable because observers are
-        // few.
+        // Every node responds to an observer (a client that follows the cluster without joining).
+        // The cost is low, because there are few observers.
         (isSmall(context) || context.leader === context.id || event.phase === 'observer')
       );
     },
@@ -383,8 +383,9 @@ export const membershipMachine = setup({
       return contractDigest({ ...contract, timing: event.timing }) !== digests.contract;
     },
     /**
-     * True if the response to a duplicate-id challenge comes from a node with this node's id.
-     * Responses addressed to a process that previously used this address may still arrive.
+     * True if a response to this node's duplicate-id check really comes from a node with the same
+     * id. The check is needed because responses meant for an earlier process at this address may
+     * still arrive.
      */
     isFromOwnId: ({ context, event }) => {
       assertEvent(event, 'membership.present');
@@ -444,8 +445,8 @@ export const membershipMachine = setup({
       const isLate = viewIncarnation > incarnation;
       if (hasDeparted || isLate) {
         enqueue.assign({ announcementsReceived });
-        // A lower incarnation may also mean that the sender lost its incarnation counter, so reply
-        // with the highest known incarnation.
+        // The sender's incarnation number may be lower because it lost its stored counter, so reply
+        // with the highest number known for that node.
         const known = Math.max(departedIncarnation, viewIncarnation);
         if (known <= incarnation || !(isSmall(context) || context.leader === context.id)) return;
         enqueue.emit(
@@ -625,7 +626,7 @@ export const membershipMachine = setup({
         },
       });
     }),
-    /** Responds to a duplicate-id challenge to show that this node is running. */
+    /** Responds to another node that is checking whether this node's id is already in use. */
     replyToChallenge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.challenge');
       if (!isDuplicate(context, event)) return;
@@ -839,8 +840,8 @@ export const membershipMachine = setup({
       },
     },
     /**
-     * No other node responds under this id, but this incarnation is rejected because a higher one
-     * is known.
+     * Peers have seen a higher incarnation number for this node and reject the current one. No
+     * other running node uses this node's id.
      */
     outlived: {
       always: [
@@ -848,7 +849,7 @@ export const membershipMachine = setup({
         { target: 'duplicate', actions: 'reportUnreachableDuplicate' },
       ],
     },
-    /** The process stops this incarnation and restarts the node with a higher one. */
+    /** The process stops the node and restarts it with a higher incarnation number. */
     outbidding: { entry: 'reportSuperseded', on: { 'node.stopping': 'left' } },
     /**
      * The leader rejected this node's enrolment. The leave message is sent twice, because a
@@ -893,8 +894,9 @@ const buildStaleIncarnationMessage = (
 });
 
 /**
- * Extracts the incarnation reported for this node and the source of the report. Returns undefined
- * if the report is addressed to another node or incarnation.
+ * Extracts from an event the incarnation number that another party has on record for this node, and
+ * the name of that party. Returns undefined if the event is addressed to another node or
+ * incarnation.
  */
 const extractIncarnationReport = (
   context: Context,
@@ -937,9 +939,10 @@ const addToHistory = <T>(
 };
 
 /**
- * Returns the incarnation in a peer's last leave message, and whether the given message predates
- * that leave. A reordered announcement must not restore the peer. If the same incarnation is still
- * sending after the heartbeat timeout, the leave message is treated as forged.
+ * Returns the incarnation number in a peer's last leave message, and whether the given message was
+ * sent before the peer left. A delayed announcement must not add the peer to the membership view
+ * again. If the same incarnation is still sending after the heartbeat timeout, the leave message is
+ * treated as forged.
  */
 const checkDeparture = (
   { departed, timing }: Pick<Context, 'departed' | 'timing'>,

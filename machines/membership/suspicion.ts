@@ -17,17 +17,17 @@ export interface MonitoredPeer {
   /** Expected interval between the peer's heartbeats. */
   readonly expectedIntervalMs: number;
   /**
-   * Local time at which the peer was last known to be alive, moved forward by the duration of any
-   * local stall.
+   * Local time at which the peer was last known to be alive. If the local event loop stalls, the
+   * duration of the stall is added to this time.
    */
   readonly lastAt: number;
   readonly intervalsMs: readonly number[];
   readonly status: 'trusted' | 'suspected';
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
-   * The reason for monitoring: `duty` if this node is assigned to monitor the peer, or `doubt` if
-   * the peer is missing from the leader's membership view and is monitored only until its first
-   * response.
+   * The reason for monitoring the peer. `duty`: this node is one of the peer's assigned monitors.
+   * `doubt`: the peer is missing from the leader's membership view, and is monitored only until its
+   * first response.
    */
   readonly purpose: 'duty' | 'doubt';
 }

@@ -147,8 +147,8 @@ export const ordersMachine = setup({
     starting: {
       always: { guard: 'hasNoIntersection', target: 'idle' },
       on: {
-        // The node sends no lamp commands before `membership.settled`, so overrides need not be
-        // published earlier.
+        // The node sends no lamp commands until it has verified that its id is unique
+        // (`membership.settled`), so operator overrides need not be published earlier.
         'membership.settled': { target: 'following', actions: 'publishOrders' },
         'replica.committed': { guard: 'affectsOrders', actions: 'updateFromLog' },
         'replica.restored': { actions: 'updateFromLog' },

@@ -128,8 +128,8 @@ const applyValidCommand = (state: State, command: Command): State => {
     case 'district.dismiss': {
       const members = state.members.filter(({ node }) => node !== command.node);
       const served = new Set(intersectionsOf({ ...state, members }).map(({ id }) => id));
-      // Operator overrides are retained, because the node may only be restarting while crews work
-      // in the intersection.
+      // Keep the operator overrides when a member is removed. The node may only be restarting, and
+      // crews may still be working in the intersection.
       const { plan, preemptions = [], entered, ...others } = state;
       const remainingEntered = entered && removeRegistration(state, command.node);
       const rest = { ...others, ...(remainingEntered && { entered: remainingEntered }) };
@@ -192,8 +192,8 @@ const preemptionsWithout = ({ preemptions = [] }: State, call: string) =>
   preemptions.filter(({ id }) => id !== call);
 
 /**
- * Sets the preemptions. An empty list is omitted, so that the state equals a state that never had
- * preemptions.
+ * Returns the state with the given preemptions. If the list is empty, the field is omitted, so that
+ * the result equals a state that never had preemptions.
  */
 const withPreemptions = (state: State, active: readonly Preemption[]): State => {
   const { preemptions: _, ...rest } = state;

@@ -102,8 +102,8 @@ const validatePendingChange = ({ contract }: State, next: string): string[] =>
     : ['no such configuration change is in progress'];
 
 /**
- * Returns the members that have not reported readiness for the pending configuration with their
- * current store.
+ * Returns the members that have not reported that they are ready for the pending configuration. A
+ * report counts only if it carries the member's current store id.
  */
 export const findUnreadyMembers = ({ members, contract }: State): string[] =>
   members

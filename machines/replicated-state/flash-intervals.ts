@@ -74,8 +74,8 @@ export const applyOrderReady = (
 };
 
 /**
- * Returns the flash interval of the latest leader term if it has not ended yet and can therefore be
- * extended.
+ * Returns the period of flashing or dark operation that the latest leader scheduled, if it has not
+ * ended and can therefore be extended.
  */
 export const findOpenFlashInterval = (
   state: State,
@@ -128,8 +128,8 @@ export const validateFlashInterval = (
   const isExtended = openInterval?.fromMs === fromMs && untilMs >= openInterval.untilMs;
   if (!isExtended && fromMs < nowMs)
     problems.push('the flash interval starts before the grant time');
-  // Check extensions too, because greens may have been granted after the flash interval that is
-  // being extended.
+  // Also check for conflicts when a flashing period is extended, because greens may have been
+  // scheduled after its original end.
   if (fromMs < computeGreensClearTimeMs(state, intersection.id))
     problems.push('the flash interval is too close to a green');
   if (untilMs <= fromMs) problems.push('the flash interval must end after it starts');
@@ -160,8 +160,8 @@ export const applyFlashInterval = (
       released: false,
     }),
   );
-  // Keep the last granted stage, so that the stage sequence resumes from it after the flash
-  // interval.
+  // Remember the last scheduled stage, so that the stage sequence resumes from it when flashing
+  // ends.
   const last = right?.last ?? { stage: id, fromMs, greenUntilMs: fromMs, plannedMs: fromMs, term };
   return withRight(state, { intersection: id, last, intervals: [...retained, ...added] });
 };

@@ -39,8 +39,8 @@ const isEndedBy = ({ intersection, order, of, untilMs }: EndOrderCommand, active
   (untilMs === undefined || active.untilMs === untilMs);
 
 /**
- * Sets the operator overrides. An empty list is omitted, so that the state equals a state that
- * never had overrides.
+ * Returns the state with the given operator overrides. If the list is empty, the field is omitted,
+ * so that the result equals a state that never had overrides.
  */
 export const withOrders = (state: State, active: readonly Order[]): State => {
   const { orders: _, ...rest } = state;
@@ -50,8 +50,8 @@ export const withOrders = (state: State, active: readonly Order[]): State => {
 export const applyOrder = (state: State, { kind: _, ...order }: GiveOrderCommand): State => {
   const { orders = [] } = state;
   const former = orders.find((one) => replaces(order, one));
-  // Nodes that have already confirmed leaving normal signal operation need not confirm again for
-  // the new override.
+  // When one flashing or dark override replaces another, nodes that have already confirmed the end
+  // of normal signal operation need not confirm it again.
   const ready = orderedLamps([order]) && former?.ready && { ready: former.ready };
   return withOrders(state, [...orders.filter((one) => one !== former), { ...order, ...ready }]);
 };

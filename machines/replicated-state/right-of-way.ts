@@ -67,8 +67,8 @@ export const maxDriftMs = (ms: number, driftPpm: number): number =>
   (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
 /**
- * Returns the newest timescale (the latest leader's clock). New rights of way are granted only on
- * this timescale.
+ * Returns the log's record of the latest leader's clock. New rights of way are timed only by this
+ * clock.
  */
 export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undefined =>
   timescales.at(-1);
@@ -119,7 +119,7 @@ export const computeSettlingTimeMs = (
   timing: Pick<Timing, 'rightHorizonMs' | 'clockBoundMsMax' | 'clockDriftPpmMax'>,
 ): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
 
-/** True if a right of way has zero length, because it was released before it started. */
+/** True if a right of way has zero duration, because its node gave it up before it started. */
 export const isEmptyInterval = ({
   fromMs,
   untilMs,
@@ -382,8 +382,8 @@ const clampToInterval = ({ fromMs, untilMs }: Interval, atMs: number): number =>
 
 /**
  * Returns the node registrations after a node is removed from the cluster. The removed node stays
- * registered if it holds rights of way. Otherwise an earlier incarnation could register again and
- * release a right of way that the newer incarnation is using.
+ * registered while it has rights of way. Otherwise an earlier incarnation of the node could
+ * register again and give up a right of way that the newer incarnation is still using.
  */
 export const removeRegistration = (
   { entered, rights }: State,

@@ -40,8 +40,8 @@ const isOwnGroup = ({ id, intersection }: CabinetContext, group: string): boolea
   intersection?.nodes?.[group] === id;
 
 /**
- * Returns the id of a signal group's local preemption. The id is the same regardless of which node
- * proposes the preemption.
+ * Returns the id of the preemption that a cabinet's preempt input triggers for a signal group. The
+ * id is the same regardless of which node proposes the preemption.
  */
 export const localPreemptionId = (
   { intersection }: Pick<CabinetContext, 'intersection'>,
@@ -58,7 +58,7 @@ export const localPreemptionId = (
 const proposalDelayMs = (context: CabinetContext, group: string): number =>
   isOwnGroup(context, group) ? 0 : 2 * context.timing.retryMs;
 
-/** Returns the context update for a change of a cabinet input. */
+/** Returns the changes to the machine's context when a cabinet input turns on or off. */
 export const applyCabinetInput = (
   context: CabinetContext,
   event: FactOf<'lamps.input'>,
@@ -81,7 +81,7 @@ export const applyCabinetInput = (
   };
 };
 
-/** Returns the context update for a committed command. */
+/** Returns the changes to the tracked cabinet inputs that result from a committed command. */
 export const applyCommandToInputs = (
   context: CabinetContext,
   event: FactOf<'replica.committed'>,
@@ -104,8 +104,8 @@ export const applyCommandToInputs = (
       };
     case 'right.grant': {
       if (command.intersection !== context.intersection?.id) return {};
-      // This node may be unable to observe other nodes' lamps, so a pedestrian call for another
-      // node's signal group counts as served once its green is granted.
+      // This node may be unable to observe other nodes' lamps. A pedestrian call for another node's
+      // signal group therefore counts as served once the leader has scheduled its green.
       const granted = command.grants.map(({ group }) => group);
       const isServed = (group: string) => granted.includes(group) && !isOwnGroup(context, group);
       return { calls: calls.filter((group) => !isServed(group)) };

@@ -76,13 +76,13 @@ export const demandMachine = setup({
   delays: {
     retry: ({ context }) => context.timing.retryMs,
     /**
-     * Grace period after a rejected lamp sequence. The driver may have rejected one late sequence,
-     * and may accept the next.
+     * Time for which the lamp driver may reject lamp sequences before its lamps are reported as
+     * unavailable. A single rejection may only mean that one sequence arrived late.
      */
     doubt: ({ context }) => context.timing.heartbeatTimeoutMs,
     /**
-     * Time after which unavailable lamps are assumed to be available again. An unavailable node
-     * receives no greens, so it could not otherwise show that its lamps work.
+     * Time after which lamps that were reported as unavailable are tried again. The leader
+     * schedules no greens for such lamps, so the node could not otherwise find out that they work.
      */
     probation: ({ context }) => context.timing.rightHorizonMs,
   },
@@ -102,8 +102,8 @@ export const demandMachine = setup({
       return applyCabinetInput(context, event);
     }),
     /**
-     * Ends all preempt inputs when the lamp driver disconnects. After reconnecting, the driver
-     * reports all active inputs again.
+     * Treats all preempt inputs as inactive when the lamp driver disconnects. After reconnecting,
+     * the driver reports all active inputs again.
      */
     endAllInputs: assign(({ context: { inputs, endedInputs } }) => ({
       inputs: {},

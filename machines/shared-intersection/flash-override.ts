@@ -23,7 +23,10 @@ const RED_FLASH_DURATION_MS = 240_000;
 
 export interface FlashOverride {
   readonly flash: Flash;
-  /** The time at which the lamp mode may change even without a new log entry. */
+  /**
+   * The next time at which the lamps may have to switch between flashing modes, even if no new log
+   * entry arrives.
+   */
   readonly nextMs?: number;
 }
 

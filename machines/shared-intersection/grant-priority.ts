@@ -83,7 +83,10 @@ export const adjustEndForPriority = (
   return Math.max(untilMs, Math.min(extendedEndMs, fromMs + maxGreenMs(intersection, stage)));
 };
 
-/** Returns the last granted stage with its planned end adjusted for transit priority. */
+/**
+ * Returns the most recently scheduled stage with its planned end time adjusted for transit signal
+ * priority.
+ */
 export const adjustLastStageForPriority = (
   controller: ControllerState,
   last: RightOfWay['last'],
@@ -100,15 +103,16 @@ export const adjustLastStageForPriority = (
     );
     return { ...last, plannedMs: untilMs, call: transit.id };
   }
-  // Compute the reduction from the planned green time, not from the current end time, because this
-  // code runs repeatedly for the same green.
+  // Shorten the green relative to its planned duration, not its current end time. This code runs
+  // repeatedly for the same green, so the reductions would otherwise accumulate.
   const fullMs = greenEndMs(controller, stage, fromMs);
   const untilMs = adjustEndForPriority(controller, { stage, fromMs, untilMs: fullMs }, transit);
   return { ...last, plannedMs: Math.max(greenUntilMs, Math.min(plannedMs, untilMs)) };
 };
 
 /**
- * Adds called pedestrian signal groups to the last granted stage, if enough of its green remains.
+ * Adds crossings with a pedestrian call to the most recently scheduled stage, if enough of its
+ * green time remains.
  */
 export const admitPedestrians = (
   input: GrantInput,

@@ -25,11 +25,14 @@ export type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
 /** Margin reserved at the end of every right of way, in case a lamp switches to red late. */
 export const LATE_MS = 250;
-/** Time allowed for a grant to be committed and to reach a lamp driver. */
+/**
+ * Time allowed for a scheduled green to be committed to the log and sent to the lamp driver, in
+ * milliseconds.
+ */
 export const COMMIT_ALLOWANCE_MS = 1_000;
 /**
- * Length of the increments in which a stage is granted. Longer increments need fewer commands, but
- * fix the schedule further ahead.
+ * The leader schedules a stage's green in increments of this many milliseconds. Longer increments
+ * need fewer log entries, but commit to the schedule further ahead.
  */
 const GRANT_INCREMENT_MS = 4_000;
 /** Minimum lead time before a preemption's green can start. */
@@ -48,8 +51,8 @@ export interface ScheduleView {
    */
   readonly present: Readonly<Record<string, number>>;
   /**
-   * The nodes in the membership view whose lamps are available. Other nodes receive no grants,
-   * because they could not use them.
+   * The live nodes whose lamps are working. The leader schedules no greens for other nodes, because
+   * they could not display them.
    */
   readonly availableNodes: readonly string[];
 }
@@ -61,7 +64,10 @@ export interface ScheduleView {
 export const minLookaheadMs = (intersection: Intersection, timing: Timing): number =>
   timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + clearanceMs(intersection);
 
-/** Returns the time from the end of a signal group's green to the end of its right of way. */
+/**
+ * Returns the time that a signal group needs after its green ends: amber, red clearance and a
+ * safety margin.
+ */
 export const tailMs = ({ amberS, redClearanceS }: Group): number =>
   (amberS + redClearanceS) * 1000 + LATE_MS;
 
@@ -77,7 +83,10 @@ export interface GrantInput {
 export const isRelatedTimescale = ({ term, related }: Timescale, other: number): boolean =>
   other === term || related.some((relation) => relation.term === other);
 
-/** Returns the signal groups of a stage whose nodes are registered and available. */
+/**
+ * Returns the signal groups of a stage that are controlled by live, registered nodes with working
+ * lamps.
+ */
 export const findUsableGroups = (
   { view, intersection }: Pick<GrantInput, 'view' | 'intersection'>,
   stage: Stage,
@@ -96,8 +105,8 @@ export const greenKindOf = (stage: Stage, { id }: Group) => ({
 });
 
 /**
- * Returns the signal group's right of way from the latest leader term, if it can be extended. It
- * cannot be extended once its green has ended.
+ * Returns the signal group's right of way that was granted in the latest Raft term, if it can be
+ * extended. It cannot be extended once its green has ended.
  */
 export const findExtendableInterval = (
   { right, timescale, view: { nowMs } }: GrantInput,
@@ -116,7 +125,7 @@ export const findExtendableInterval = (
 };
 
 /**
- * Returns the right of way under which a signal group is currently green, if that green can
+ * Returns the signal group's current right of way, if the group is green and its green can
  * continue.
  */
 const findLitInterval = (
@@ -183,8 +192,8 @@ export const findProtectedStage = (
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
 /**
- * Returns the time until which green can currently be granted to `groups`. The result is limited by
- * the grant increment, the planned end of the stage and the maximum lookahead.
+ * Returns the latest time until which the leader can currently schedule green for `groups`. The
+ * limits are `GRANT_INCREMENT_MS`, the planned end of the stage and the maximum lookahead.
  */
 export const computeGreenEndMs = (
   { view: { nowMs, timing }, intersection, limitMs }: GrantInput,
@@ -198,9 +207,9 @@ export const computeGreenEndMs = (
 };
 
 /**
- * Returns a start time that differs from those of all existing rights of way of these signal
- * groups. A right of way is identified by its start time, so a new one must not reuse the start
- * time of a released one.
+ * Returns a start time that no existing right of way of these signal groups uses. The start time
+ * identifies a right of way, so it must not be reused even if the earlier right of way was given
+ * up.
  */
 export const chooseUniqueStartMs = (
   { right, timescale }: GrantInput,

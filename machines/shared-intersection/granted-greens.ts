@@ -1,12 +1,11 @@
 /**
  * Converts a node's rights of way at a shared intersection into a timed sequence for its lamp
  * driver. Pure helper functions for `holder.ts`.
- *
- * A right is used only while the node's estimate of the right's timescale is within the clock
- * bound. The signal group is green from the start of the right, and its amber and red clearance end
- * within the usable part. Adjacent rights are merged into one green, even across timescales. If the
- * node loses clock synchronisation, greens that are no longer covered end as soon as the lamp
- * driver allows.
+ * Each right of way is a time interval on the clock of the leader that granted it. The node uses it
+ * only while its estimate of that clock is within the allowed error. The signal group turns green
+ * at the start of the interval, and completes its amber and red clearance before the usable part
+ * ends. Adjacent intervals are merged into one green, even if different leaders granted them. If
+ * the node loses clock synchronisation, the affected greens end as soon as the lamp driver allows.
  */
 
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
@@ -29,14 +28,17 @@ export const RESEND_TOLERANCE_MS = 20;
  */
 const MERGE_GAP_MS = 50;
 /**
- * Search resolution for truncating a right of way to the period in which the clock error is within
- * its limit.
+ * Step size, in milliseconds, for shortening a right of way until the clock error at its end is
+ * within the allowed maximum.
  */
 const TRUNCATION_STEP_MS = 1_000;
 
 type Timelines = ShowLampsRequest['timelines'];
 
-/** A right of way that this node has released locally. The release may not be committed yet. */
+/**
+ * A right of way that this node has given up early. The corresponding log entry may not be
+ * committed yet.
+ */
 export interface Release {
   readonly group: string;
   readonly term: number;
@@ -63,10 +65,10 @@ export const ownGroupsOf = ({
   intersection.groups.filter((group) => intersection.nodes?.[group.id] === id);
 
 /**
- * Returns the rights of way that this node releases for a preemption: greens that have not started,
- * because the stage sequence is interrupted, and any conflicting green time beyond the minimum
- * green. Rights granted for the preemption itself are retained. The leader cannot revoke rights
- * itself, because its message to the holder could be lost.
+ * Returns the rights of way that this node must give up for a preemption. These are its future
+ * greens, because the preemption interrupts the stage sequence, and the part of any conflicting
+ * green beyond its minimum green. Rights of way for the preemption itself are retained. The leader
+ * cannot revoke a right of way, because its message to the node could be lost.
  */
 export const computePreemptionReleases = (
   view: HolderView,
@@ -97,7 +99,7 @@ const matchesInterval = ({ group, term, fromMs }: Release, interval: Interval): 
   group === interval.group && term === interval.term && fromMs === interval.fromMs;
 
 /**
- * Returns the rights of way that this node has released locally but whose release is not committed
+ * Returns the rights of way that this node has given up early, where the log does not record this
  * yet.
  */
 export const filterUncommittedReleases = (
@@ -118,9 +120,10 @@ const effectiveEndMs = ({ pendingReleases }: HolderView, interval: Interval): nu
     .reduce((until, release) => Math.min(until, release.untilMs), interval.untilMs);
 
 /**
- * Returns the estimated offset of a timescale (one leader's clock) from the node's clock, and a
- * function for the error bound at a given time. If that leader's term ended before this node
- * restarted, uses the clock relation that a later leader recorded in the log.
+ * Estimates the clock of the leader of `term`. Returns its offset from the local clock, and a
+ * function that computes the estimate's maximum error at a given time. If this node has no
+ * measurement of that clock, for example after a restart, the estimate is derived from a later
+ * leader's clock. That leader recorded the maximum difference between the two clocks in the log.
  */
 const estimateTimescale = ({ estimates, state, timing }: HolderView, term: number) => {
   const direct = estimates.find((estimate) => estimate.term === term);
@@ -143,8 +146,8 @@ const estimateTimescale = ({ estimates, state, timing }: HolderView, term: numbe
 };
 
 /**
- * Returns a predicate that checks whether the total timing error at a given local time is within
- * the limit set for the leader's term.
+ * Returns a predicate that checks whether the total clock error at a given local time is within the
+ * maximum that the leader of `term` recorded in the log.
  */
 const createBoundCheck = (
   { state, lampBoundMs }: HolderView,
@@ -167,8 +170,8 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
   const fromMs = interval.fromMs - clock.offsetMs;
   const { permissive } = interval;
   if (isWithinBound(untilMs)) return { permissive, fromMs, untilMs };
-  // Truncate the right of way instead of discarding it, so that extending it cannot invalidate its
-  // earlier part.
+  // If the clock error would exceed its limit before the right of way ends, use only the earlier
+  // part. Discarding all of it would let an extension cancel a green that was valid before.
   let usableUntilMs = untilMs;
   while (usableUntilMs > fromMs && !isWithinBound(usableUntilMs))
     usableUntilMs -= TRUNCATION_STEP_MS;
@@ -176,9 +179,10 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
 };
 
 /**
- * Returns the locally released rights of way, each with the time at which its clearance actually
- * ends according to `timelines`. A green that started late still runs for its minimum green, so it
- * ends later than intended. A release is omitted if the clock error at that time exceeds the limit.
+ * Returns the rights of way that this node is giving up early, each with the actual end of its red
+ * clearance according to the lamp sequence `timelines`. That time can be later than planned,
+ * because a green that started late must still complete its minimum green. An entry is omitted if
+ * the clock error at that time would exceed the allowed maximum.
  */
 export const computeActualReleases = (view: HolderView, timelines: Timelines): Release[] =>
   view.pendingReleases.flatMap((release): Release[] => {

@@ -64,8 +64,8 @@ export interface HolderInput {
   readonly filed: Timing;
   readonly intersection: Intersection | null;
   /**
-   * The cluster for which this node has completed its post-join safety wait, as recorded in its
-   * store, or null.
+   * The name of the cluster in which this node has waited long enough for all greens granted by any
+   * previous cluster to expire. Loaded from the store. Null if there is no such cluster.
    */
   readonly settled: string | null;
 }
@@ -77,8 +77,8 @@ export interface Context extends HolderInput {
   readonly lampBoundMs: number;
   readonly pendingReleases: readonly Release[];
   /**
-   * Request id of the last lamp sequence sent. The node proposes releasing rights of way only after
-   * the lamp driver has accepted that sequence.
+   * Request id of the last lamp sequence sent. Before the node gives up a right of way in the log,
+   * it waits until the lamp driver has accepted that sequence.
    */
   readonly ticket: number;
   readonly preemptionsReceivedAt: ReceivedTimes;
@@ -117,10 +117,10 @@ const holderViewOf = ({ intersection, ...context }: Context): HolderView | null 
   intersection && { ...context, intersection };
 
 /**
- * Drives a node's lamps at a shared intersection according to its committed rights of way. After
- * the node has completed its post-join safety wait and registered, emits `lamps.show` with green
- * inside those rights and red otherwise. Releases conflicting greens for a preemption. Does nothing
- * unless the node's intersection is shared.
+ * Controls a node's lamps at a shared intersection. Emits `lamps.show` with green during the node's
+ * committed rights of way and red otherwise. Before that, the node waits until all greens granted
+ * by any previous cluster have expired, and registers itself in the log. Gives up greens that
+ * conflict with a preemption. Does nothing unless the node's intersection is shared.
  *
  * @example
  * ```ts
@@ -183,8 +183,9 @@ export const holderMachine = setup({
       };
     }),
     /**
-     * Marks the greens that conflict with a preemption for release. The releases are proposed once
-     * the lamp driver has accepted a sequence without those greens.
+     * Marks the greens that conflict with a preemption for early termination. The node gives up
+     * their rights of way in the log only after the lamp driver has accepted a sequence without
+     * those greens.
      */
     releaseForPreemption: enqueueActions(({ context, event, enqueue }) => {
       const view = holderViewOf(context);
@@ -235,8 +236,8 @@ export const holderMachine = setup({
       }
     }),
     /**
-     * Confirms in the log that the lamp driver has left normal signal operation. Retries until the
-     * confirmation is committed, because it may be lost.
+     * Proposes a log entry confirming that this node's lamps have stopped normal (green, amber,
+     * red) operation. Retries until the entry is committed, because the proposal may be lost.
      */
     reportReady: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
@@ -250,8 +251,8 @@ export const holderMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: RETRY_TIMER, atMs });
     }),
     /**
-     * Proposes the pending releases of rights of way. The lamp driver has accepted a sequence
-     * without these greens, so the time can be granted to other nodes.
+     * Proposes log entries that give up rights of way early. The lamp driver has already accepted a
+     * sequence without these greens, so the leader can reassign the time to other nodes.
      */
     requestReleases: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
@@ -403,7 +404,8 @@ export const holderMachine = setup({
           },
         },
         /**
-         * Sends a new sequence to the lamp driver whenever the node's usable rights of way change.
+         * Sends a new lamp sequence to the lamp driver whenever the intervals in which this node
+         * may show green change.
          */
         lamps: {
           initial: 'silent',

@@ -1,7 +1,7 @@
 /**
- * Converts the intervals in which a signal group may be lit into steps for its lamp driver, such
- * that the driver can follow them from its current lamp state. Pure helper functions for
- * `granted-greens.ts`.
+ * Converts the intervals in which a signal group may be green or amber into timed signal states for
+ * its lamp driver. The result is always a valid continuation of the current lamp state. Pure helper
+ * functions for `granted-greens.ts`.
  */
 
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
@@ -11,8 +11,8 @@ import { tailMs } from './grant.ts';
 type Step = ShowLampsRequest['timelines'][string][number];
 
 /**
- * A green that starts within this time is treated as the current green, because the difference is
- * only clock estimation error.
+ * A scheduled green that starts within this many milliseconds is treated as a continuation of the
+ * current green, because such a small gap is due to clock estimation error.
  */
 const START_TOLERANCE_MS = 500;
 
@@ -24,8 +24,8 @@ export interface LitSpan {
 }
 
 /**
- * The intervals in which a signal group has right of way, and the signal timeline that the lamp
- * driver last accepted for it.
+ * The intervals in which a signal group may be green or amber, and the group's timed signal states
+ * that the lamp driver last accepted.
  */
 interface TimelineInput {
   readonly group: Group;
@@ -43,10 +43,10 @@ interface Continuation {
 }
 
 /**
- * Determines how a signal group continues from its previous timeline. A green that has lost its
- * right of way still completes its minimum green and amber, because the lamp driver would reject an
- * immediate red and continue the old sequence. A green that has started is not restarted when a
- * clock estimate changes.
+ * Determines how a signal group continues from the signal states previously sent to the lamp
+ * driver. A green that has lost its right of way still completes its minimum green and amber,
+ * because the driver would reject an immediate red and continue the old sequence. A green that has
+ * started is not restarted when a clock estimate changes.
  */
 const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput): Continuation => {
   const index = previousSteps.findIndex(({ untilMs }) => untilMs > nowMs);
@@ -93,7 +93,9 @@ const buildEarliestEnding = (
   ];
 };
 
-/** Builds a signal group's timeline from the current time onwards, without the final red. */
+/**
+ * Builds a signal group's timed signal states from the current time onwards, without the final red.
+ */
 export const buildGroupTimeline = (input: TimelineInput): Step[] =>
   buildSteps(input.group, continueFrom(input));
 

@@ -15,12 +15,15 @@ import {
 import { newestTimescaleOf } from '../replicated-state/right-of-way.ts';
 import { COMMIT_ALLOWANCE_MS, minLookaheadMs, type ScheduleView, tailMs } from './grant.ts';
 
-/** Length of the increments in which a flash interval is granted. */
+/**
+ * The leader extends a period of flashing or dark operation by this many milliseconds at a time.
+ */
 const GRANT_INCREMENT_MS = 10_000;
 
 /**
- * Returns the command that starts or extends a flash interval. Returns undefined if enough is
- * already granted, or if any node is unavailable or has not left normal signal operation.
+ * Returns the command that starts or extends a period of flashing or dark operation. Returns
+ * undefined if the period already extends far enough ahead, or if any node is unavailable or is
+ * still in normal signal operation.
  */
 export const computeNextFlashInterval = (
   { state, timing, nowMs, present, availableNodes }: ScheduleView,

@@ -60,8 +60,8 @@ import {
 /** Deadline for extending a green, in milliseconds before the green ends. */
 const EXTENSION_DEADLINE_MS = 500;
 /**
- * Lookahead for a preemption's green. It is short, so that the green ends soon after the preemption
- * does.
+ * How far ahead the green for a preemption is scheduled, in milliseconds. The value is small, so
+ * that the green ends soon after the preemption does.
  */
 const PREEMPTION_HOLD_MS = 10_000;
 
@@ -71,7 +71,10 @@ export interface PreemptionRequest {
   readonly group: string;
   /** The stage to serve, if an operator override requests a specific stage. */
   readonly stage?: string;
-  /** True if the time allowed for nodes to release conflicting greens has elapsed. */
+  /**
+   * True if the timeout has expired for nodes to give up the greens that conflict with the
+   * preemption.
+   */
   readonly isReleaseOverdue: boolean;
 }
 
@@ -84,8 +87,8 @@ export interface GrantRequests {
 }
 
 /**
- * Returns the next grant at `intersection`, or undefined if enough is already granted or no grant
- * is possible.
+ * Returns the next command that grants rights of way at `intersection`. Returns undefined if the
+ * schedule already extends far enough ahead or nothing can be granted.
  */
 export const computeNextGrant = (
   view: ScheduleView,
@@ -107,7 +110,8 @@ export const computeNextGrant = (
   if (!right || !isStageRunning(input, right)) return grantFirstStage(input, demand);
   const pedestrianGrant = admitPedestrians(input, right.last, demand.controller.walks);
   if (pedestrianGrant) return pedestrianGrant;
-  // Add a margin, because this check runs only periodically and a grant takes time to commit.
+  // Schedule further ahead by a safety margin, because this check runs only periodically and a
+  // command takes time to commit.
   const marginMs = COMMIT_ALLOWANCE_MS + view.timing.retryMs;
   const lookaheadEndMs = view.nowMs + minLookaheadMs(intersection, view.timing) + marginMs;
   if (right.last.greenUntilMs >= lookaheadEndMs) return undefined;
@@ -139,8 +143,8 @@ const computeLatestEndMs = (
 };
 
 /**
- * True if the last granted stage has not ended and at least one of its rights of way has not been
- * released.
+ * True if the most recently scheduled stage has not ended and at least one of its signal groups
+ * still has right of way.
  */
 const isStageRunning = (
   { view, timescale }: GrantInput,
@@ -151,9 +155,10 @@ const isStageRunning = (
   intervals.some(({ released, untilMs }) => !released && untilMs >= last.greenUntilMs);
 
 /**
- * Returns the grant for a preemption, or `unserved` if no node can serve it. Returns null if other
- * nodes have yet to release conflicting greens, or if enough green is already granted. Unresponsive
- * nodes keep their rights of way, and the grant starts after those end.
+ * Returns the command that grants right of way for a preemption, or `unserved` if no node can serve
+ * the preemption. Returns null if other nodes have yet to give up conflicting greens, or if the
+ * green is already scheduled far enough ahead. An unresponsive node keeps its rights of way, so the
+ * preemption's green starts after they end.
  */
 const grantPreemption = (
   input: GrantInput,
@@ -195,7 +200,7 @@ interface ContinuingGroup {
   readonly fromMs: number;
 }
 
-/** Returns the signal groups of the last granted stage whose green can be extended. */
+/** Returns the signal groups of the most recently scheduled stage whose green can be extended. */
 const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): ContinuingGroup[] => {
   const { stages } = input.intersection;
   const stage =
@@ -213,15 +218,15 @@ const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): Cont
         !interval.byOrder &&
         interval.untilMs >= last.greenUntilMs,
     );
-    // After a leader change, the extension is a separate right of way that overlaps the one granted
-    // by the previous leader.
+    // After a leader change, a green is extended by granting a new right of way, which overlaps the
+    // one that the previous leader granted.
     const fromMs = Math.max(last.fromMs, computeConflictClearMs(input, light));
     return isLit && fromMs < last.greenUntilMs ? [{ group, light, fromMs }] : [];
   });
 };
 
 /**
- * Returns the grant that extends the current stage, or undefined if the stage cannot be extended.
+ * Returns the command that extends the current stage, or undefined if the stage cannot be extended.
  */
 const extendGrant = (
   input: GrantInput,
@@ -244,7 +249,7 @@ const extendGrant = (
   return createGrantCommand(input, { ...last, greenUntilMs }, grants);
 };
 
-/** True if an available node can show green for signal group `group`. */
+/** True if signal group `group` is controlled by a live node whose lamps are working. */
 export const canServeGroup = (
   view: ScheduleView,
   intersection: Intersection,
@@ -254,7 +259,7 @@ export const canServeGroup = (
   return !!stage && findUsableGroups({ view, intersection }, stage).some(({ id }) => id === group);
 };
 
-/** True if a node still has to release a green for this preemption. */
+/** True if a node has not yet given up a scheduled green that conflicts with this preemption. */
 const isAwaitingRelease = (
   { view, intersection, right, timescale }: GrantInput,
   { id, group }: PreemptionRequest,
@@ -270,9 +275,9 @@ const isAwaitingRelease = (
 };
 
 /**
- * Grants a stage when no stage is running. The stage starts after the lamp drivers' start-up red,
- * because part of its green would otherwise not be shown. If that start time is too far ahead to be
- * granted, the stage starts immediately instead.
+ * Schedules a stage when none is running. The stage starts after the lamp drivers' start-up
+ * all-red, which would otherwise cut into its green. If that start time is beyond the scheduling
+ * limit, the stage starts immediately instead.
  */
 const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand | undefined => {
   const { nowMs } = input.view;
@@ -284,7 +289,7 @@ const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand |
 
 /**
  * Returns the time until the lamp drivers can show a green. A driver falls back to flashing when no
- * right of way is scheduled, and must then show the start-up red before it runs a new sequence.
+ * green is scheduled, and must then show a start-up all-red before it runs a new lamp sequence.
  */
 const computeStartUpMs = ({ view, intersection, timescale, right }: GrantInput): number => {
   const ends = (right?.intervals ?? [])
@@ -324,8 +329,8 @@ interface StageDemand {
 }
 
 /**
- * Grants the next stage that an available node can show, starting as early as possible at or after
- * `fromMs`.
+ * Schedules the next stage that a live node with working lamps can display. The stage starts as
+ * early as possible, but not before `fromMs`.
  */
 const grantNextStage = (
   input: GrantInput,

@@ -28,8 +28,8 @@ import {
 export type ReceivedTimes = Readonly<Record<string, number>>;
 
 /**
- * Returns the receipt times of the preemptions in `state`. A known preemption keeps its time unless
- * `command` renews it.
+ * Returns the time at which this node received each preemption in `state`. The time of a known
+ * preemption changes only if `command` renews that preemption.
  */
 export const updateReceivedTimes = (
   { preemptions = [] }: State,
@@ -57,9 +57,9 @@ export const listPreemptionCalls = (
 };
 
 /**
- * Returns the nodes that hold an unreleased conflicting green at `nowMs` (on the latest leader's
- * clock), sorted by id. The leader waits a limited time for these nodes to release their greens,
- * and then waits for the greens to expire.
+ * Returns the sorted ids of the nodes that still have a conflicting green at `nowMs`, a time on the
+ * latest leader's clock. The leader gives these nodes a limited time to end their greens early.
+ * After that, it waits until the greens expire.
  */
 export const findBlockingNodes = (
   state: State,

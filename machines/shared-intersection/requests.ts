@@ -20,7 +20,9 @@ import type { TransitCall } from './grant-priority.ts';
 import { canServeGroup, type PreemptionRequest } from './next-grant.ts';
 import { listPreemptionCalls, type ReceivedTimes } from './preemptions.ts';
 
-/** Time allowed for nodes to release their greens for a preemption. */
+/**
+ * Time allowed for nodes to give up the greens that conflict with a preemption, in milliseconds.
+ */
 const RELEASE_TIMEOUT_MS = 2_000;
 /** Maximum number of tracked transit vehicles. Beyond this limit, the oldest is dropped. */
 const TRANSITS_MAX = 64;
@@ -101,8 +103,8 @@ export const findTransitCall = (
 ) => transits.find(({ intersection, untilMs }) => intersection === id && nowMs < untilMs);
 
 /**
- * Updates the transit vehicles for a committed command. A priority call adds a vehicle. A vehicle
- * that received its green extension is removed when the next stage is granted.
+ * Updates the list of approaching transit vehicles for a committed command. A priority call adds a
+ * vehicle. A vehicle whose green was extended is removed when the next stage is scheduled.
  */
 export const updateTransitVehicles = (
   { transits, state }: RequestContext,
@@ -139,8 +141,8 @@ export const findPreemptionRequest = (
 };
 
 /**
- * Converts an operator's stage override into a preemption request. The override is not urgent, so
- * it waits for granted greens to expire instead of requiring nodes to release them.
+ * Converts an operator's request for a specific stage into a preemption request. The request is not
+ * urgent, so greens that are already scheduled run to their end.
  */
 export const findStageOrderRequest = (
   { orders = [] }: State,
@@ -161,8 +163,8 @@ interface ClearCallsInput {
 }
 
 /**
- * Returns commands that clear expired preemptions, and the current preemption if no available node
- * can serve it.
+ * Returns the commands that cancel expired preemptions. Also cancels the current preemption if no
+ * node with working lamps can serve it.
  */
 export const createClearCommands = (
   { state, preemptionsReceivedAt }: RequestContext,

@@ -55,7 +55,8 @@ export interface ScheduleInput {
 }
 
 /**
- * The timescale (reference clock for rights of way) that this node provides while it is the leader.
+ * The reference clock that this node provides while it is the leader. All rights of way that it
+ * grants are timed by this clock.
  */
 export interface LeaderTimescale {
   readonly term: number;
@@ -90,8 +91,8 @@ export interface Context extends ScheduleInput {
   readonly cabinets: CabinetReports;
   readonly ticket: number;
   /**
-   * The outstanding proposals, keyed by subject, each with its ticket and the time at which it was
-   * sent.
+   * The proposals that await a response, each with its request id and send time. The key identifies
+   * what the proposal concerns, usually an intersection.
    */
   readonly pendingProposals: Readonly<
     Record<string, { readonly ticket: number; readonly atMs: number }>
@@ -173,9 +174,10 @@ const isPending = (
   2 * timing.retryMs;
 
 /**
- * Schedules the shared intersections while this node is the leader. Opens the timescale of the
- * leader's term, and proposes rights of way ahead of time with `replica.request` events. Takes the
- * plan, preemptions, transit calls, pedestrian calls and operator overrides into account.
+ * Schedules the shared intersections while this node is the leader. Records this leader's clock in
+ * the log as the time reference for its term, and proposes rights of way ahead of time with
+ * `replica.request` events. Takes the plan, preemptions, transit calls, pedestrian calls and
+ * operator overrides into account.
  *
  * @example
  * ```ts

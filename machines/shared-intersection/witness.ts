@@ -30,8 +30,8 @@ import {
 } from '../signal-control/status-subscribers.ts';
 
 /**
- * Maximum numbers of granted stages and leader clock offsets to retain: enough for the current and
- * upcoming stages, plus a margin.
+ * Maximum number of scheduled stages to retain, and maximum number of leaders whose clock offsets
+ * are retained. Both limits cover the current and upcoming stages with a margin.
  */
 const TRACKED_STAGES_MAX = 8;
 const TIMESCALES_MAX = 4;
@@ -43,7 +43,9 @@ export interface WitnessInput {
   readonly intersection: Intersection | null;
 }
 
-/** A granted stage, with the signal groups of this node that it includes. */
+/**
+ * A stage that the leader has scheduled, with those of its signal groups that this node controls.
+ */
 interface GrantedStage {
   readonly term: number;
   /** The stage's start time on the clock of the leader of `term`. */
@@ -74,7 +76,7 @@ const SUBSCRIPTION_TIMER = 'witness:over';
 const isOwnGroup = ({ id, intersection }: Context, group: string): boolean =>
   intersection?.nodes?.[group] === id;
 
-/** Updates the granted stages for a grant that starts or extends a stage. */
+/** Updates the list of scheduled stages after a committed command starts or extends a stage. */
 const applyGrant = (
   context: Context,
   { term, last, grants }: GrantCommand,
@@ -104,7 +106,7 @@ const localStartOf = ({ offsets }: Context, { term, fromMs }: GrantedStage): num
   return entry && fromMs - entry.offsetMs;
 };
 
-/** Returns the granted stage that this node's lamps are currently showing, if any. */
+/** Returns the scheduled stage that this node's lamps are currently showing, if any. */
 const findLitStage = (context: Context, at: number): GrantedStage | undefined => {
   const started = context.stages
     .map((granted) => ({
@@ -137,8 +139,8 @@ const createReports = (
   });
 
 /**
- * True if the called signal group is already green. For a preemption, the green must also have been
- * granted for that preemption.
+ * True if the signal group that a priority or preemption call requests is already green. For a
+ * preemption, the green must also have been scheduled for that preemption.
  */
 const isServedNow = (context: Context, command: Command, call: string | undefined): boolean => {
   if (command.kind !== 'priority.call' && command.kind !== 'preempt.call') return false;

@@ -40,9 +40,9 @@ const STAGES_MAX = 12;
  */
 const MIN_STAGE_S = 3;
 /**
- * Cost added for each second until the last stage of a plan ends, expressed as a number of waiting
- * vehicles. It accounts for undetected vehicles that will arrive in the meantime. The current green
- * continues unless a stage change saves more than this cost.
+ * Penalty for each second until the last stage of a candidate plan ends, in vehicle-seconds of
+ * delay. It accounts for vehicles that have not been detected yet but will arrive in that time. The
+ * current green continues unless a stage change saves more delay than this penalty adds.
  */
 const BUSY_COST = 1;
 /** Minimum cost improvement for a plan to replace the best plan so far. */
@@ -132,7 +132,10 @@ const applyForecasts = (view: TrafficView): TrafficView => {
   return { ...view, expected: { ...expected, lanes: expected.coming } };
 };
 
-/** Returns the stage table and the index of the current stage in it. */
+/**
+ * Returns the planner's numeric table of the intersection's stages, and the index of the current
+ * stage in that table.
+ */
 const indexStages = ({
   intersection,
   stage,
@@ -173,15 +176,15 @@ const simulateCurrentGreen = (
 
 interface Candidate {
   readonly baseRollout: Discharge;
-  /** Index of the stage that ends at `endS`. The stage at `stageIndex` follows it. */
+  /** Index of the stage that ends at time `endS`. `stageIndex` is the index of the next stage. */
   readonly from: number;
   readonly endS: number;
   readonly stageIndex: number;
 }
 
 /**
- * Simulates a plan from its first stage change with a greedy rollout. Stops early once the delay
- * exceeds `costLimit`.
+ * Simulates a candidate plan from its first stage change onwards, choosing each later stage
+ * greedily. Stops early once the delay exceeds `costLimit`.
  */
 const simulatePlan = (
   table: StageTable,

@@ -1,14 +1,12 @@
 /**
- * Runs the timetable of an intersection's own program under fixed-time control. Pure helper
- * functions for `stage-choice.ts`.
- *
- * The timetable specifies green times per signal group, but the controller is stage-based. The
- * cycle is therefore divided into *steps*: intervals in which no signal changes and at least one
+ * Runs an intersection's configured fixed-time program. Pure helper functions for
+ * `stage-choice.ts`.
+ * The program specifies green times per signal group, but the controller is stage-based. The cycle
+ * is therefore divided into *steps*: intervals in which no signal changes and at least one signal
  * group is green. A step is treated like any other stage. It can be lengthened or shortened for
  * preemption, transit priority or synchronisation with cluster time. The signal states between two
- * steps come from the timetable, including staggered ends of green, all-red intervals and brief
+ * steps come from the program, including staggered ends of green, all-red intervals and brief
  * greens.
- *
  * A step can be shorter than the minimum green of its signal groups, because their greens start
  * before it or continue after it. Such a step is only ever lengthened.
  */
@@ -52,8 +50,8 @@ const MAX_STEP_MS = 120_000;
 const programCache = new WeakMap<Intersection, OwnProgram | null>();
 
 /**
- * Returns the intersection's fixed-time program if it can run with its exact timings, or null
- * otherwise.
+ * Returns the intersection's fixed-time program if the controller can reproduce its timings
+ * exactly, or null otherwise.
  */
 export const ownProgramOf = (intersection: Intersection): OwnProgram | null => {
   const cached = programCache.get(intersection);
@@ -168,7 +166,8 @@ const buildIntervals = (
     const [greens, others] = [simultaneous.filter(({ lamp }) => isLit(lamp)), simultaneous];
     for (const { group, lamp } of [...others, ...greens]) lamps[group] = lamp;
   };
-  // A first pass over the cycle establishes the signal states at the start of a cycle.
+  // Run through the cycle once beforehand, to find the signal states that carry over from the end
+  // of one cycle to the start of the next.
   for (const atMs of instants) applyChangesAt(atMs);
   if (instants.length === 0) return [];
   const spans = instants.map((atMs, k): Interval => {
@@ -206,8 +205,8 @@ const splitLongInterval = (span: Interval): Interval[] => {
 };
 
 /**
- * Returns the configured stage with the same signal states as a program interval, or an ad hoc
- * stage named after that interval.
+ * Returns the configured stage that has the same signal states as a program interval. If there is
+ * none, creates a stage named after that interval.
  */
 const resolveStage = (
   { stages }: Intersection,
@@ -234,7 +233,10 @@ export const isSameStage = (a: Stage, b: Stage): boolean => {
   return isSameSet(a.green, b.green) && isSameSet(a.permissive, b.permissive);
 };
 
-/** Returns the signal timelines between two times in the cycle, relative to `fromMs`. */
+/**
+ * Returns the timed signal states of each signal group between two points in the cycle. Times are
+ * relative to `fromMs`.
+ */
 const extractChange = (
   spans: readonly Interval[],
   fromMs: number,
@@ -263,8 +265,8 @@ const extractChange = (
 };
 
 /**
- * True if `change` equals the standard stage change that the controller would generate between the
- * two stages.
+ * True if `change` equals the amber and red clearance sequence that the controller would generate
+ * between the two stages by default.
  */
 const isStandardChange = (
   intersection: Intersection,
@@ -370,13 +372,16 @@ export const extendBeforeJump = (current: Green, offsetMs: number | null): Green
   return isJump ? { ...rest, untilMs: current.untilMs + minGreenDeficitMs } : current;
 };
 
-/** Returns the start time of a program interval that follows a standard stage change. */
+/**
+ * Returns the start time of a program interval that follows the current green after the usual amber
+ * and red clearance.
+ */
 const stepStartMs = ({ intersection, current, fromMs }: ProgramRun, { stage }: Step): number =>
   current ? current.untilMs + changeMs(intersection, current.stage, stage) : fromMs;
 
 /**
- * Returns the program interval with the earliest scheduled end that still leaves time for its
- * minimum green.
+ * Chooses where to enter the program's cycle: the interval that is scheduled to end soonest while
+ * still allowing a full minimum green.
  */
 const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green => {
   const { intersection, program } = run;
@@ -393,13 +398,13 @@ const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green
 };
 
 /**
- * Tolerance for clock drift: a program interval may be this much shorter than its minimum duration
- * and still count as synchronised.
+ * Tolerance for clock drift, in milliseconds. A program interval may fall short of its minimum
+ * duration by this amount and still count as synchronised.
  */
 const DRIFT_MS = 10;
 /**
- * Amount by which the first interval of a cycle may be shortened, so that even a program with no
- * spare green time can synchronise with cluster time.
+ * The first interval of a cycle may be shortened by this many milliseconds, so that even a program
+ * without spare green time can synchronise with cluster time.
  */
 const FIRST_STEP_SLACK_MS = 30;
 
@@ -407,8 +412,8 @@ interface StepStart {
   readonly index: number;
   readonly fromMs: number;
   /**
-   * True if all green signal groups of the program interval turn green at its start, so that the
-   * interval must last their full minimum green.
+   * True if no signal group was already green before this program interval. The interval must then
+   * last at least the full minimum green.
    */
   readonly startsAllGreens: boolean;
 }

@@ -134,10 +134,11 @@ export interface Context extends PhasesInput {
   readonly orders: readonly Order[];
   readonly calls: readonly Call[];
   /**
-   * The preemption being served. `priority` is the transit call for which the current green has yet
-   * to be extended or shortened. Both are selected from `calls` by a zero-delay timer, which fires
-   * after all queued events. A node that is catching up on the log receives old calls together with
-   * their cancellations, and must not end a green for those calls.
+   * `preemption` is the preemption being served. `priority` is the transit call for which the
+   * current green has yet to be extended or shortened. Both are selected from `calls` by a
+   * zero-delay timer, which fires after all queued events. The delay matters while a node replays
+   * the log: it then receives old calls followed by their cancellations, and must not end a green
+   * for those calls.
    */
   readonly preemption: Call | null;
   readonly priority: Call | null;
@@ -163,10 +164,10 @@ const isConfirmedLit = ({ shown }: Context, { stage }: Green): boolean =>
   greenGroupsOf(stage).every((group) => isLit(shown?.[group] ?? 'red'));
 
 /**
- * Returns the current green, with its start moved to `at` if the lamp driver has not yet confirmed
- * all of its signal groups. This happens when the previous stage ended late or the driver's report
- * is still in transit. The driver enforces each minimum green from the time at which it switched
- * the lamp on.
+ * Returns the current green. If the lamp driver has not yet confirmed that all of its signal groups
+ * are green, the start time is set to `at`. This happens when the previous stage ended late or the
+ * driver's report is still in transit. The driver measures each minimum green from the time at
+ * which it switched the lamp on.
  */
 const confirmedGreen = (context: Context, at: number): Green | null => {
   const { current } = context;
@@ -195,7 +196,10 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
 const isServing = ({ current }: Context, call: Call | null | undefined): boolean =>
   !!call && current !== null && isServedBy(current.stage, call);
 
-/** True if the last sequence can still be replaced, because its next amber has not started. */
+/**
+ * True if the last lamp sequence sent can still be replaced, because the current green has not
+ * changed to amber yet.
+ */
 const isReplaceable = ({ current }: Context, at: number): boolean =>
   at + COMMAND_LEAD_MS <= (current?.untilMs ?? 0);
 
@@ -268,8 +272,8 @@ export const phasesMachine = setup({
     hasNoIntersection: ({ context: { intersection } }) => intersection === null,
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     /**
-     * Flashing amber counts as all-red here, because it is not part of a sequence. It changes to
-     * steady red when the lamp driver accepts the next sequence.
+     * Flashing amber is treated as all-red here, because it does not come from a running lamp
+     * sequence. The lamp driver switches to steady red when it accepts the next sequence.
      */
     isAllRed: ({ context: { shown } }) =>
       shown !== null &&
@@ -308,8 +312,8 @@ export const phasesMachine = setup({
     },
     hasPriority: ({ context }) => context.priority !== null,
     /**
-     * True if actuated or adaptive control applies. Preemption and transit priority take precedence
-     * over both.
+     * True if the intersection is under actuated or adaptive control. Preemption and transit
+     * priority take precedence over both modes.
      */
     isSensorControlled: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
@@ -354,7 +358,10 @@ export const phasesMachine = setup({
         atMs: event.at + FLASH_RENEWAL_INTERVAL_MS,
       });
     }),
-    /** Updates the list of calls and schedules the timer that selects the calls to serve. */
+    /**
+     * Updates the list of preemption and priority calls, and starts the timer that selects which of
+     * them to serve.
+     */
     updateCalls: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, calls } = context;
       if (!intersection || isShared(intersection)) return;
@@ -435,7 +442,7 @@ export const phasesMachine = setup({
       id: 'phases:start',
       atMs: event.at + context.timing.retryMs,
     })),
-    /** Sends a sequence of all-red followed by the first stage. */
+    /** Sends the start-up sequence to the lamp driver: all-red, followed by the first stage. */
     sendFirstStage: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing } = context;
       const state = controllerStateOf(context, event.at);
@@ -691,8 +698,8 @@ export const phasesMachine = setup({
       },
     },
     /**
-     * At a shared intersection, signal groups are green only during a right of way, which
-     * `holder.ts` converts into sequences.
+     * At a shared intersection, `holder.ts` controls the lamps instead of this machine, and shows
+     * green only while the node has right of way.
      */
     awaitingRightOfWay: { on: { 'lamps.refused': {}, 'orders.changed': {} } },
     startUp: {
@@ -777,7 +784,8 @@ export const phasesMachine = setup({
               { target: 'undecided', actions: 'storeEstimate' },
             ],
             'arrivals.lost': { target: 'undecided', actions: 'storeEstimate' },
-            // The decision timer fires only if no sensor readings arrived in time.
+            // Sensor updates normally trigger the decision to end the green. This timer is the
+            // fallback if no readings arrive in time.
             'clock.due': { guard: 'isDecisionTimer', target: 'decided' },
           },
         },

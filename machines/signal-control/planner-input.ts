@@ -44,8 +44,8 @@ export interface StageTable {
   readonly serves: readonly Uint8Array[];
   readonly changeS: readonly (readonly number[])[];
   /**
-   * True if a stage change interrupts protected greens that become permissive. Indexed by source
-   * and target stage.
+   * True if a signal group changes from protected to permissive green between two stages. Indexed
+   * by the old stage and then the new stage.
    */
   readonly cuts: readonly (readonly boolean[])[];
   readonly minGreenS: readonly number[];
@@ -58,7 +58,10 @@ export interface StageTable {
 
 const stageTableCache = new WeakMap<Intersection, StageTable>();
 
-/** Returns the stage table of an intersection. The result is cached per intersection. */
+/**
+ * Returns the planner's numeric table of an intersection's stages. The result is cached per
+ * intersection.
+ */
 export const stageTableOf = (intersection: Intersection): StageTable => {
   const { stages, adaptiveStages = [] } = intersection;
   const found =
@@ -69,7 +72,8 @@ export const stageTableOf = (intersection: Intersection): StageTable => {
 };
 
 /**
- * Builds a stage table for the given stages, which may include an ad hoc stage created for a call.
+ * Builds the planner's numeric table for the given stages, which may include a temporary stage
+ * created for a call.
  */
 export const buildStageTable = (
   intersection: Intersection,
@@ -130,8 +134,9 @@ const findNonDominatedStages = (
 };
 
 /**
- * Returns the type of green that each stage gives each signal group, excluding signal groups whose
- * vehicles are blocked during any green (`stuck`) or during permissive green (`barred`).
+ * Returns the type of green (none, permissive or protected) that each stage gives each signal
+ * group. A green counts as none if the signal group's vehicles are blocked: `stuck` applies to
+ * every green, and `barred` only to permissive greens.
  */
 const excludeBlockedGroups = (
   { serves, groups }: StageTable,
@@ -182,8 +187,9 @@ class Queues {
   readonly group: Int32Array;
   readonly headwayS: Float64Array;
   /**
-   * Sets of alternative signal groups: a green for any member of a set serves the vehicle. In the
-   * stage table, their columns follow those of the individual signal groups.
+   * Sets of signal groups for vehicles whose turning movement is unknown: a green for any signal
+   * group in a set serves the vehicle. In the planner's table of stages, each set has a column
+   * after the columns of the individual signal groups.
    */
   readonly sets: number[][] = [];
 

@@ -127,8 +127,8 @@ const applyCommand = (
 };
 
 /**
- * Replaces the call for the previous stage override with a call for the new one. `orders.ts`
- * handles the expiry of the override.
+ * Replaces the call for the stage that an operator previously requested with a call for the newly
+ * requested stage. `orders.ts` handles the expiry of the request.
  */
 const applyOrders = (
   calls: readonly Call[],
@@ -163,9 +163,9 @@ const createDistrictCall = (preemption: Preemption, at: number): Call => {
 };
 
 /**
- * Replaces the calls from the replicated log with the preemptions in a snapshot. Known calls keep
- * their times. The snapshot may restore a call that has already expired on this node, and the node
- * then clears that call again.
+ * Replaces the calls that came from the replicated log with the preemptions in a snapshot. Calls
+ * that are already known keep their start and end times. If the snapshot restores a call that has
+ * already expired on this node, the node cancels that call again.
  */
 const applySnapshot = (
   calls: readonly Call[],

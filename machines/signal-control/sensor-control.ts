@@ -31,7 +31,10 @@ import { COMMAND_LEAD_MS, redAmberMs, withoutUncalled } from './stage-choice.ts'
 
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
 const EXTENSION_LEADS = 5;
-/** A green is extended once its remaining time drops to this multiple of `sequenceLeadMs`. */
+/**
+ * A green is extended when its remaining time falls to this value times `sequenceLeadMs` (the lead
+ * time for sending a lamp sequence).
+ */
 const EXTEND_WITHIN_LEADS = 3;
 /** A timer may fire this late without causing a minimum green violation. */
 export const TIMER_SLACK_MS = 20;
@@ -42,13 +45,13 @@ export const TIMER_SLACK_MS = 20;
  */
 const MAX_CLEARANCE_WAIT_MS = 6000;
 /**
- * Maximum delay of a green for a vehicle inside the intersection, including the allowance for late
- * timers.
+ * Maximum time by which a green can be postponed while a vehicle is still inside the intersection.
+ * Includes a margin for late timers.
  */
 export const GREEN_DELAY_MS_MAX = MAX_CLEARANCE_WAIT_MS + TIMER_MARGIN_MS;
 /**
- * A sequence that delays a green must reach the lamp driver at least this long before the green
- * starts.
+ * To postpone a green, the new lamp sequence must reach the lamp driver at least this many
+ * milliseconds before the green would start.
  */
 const DELAY_NOTICE_MS = 100;
 

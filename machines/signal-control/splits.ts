@@ -18,7 +18,10 @@ import {
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { Call } from './preemption-calls.ts';
 
-/** Maximum ratio of actual to planned green time during synchronisation. */
+/**
+ * Maximum factor by which a planned green may be lengthened while the intersection transitions back
+ * into coordination.
+ */
 const MAX_STRETCH_FACTOR = 1.5;
 /** Margin added to every minimum green, because a late timer shortens the displayed green. */
 export const TIMER_MARGIN_MS = 200;
@@ -32,13 +35,13 @@ export interface Step {
   /** Time from the end of the previous program interval to the start of this one. */
   readonly changeMs: number;
   /**
-   * Signal timelines between the previous program interval and this one, or undefined for a
-   * standard stage change.
+   * The timed signal states of each signal group between the previous program interval and this
+   * one. Undefined if the usual amber and red clearance apply.
    */
   readonly change?: NonNullable<Green['change']>;
   /**
-   * Time for which the greens of this program interval must continue after its end to satisfy their
-   * minimum green.
+   * Additional time for which the signal groups must stay green after this interval of the
+   * fixed-time program to complete their minimum green.
    */
   readonly minGreenDeficitMs: number;
 }
@@ -63,7 +66,10 @@ export interface ControllerState {
   readonly walks: readonly string[];
   /** The latest traffic estimate, or null without sensors. */
   readonly expected?: TrafficEstimate | null;
-  /** The intersection's fixed-time program, if it runs with its exact timings instead of a plan. */
+  /**
+   * The intersection's fixed-time program. Set only if the controller follows that program's exact
+   * timings instead of a coordination plan.
+   */
   readonly program?: OwnProgram | null;
 }
 
@@ -113,8 +119,8 @@ export const splitsOf = (state: ControllerState): Split[] => {
 };
 
 /**
- * Returns all stages without splits. Under fixed-time control, the green times come from the
- * intersection's program.
+ * Returns the default stage sequence for operation without a plan: all stages, with no splits
+ * assigned. Under fixed-time control, the green times come from the intersection's program.
  */
 const defaultSplits = ({ stages, programs = [], control }: Intersection): Split[] =>
   stages.map((stage) => {
@@ -131,14 +137,20 @@ const defaultSplits = ({ stages, programs = [], control }: Intersection): Split[
 export const plannedMinGreenMs = (intersection: Intersection, stage: Stage): number =>
   minGreenMs(intersection, stage) + TIMER_MARGIN_MS;
 
-/** The minimum, planned and maximum duration of a green during synchronisation, in milliseconds. */
+/**
+ * The minimum, planned and maximum duration of a green while the intersection transitions back into
+ * coordination, in milliseconds.
+ */
 export interface GreenBounds {
   readonly min: number;
   readonly planned: number;
   readonly max: number;
 }
 
-/** Returns the bounds of a green whose planned duration is `planned` milliseconds. */
+/**
+ * Returns the minimum, planned and maximum duration of a green whose planned duration is `planned`
+ * milliseconds.
+ */
 export const greenBounds = (
   intersection: Intersection,
   stage: Stage,
@@ -159,10 +171,10 @@ export const sumSlack = (bounds: readonly GreenBounds[]) => {
 };
 
 /**
- * Returns the green duration that restores coordination (the minimum plus `waitMs`). If that
- * exceeds the maximum, returns the minimum or the maximum, whichever corrects the offset in fewer
- * cycles. Either can work, because running early is equivalent to running late by the rest of the
- * cycle.
+ * Returns the green duration that brings the intersection back into coordination: the minimum
+ * duration plus `waitMs`. If that exceeds the maximum duration, returns the minimum (shortway
+ * transition) or the maximum (longway transition), whichever corrects the offset in fewer cycles.
+ * Both work, because being early is equivalent to being late by the rest of the cycle.
  */
 export const synchronisedLengthMs = (
   { min, planned, max }: GreenBounds,
@@ -175,7 +187,8 @@ export const synchronisedLengthMs = (
 };
 
 /**
- * Returns the bounds of a green under a plan, and the duration of the stage change that follows it.
+ * Returns the minimum, planned and maximum duration of a green under a plan, and the duration of
+ * the stage change that follows it.
  */
 export const splitBounds = (
   intersection: Intersection,
@@ -195,8 +208,8 @@ export const cycleSlack = (intersection: Intersection, splits: readonly Split[])
   sumSlack(splits.map((_, index) => splitBounds(intersection, splits, index)));
 
 /**
- * Returns the duration that ends a green at its force-off point in the plan, or as close to that
- * point as its bounds allow.
+ * Returns the green duration that reaches the plan's force-off point, or gets as close to it as the
+ * minimum and maximum durations allow.
  */
 export const coordinatedGreenMs = (
   state: ControllerState,

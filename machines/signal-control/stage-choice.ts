@@ -86,8 +86,9 @@ export const isServedBy = ({ id, green }: Stage, call: CallTarget): boolean =>
 type CallTarget = Pick<Call, 'group' | 'stage'>;
 
 /**
- * Returns the stages that serve a call. For a call on a signal group, these are the configured
- * stages that give it a protected green, followed by an ad hoc stage with only that group.
+ * Returns the stages that can serve a call. For a call on a signal group, these are the configured
+ * stages that give it a protected green, followed by a temporary stage that contains only that
+ * signal group.
  */
 const findServingStages = ({ stages }: Intersection, call: CallTarget): Stage[] => {
   const serving = stages.filter((stage) => isServedBy(stage, call));
@@ -95,8 +96,8 @@ const findServingStages = ({ stages }: Intersection, call: CallTarget): Stage[] 
 };
 
 /**
- * Returns the id of the stage that marks this green's position in the cycle. An ad hoc stage takes
- * the position of the stage before it.
+ * Returns the id of the stage that marks this green's position in the cycle. A temporary stage that
+ * was created for a call uses the position of the preceding stage.
  */
 const cyclePositionOf = ({ stage, cyclePosition: replaced }: Green): string => replaced ?? stage.id;
 
@@ -126,8 +127,8 @@ const preempt = (
 };
 
 /**
- * Sorts the configured stages by the duration of the stage change, shortest first. The ad hoc stage
- * stays last.
+ * Sorts the configured stages by how quickly the controller can change to them. The temporary stage
+ * that was created for the call stays last.
  */
 const sortByChangeTime = (
   { intersection }: ControllerState,
@@ -152,10 +153,11 @@ const createCallGreen = (
 };
 
 /**
- * Replaces `next` with a stage that serves the call while the change to `next` is already in
- * progress. Returns null if the change must complete first. Signal groups that stay green into
- * `next` must also stay green into the replacement. Groups that show amber complete it and return
- * to green only after red. `beforeMs` is the deadline for the replacement.
+ * Redirects a stage change that is already in progress from the stage `next` to a stage that serves
+ * the call. Returns null if the change must complete first. Signal groups that stay green into
+ * `next` must also stay green into the new stage. Signal groups that show amber must turn red
+ * before they turn green again. In the result, `beforeMs` is the deadline for sending the new lamp
+ * sequence.
  */
 export const redirectChange = (
   state: ControllerState,
@@ -194,9 +196,10 @@ export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
 };
 
 /**
- * Extends or shortens the current green for a transit call. An early green for another signal group
- * removes at most half of the time above the minimum green. A green extension is limited to the
- * spare green time of one cycle, so that the other signal groups recover within the next cycle.
+ * Extends or shortens the current green for transit signal priority. If the transit vehicle needs
+ * another signal group, the green loses at most half of its time above the minimum green. An
+ * extension is limited to the spare green time of one cycle, so that the other signal groups
+ * recover within the next cycle.
  */
 export const applyPriority = (
   state: ControllerState,
@@ -216,7 +219,10 @@ export const applyPriority = (
   return { ...current, untilMs: Math.min(previousEndMs, Math.max(halfMs, at + COMMAND_LEAD_MS)) };
 };
 
-/** Returns the longest green extension that the next cycle can compensate for. */
+/**
+ * Returns the longest green extension that can be recovered by shortening the greens of the next
+ * cycle.
+ */
 const spareMs = (state: ControllerState): number => {
   const { intersection, program } = state;
   if (program) return programSlack(intersection, program).spareMs;
@@ -224,7 +230,10 @@ const spareMs = (state: ControllerState): number => {
   return isPlanned ? cycleSlack(intersection, splitsOf(state)).spareMs : TRANSIT_EXTENSION_MS;
 };
 
-/** Returns the duration of a green after removing half of its time above the minimum green. */
+/**
+ * Returns the shortened duration of a green: halfway between its minimum green and its full
+ * duration.
+ */
 export const halfSlackMs = (
   intersection: Intersection,
   { stage, fromMs, untilMs }: Green,
@@ -269,7 +278,8 @@ const nextGreenInSequence = (state: ControllerState, fromMs: number | null): Gre
 };
 
 /**
- * Returns the index of the next split to run. Without a plan, stages without a call are skipped.
+ * Returns the index of the next stage to run. Without a plan, demand-dependent stages that have no
+ * call are skipped.
  */
 const findNextSplitIndex = (
   state: ControllerState,

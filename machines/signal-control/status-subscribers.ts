@@ -69,8 +69,8 @@ export const statusMessages = (
     }));
 
 /**
- * Returns the plan or call to acknowledge to subscribers for a committed log entry, or null if the
- * entry has none for this intersection.
+ * Returns the plan or call in a committed log entry, for a notification to subscribers. Returns
+ * null if the entry has no plan or call for this intersection.
  */
 export const acknowledgementOf = (
   { command }: FactOf<'replica.committed'>,

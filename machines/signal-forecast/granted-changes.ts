@@ -14,7 +14,7 @@ import { extractGreenIntervals, type NextGreen, nextGreens } from './green-inter
  * clock estimation errors.
  */
 const END_TOLERANCE_MS = 1000;
-/** Probability, in percent, that the last granted stage ends as planned. */
+/** Probability, in percent, that the most recently scheduled stage ends as planned. */
 const PLANNED_CONFIDENCE = 90;
 
 type HolderState = Pick<Holder, 'state' | 'estimates' | 'intersection' | 'sentTimelines'>;
@@ -28,8 +28,8 @@ export const forecastGrantedChanges = (
   const clock = estimates.find(({ term }) => term === right?.last.term);
   if (!right || !clock || !sentTimelines) return new Map();
   const { greenUntilMs, plannedMs, call } = right.last;
-  // During a preemption, other nodes release their rights of way, so the preemption green can start
-  // at any time.
+  // During a preemption, other nodes give up their scheduled greens, so the preemption's green can
+  // start at any time.
   const isPreempted = state.preemptions?.some((call) => call.intersection === intersection?.id);
   const last = {
     endMs: greenUntilMs - clock.offsetMs,
@@ -50,7 +50,7 @@ interface LastStage {
   readonly plannedMs: number;
   /** True if the stage serves a call and may therefore be extended beyond its planned end. */
   readonly isCalled: boolean;
-  /** Earliest start time of a green that has not been granted yet. */
+  /** Earliest start time of a green that the leader has not scheduled yet. */
   readonly nextMs: number;
 }
 

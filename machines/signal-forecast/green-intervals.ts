@@ -26,9 +26,9 @@ export interface GreenInterval {
 export type GreenIntervals = ReadonlyMap<string, readonly GreenInterval[]>;
 
 /**
- * Computes the green intervals of each signal group. The `current` green of each transition is the
- * `next` green of the previous transition. If their end times differ, the end time of `current`
- * applies.
+ * Computes the green intervals of each signal group from a series of stage changes. Most greens
+ * appear twice: as `next` in one change and as `current` in the following change. If the two end
+ * times differ, the one in `current` applies.
  */
 export const computeGreenIntervals = (
   intersection: Intersection,
@@ -54,7 +54,7 @@ export const computeGreenIntervals = (
   return intervals;
 };
 
-/** Extracts the green intervals from the timelines that were sent to a lamp driver. */
+/** Extracts the green intervals from the timed signal states that were sent to a lamp driver. */
 export const extractGreenIntervals = (timelines: ShowLampsRequest['timelines']): GreenIntervals =>
   new Map(
     Object.entries(timelines).map(([group, steps]) => {

@@ -27,14 +27,14 @@ export const computeLatestStarts = (
   const changeMs = Math.max(...table.changeS.flat()) * 1000 + GREEN_DELAY_MS_MAX + stepMs;
   const overdue = computeOverdueTimes(input, at);
   const turnMs = Math.max(...table.minGreenS) * 1000 + changeMs;
-  // Signal groups are served in the order in which they exceed their maximum wait. The bound also
-  // allows for another stage that may have just started.
+  // Signal groups that exceed their maximum wait are served first come, first served. The latest
+  // start time also allows for one more stage, which may have just started.
   const latest = new Map(overdue.map(({ group, fromMs }, k) => [group, fromMs + (k + 2) * turnMs]));
   if (sensorControlMode(input) !== 'actuated') return latest;
   const firstMs = overdue[0]?.fromMs ?? Number.POSITIVE_INFINITY;
   for (const [group, atMs] of computeMaxOutStarts(input, at, changeMs)) {
-    // The bound derived from the stage sequence is valid only until the first signal group exceeds
-    // its maximum wait.
+    // The latest start times derived from the stage sequence hold only until a signal group exceeds
+    // its maximum wait, because that group is then served out of sequence.
     if (atMs < firstMs) latest.set(group, Math.min(atMs, latest.get(group) ?? atMs));
   }
   return latest;

@@ -23,14 +23,14 @@ const OPEN_ENDED_CALL_MS = 86_400_000;
  */
 const HELD_LEADS = { likely: 2, max: 3 };
 /**
- * Confidence, in percent, in the most likely time of a signal change during a preemption. The value
- * is an assumption, because callers may cancel a call early.
+ * Confidence, in percent, reported with the predicted time of a signal change during a preemption.
+ * The value is a guess, because a preemption can be cancelled early.
  */
 const PREEMPTED_CONFIDENCE = 50;
 /**
- * Confidence, in percent, in the most likely time of a signal change when vehicles inside the
- * intersection can delay greens. The accuracy measured in SUMO was 82 % in the congested cologne1
- * scenario, 97 % in ingolstadt7 and 100 % in cologne8.
+ * Confidence, in percent, reported with the predicted time of a signal change if vehicles inside
+ * the intersection can delay greens. The accuracy measured in SUMO was 82 % in the congested
+ * cologne1 scenario, 97 % in ingolstadt7 and 100 % in cologne8.
  */
 const DELAYED_CONFIDENCE = 90;
 /**
@@ -68,8 +68,8 @@ export const forecastPlannedChanges = (
     ({ untilMs }: Call) =>
       (untilMs ?? at + OPEN_ENDED_CALL_MS) + leads * timing.sequenceLeadMs;
   const isPreempted = activePreemption(calls, at) !== undefined;
-  // A fixed-time program that runs with its exact timings never delays a green for vehicles inside
-  // the intersection.
+  // The controller never postpones a green for vehicles inside the intersection while it follows
+  // the exact timings of a fixed-time program.
   const delayMs = expected && !program ? GREEN_DELAY_MS_MAX : 0;
   const likely = simulate({});
   const rollouts = [

@@ -12,9 +12,12 @@ import { applyPriority, decideNext, isServedBy } from '../signal-control/stage-c
 import type { ForecastInput } from './forecast-types.ts';
 import type { Transition } from './green-intervals.ts';
 
-/** Assumptions about unknown future values, used when simulating the upcoming greens. */
+/**
+ * Assumed values for the unknowns in a simulation of the upcoming greens, such as the end time of a
+ * preemption.
+ */
 export interface Assumptions {
-  /** The current time. */
+  /** The time at which the forecast is made. */
   readonly atMs: number;
   /** Returns the time until which the green for a preemption is held. */
   readonly heldUntilMs: (call: Call) => number;
@@ -24,7 +27,7 @@ export interface Assumptions {
   readonly delayMs: number;
 }
 
-/** Returns the transitions to the next `count` greens. */
+/** Simulates the controller and returns its next `count` stage changes. */
 export const rollOutPlan = (
   input: ForecastInput,
   assumptions: Assumptions,
@@ -108,7 +111,9 @@ const applyAssumptions = (state: ForecastInput, next: Green, assumptions: Assump
   return applyDelay({ ...next, untilMs: next.fromMs + bounds[length] }, assumptions);
 };
 
-/** Returns the duration bounds of a green, or null if its duration is fixed. */
+/**
+ * Returns the minimum, planned and maximum duration of a green, or null if its duration is fixed.
+ */
 const boundsOf = (state: ForecastInput, { stage, step, call }: Green): GreenBounds | null => {
   const { intersection, program } = state;
   if (call !== undefined) return null;

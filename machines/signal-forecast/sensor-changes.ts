@@ -129,7 +129,10 @@ const earliestEndMs = (
   );
 };
 
-/** Returns the stage table, extended by `stage` if that is an ad hoc stage created for a call. */
+/**
+ * Returns the planner's table of stages. Adds `stage` to the table if it is a temporary stage that
+ * was created for a call.
+ */
 const tableWith = (intersection: Intersection, stage: Stage): StageTable => {
   const table = stageTableOf(intersection);
   if (table.stages.includes(stage)) return table;
@@ -144,8 +147,8 @@ interface StagePosition {
 }
 
 /**
- * Returns the minimum time from the end of the last stage sent to the next start of a signal
- * group's green.
+ * Returns the minimum time until a signal group next turns green, measured from the end of the last
+ * stage that was sent to the lamp driver.
  */
 const minTimeToGreenMs = (
   { intersection, table: { stages, changeS, minGreenS }, stageIndex }: StagePosition,
@@ -159,8 +162,8 @@ const minTimeToGreenMs = (
     const changesS = changeS[stageIndex]?.[k] ?? 0;
     const isServed = greenGroupsOf(to).includes(id);
     if (!isLit) return isServed ? changesS : Number.POSITIVE_INFINITY;
-    // A signal group that is green must first turn red, either in this stage change or in a later
-    // one.
+    // A signal group that is currently green must turn red before its next green can start. It
+    // turns red in this stage change or in a later one.
     const isContinuing = isServed && findContinuingGroups(intersection, { from, to }).has(id);
     return isServed && !isContinuing
       ? changesS

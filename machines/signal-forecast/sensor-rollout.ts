@@ -14,8 +14,8 @@ import type { ForecastInput } from './forecast-types.ts';
 import type { Transition } from './green-intervals.ts';
 
 /**
- * Returns the transitions of the planner's best plan. `earliestEndMs` is the earliest end time of
- * the last green that was sent to the lamp driver.
+ * Returns the stage changes of the adaptive planner's best plan. `earliestEndMs` is the earliest
+ * end time of the last green that was sent to the lamp driver.
  */
 export const rollOutSensorControl = (
   { intersection, current, next, expected, walks }: ForecastInput,

@@ -14,13 +14,16 @@ import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { forecastPlannedChanges } from './planned-changes.ts';
 import { forecastSensorChanges } from './sensor-changes.ts';
 
-/** Resolution of a forecast in milliseconds. Bounds are rounded outwards to a multiple of it. */
+/**
+ * Resolution of a forecast, in milliseconds. Earliest times are rounded down and latest times are
+ * rounded up to a multiple of this value.
+ */
 const RESOLUTION_MS = 100;
 /** Maximum deviation of an actual signal change from its scheduled time, in milliseconds. */
 const JITTER_MS = 20;
 /**
- * Probability, in percent, that a change occurs as planned after the start of a scheduled
- * preemption.
+ * Confidence, in percent, reported for a signal change that is predicted to occur after a scheduled
+ * preemption starts.
  */
 const SCHEDULED_PREEMPTION_CONFIDENCE = 50;
 
@@ -47,8 +50,8 @@ export const forecastSignals = (input: ForecastInput, at: number): GroupForecast
 };
 
 /**
- * Widens the bounds of a change that may occur after a scheduled preemption starts, because the
- * preemption can alter any later change.
+ * Widens the range between the earliest and latest time of a signal change that may occur after a
+ * scheduled preemption starts. The preemption can alter any such change.
  */
 const widenForPreemption = (change: Change, callMs: number): Change => {
   const { earliestMs, latestMs, confidence } = change;
@@ -63,8 +66,8 @@ const widenForPreemption = (change: Change, callMs: number): Change => {
 };
 
 /**
- * Converts the changes of a signal group to their published form: relative to `at`, with the bounds
- * rounded outwards.
+ * Converts a signal group's forecast to the published format. Times become relative to `at`,
+ * earliest times are rounded down, and latest times are rounded up.
  */
 export const toRelativeChanges = (
   { start, end }: Changes,

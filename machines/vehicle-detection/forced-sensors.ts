@@ -71,9 +71,9 @@ export const selectForcedSensors =
     new Set(forced.flatMap((order) => findSelectedSensors(intersection, sensors, order)));
 
 /**
- * Returns the signal groups called by sensors that are forced occupied, excluding crossings (see
- * `withForcedPedestrians`). For a sensor that has never reported, the signal groups are looked up
- * from its lane in the district file.
+ * Returns the vehicle signal groups that have a call because an operator has forced a sensor to
+ * read occupied. `withForcedPedestrians` handles crossings. If the sensor has never sent a reading,
+ * its signal groups are looked up from its lane in the district file.
  */
 export const findForcedCalls = (
   intersection: Groups,

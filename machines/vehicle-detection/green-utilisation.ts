@@ -20,12 +20,12 @@ import type { TrafficEstimate } from './traffic-estimate.ts';
 export interface LaneUtilisation {
   readonly group: string;
   readonly lane: string;
-  /** Utilised green as a fraction of total time. */
+  /** Fraction of total time during which the signal is green and vehicles are discharging. */
   readonly used: number;
 }
 
 export interface GreenUtilisation {
-  /** Number of sensor updates that the averages cover, at most `STEPS_MAX`. */
+  /** Number of sensor updates included in the moving averages, at most `STEPS_MAX`. */
   readonly steps: number;
   readonly uses: readonly LaneUtilisation[];
 }

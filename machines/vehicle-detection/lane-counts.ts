@@ -76,14 +76,14 @@ const trackByAreas = (steps: readonly LaneStep[], areas: readonly LaneReading[])
 };
 
 /**
- * A vehicle that is this many seconds past its free-flow arrival time has either been delayed or
- * departed.
+ * A vehicle that should have reached the stop line this many seconds ago at free-flow speed has
+ * either been delayed or has already crossed it.
  */
 const LATE_S = 2;
 
 /**
- * Minimum length of a detection zone, in metres, for which a departure and an arrival rarely fall
- * in the same sensor update.
+ * A detection zone of at least this length, in metres, counts as long: one vehicle rarely leaves it
+ * in the same sensor update in which another enters.
  */
 const LONG_ZONE_M = 30;
 /**
@@ -117,8 +117,9 @@ const trackAreaLane = (
     previous.redS >= stepS
       ? 0
       : Math.max(observedDepartures, hasUnseenDeparture(step, advanced, laneReadings) ? 1 : 0);
-  // A drop in the count beyond the departures means that a vehicle changed lanes or is between two
-  // detection zones, so the vehicle at the front is kept.
+  // If the count drops by more than the number of departures, a vehicle has changed lanes or is
+  // between two detection zones. Remove vehicles from the back of the list, and keep the one at the
+  // front.
   const cars = advanced.slice(departures, departures + count);
   const added = count - cars.length;
   const farM = laneReadings.at(-1)?.farM ?? 0;

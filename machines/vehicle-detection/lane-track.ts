@@ -33,7 +33,7 @@ export interface AreaCounts {
 
 export interface LaneTrack {
   readonly lane: string;
-  /** The signal groups that vehicles on the lane may need. */
+  /** The signal groups that control the movements from this lane. */
   readonly groups: readonly string[];
   /** The vehicles on the lane, ordered from the stop line upstream. */
   readonly cars: readonly TrackedVehicle[];
@@ -57,20 +57,35 @@ export interface LaneTrack {
   readonly yields: boolean;
   /** Time for which a vehicle has been stopped on the advance loop, in seconds. */
   readonly fullS: number;
-  /** Recent vehicle counts for the stop-line zone, the farthest zone and all zones together. */
+  /**
+   * Vehicle counts from recent sensor updates: for the detection zone at the stop line, for the
+   * zone farthest upstream, and for all zones together.
+   */
   readonly counts: readonly AreaCounts[];
-  /** Departures per signal group with exponential decay, and the total number of departures. */
+  /**
+   * `turns` counts the departures per signal group, with older departures decaying exponentially.
+   * `departed` is the total number of departures.
+   */
   readonly turns: readonly number[];
   readonly departed: number;
   /** The signal groups that may serve the first vehicle, inferred from its behaviour so far. */
   readonly candidateGroups: readonly string[];
-  /** This lane's rounding remainder from distributing arrivals over lanes, at most one vehicle. */
+  /**
+   * The fraction of a vehicle left over from rounding when arrivals were distributed over the
+   * lanes. It carries over to the next distribution, and is at most one vehicle.
+   */
   readonly credit: number;
-  /** Number of vehicles that passed the lane's advance loop, with exponential decay. */
+  /**
+   * Number of vehicles that have passed the lane's advance loop. The count decays exponentially
+   * over time.
+   */
   readonly passed: number;
 }
 
-/** Information about the lanes that is not part of the sensor readings. */
+/**
+ * Additional inputs for lane tracking: the signal states, and each lane's free-flow speed and
+ * approach.
+ */
 export interface LaneContext {
   readonly lamps: Lamps;
   /** Returns the free-flow speed of a lane in m/s. */
@@ -119,12 +134,12 @@ export const CARS_MAX = 100;
 
 /**
  * True if a vehicle from this lane may still be inside the intersection. A yielding vehicle may
- * wait there until its lane turns red.
- *
+ * wait there until its signal turns red.
  * The vehicles behind a yielding vehicle are also blocked, and loops cannot detect when cross
- * traffic traps them. Two alternatives were rejected. Also waiting for these vehicles after red
- * raised the mean delay in SUMO's cologne8 scenario from 20 s to 27 s. Letting the planner add
- * three seconds to such a stage change was 8 to 29 % worse in all five generated districts tested.
+ * traffic traps them. Two alternatives were rejected. Postponing the next green for these vehicles
+ * too raised the mean delay in SUMO's cologne8 scenario from 20 s to 27 s. Making the planner
+ * assume three more seconds for such a stage change gave results that were 8 to 29 % worse in all
+ * five generated test networks.
  */
 export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
   noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
@@ -165,8 +180,9 @@ export const finishStep = (
   const isIdle = observation.isStopped && departures === 0 && hasGreen;
   const idleS = isIdle ? previous.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
-  // A vehicle that does not move during a green of its lane is waiting for another green or for a
-  // gap. If all of the lane's signal groups are green, it is blocked downstream.
+  // A vehicle that does not move while one of its lane's signal groups is green is waiting for a
+  // different signal group or for a gap in opposing traffic. If all of the lane's signal groups are
+  // green, its exit is blocked.
   const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : previous.candidateGroups;
   return {
     ...previous,
@@ -212,7 +228,10 @@ const learnTurns = ({ groups, previous, stepS, lamps }: LaneStep, departures: nu
   return turns;
 };
 
-/** Returns the proportion of the lane's vehicles that need the given signal group. */
+/**
+ * Returns the proportion of the lane's vehicles whose movement is controlled by the given signal
+ * group.
+ */
 export const turnShare = ({ groups, turns }: LaneTrack, group: string): number => {
   const total = turns.reduce((sum, count) => sum + 1 + count, 0);
   return (1 + (turns[groups.indexOf(group)] ?? 0)) / total;
@@ -234,7 +253,7 @@ export const assignGroup = (track: LaneTrack, k: number): string => {
  */
 export interface LaneShare {
   readonly lane: string;
-  /** Weight of the lane relative to the other lanes. */
+  /** The lane's relative weight when arriving vehicles are distributed over several lanes. */
   readonly weight: number;
 }
 

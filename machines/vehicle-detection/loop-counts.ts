@@ -26,8 +26,8 @@ import {
 } from './lane-track.ts';
 
 /**
- * Pseudo-count that damps the estimated lane-change rate until clearly more than this many vehicles
- * have passed a loop.
+ * Constant added to a loop's vehicle count when the lane-change rate is estimated. It keeps the
+ * estimate low while only a few vehicles have been counted.
  */
 const LANE_CHANGE_PRIOR = 5;
 
@@ -118,8 +118,9 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
 };
 
 /**
- * Distributes a share of the arrivals (`part`) among several advance loops in proportion to each
- * loop's count deficit, and then among each loop's lanes in proportion to their departures.
+ * Distributes the fraction `part` of the arriving vehicles over lanes. It is first divided among
+ * the advance loops, in proportion to how many more vehicles left each loop's lanes than the loop
+ * counted. Each loop's share is then divided among its lanes in proportion to their departures.
  */
 const divideShare = (
   part: number,

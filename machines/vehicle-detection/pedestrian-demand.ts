@@ -17,7 +17,10 @@ import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 const findOccupiedCrossings = ({ people = [] }: Pick<SensorFrame, 'people'>): Set<string> =>
   new Set(people.flatMap(({ group, waiting }) => (waiting > 0 ? [group] : [])));
 
-/** Returns one virtual lane for each crossing at which pedestrians are waiting for green. */
+/**
+ * Represents each crossing at which pedestrians are waiting as a virtual lane, so that the
+ * controller can treat them like queued vehicles.
+ */
 export const pedestrianLanes = (
   read: Pick<SensorFrame, 'people'>,
   groupStates: readonly GroupState[],

@@ -99,8 +99,9 @@ export const forecastDepartures = (
 };
 
 /**
- * Applies a neighbour's forecast to the platoons. It replaces that neighbour's previous forecast
- * but keeps the departures that have already occurred.
+ * Updates the approaching platoons with a neighbouring intersection's new forecast. The forecast
+ * replaces that neighbour's previous predictions, but departures that have already occurred are
+ * kept.
  */
 export const applyForecast = (
   platoons: readonly Platoon[],
@@ -156,8 +157,8 @@ export const expectedFromNeighbours = (
     const pastDepartures = departMs.filter((ms) => ms <= at).length;
     departMs.forEach((ms, k) => {
       const etaS = (ms - at) / 1000 + link.lengthM / freeMps;
-      // The quasi-random value is derived from the vehicle's sequence number, so it stays the same
-      // while the vehicle approaches.
+      // Derive the quasi-random sample from the vehicle's sequence number, so that the vehicle gets
+      // the same sample in every sensor update.
       const sample = lowDiscrepancyValue(departed - pastDepartures + k);
       if (etaS <= rangeS || etaS > rangeS + LOOKAHEAD_S || sample >= arrivalShare) return;
       const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);

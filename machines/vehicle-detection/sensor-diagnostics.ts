@@ -36,30 +36,40 @@ export interface SensorState {
   readonly lanes: readonly string[];
   readonly groups: readonly string[];
   readonly fault: SensorFault | null;
-  /** The sensor's current inactive time, and its longest inactive time, which decays slowly. */
+  /**
+   * `idleS` is the time since the sensor last detected anything. `longestIdleS` is the longest such
+   * gap so far, and decays slowly.
+   */
   readonly idleS: number;
   readonly longestIdleS: number;
   readonly pauses: number;
   /**
-   * Duration of the sensor's current continuous occupancy, and the part of it that was during
-   * green.
+   * `coveredS` is the time for which the sensor has been occupied without interruption.
+   * `coveredLitS` is the part of that time during which its signal was green.
    */
   readonly coveredS: number;
   readonly coveredLitS: number;
-  /** Time since the sensor was last continuously occupied. */
+  /**
+   * Seconds for which the sensor has been unoccupied, capped at `CLEAR_S`. Used to clear a maximum
+   * presence fault.
+   */
   readonly clearS: number;
   /** Number of recent implausible readings. */
   readonly implausible: number;
 }
 
 /**
- * Inactivity is a fault only if it exceeds both this time and `IDLE_FACTOR` times the longest gap,
- * and only after `PAUSES_MIN` gaps have been observed.
+ * A sensor has a no-activity fault if it detects nothing for longer than both this many seconds and
+ * `IDLE_FACTOR` times its longest gap between detections. The check applies only after `PAUSES_MIN`
+ * gaps have been observed.
  */
 const MIN_IDLE_S = 300;
 const IDLE_FACTOR = 5;
 const PAUSES_MIN = 20;
-/** Decay factor applied to the longest gap each time a new gap ends. */
+/**
+ * The stored longest gap between detections is multiplied by this factor after each new gap, so
+ * that old maxima fade.
+ */
 const LONGEST_IDLE_DECAY = 0.995;
 /**
  * Thresholds for a maximum presence fault, in seconds: one for the total continuous occupancy of a
@@ -82,7 +92,8 @@ const IMPLAUSIBLE_DECAY_S = 60;
 const PASSED_PER_S_MAX = 1.5;
 const CAR_M_MIN = 1.5;
 /**
- * Tolerance in vehicles for comparing counts, because they are not all sampled at the same time.
+ * Tolerance, in vehicles, for the plausibility checks on a sensor's counts. The counts are not all
+ * sampled at the same instant.
  */
 const COUNT_SLACK = 2;
 /** Maximum plausible speed in m/s (288 km/h). */
@@ -190,8 +201,8 @@ const pedestrianReport = ({ group, waiting }: PedestrianReading): SensorReport =
 export const crossingSensor = (group: string): string => `${CROSSING_SENSOR_PREFIX}${group}`;
 
 /**
- * Summarises a loop reading. A failed advance loop disables no lane, because the stop-line loop
- * still provides detection.
+ * Summarises a loop detector reading. If an advance loop fails, its lane still has detection from
+ * the stop-line loop.
  */
 const loopReport = (reading: LoopReading, stepS: number): SensorReport => {
   const { loop, place, lanes, groups, passed, occupancy } = reading;

@@ -24,7 +24,10 @@ export interface FullStreet {
   readonly untilMs: number;
 }
 
-/** Length of a link that lies inside the intersection and cannot store a queue, in metres. */
+/**
+ * Length, in metres, of the part of a link that lies inside the intersection and cannot store a
+ * queue.
+ */
 const INSIDE_M = 20;
 /** Spillback is reported when the queue fills this fraction of a link's storage capacity. */
 const FULL_SHARE = 0.9;
@@ -58,9 +61,9 @@ export const findFullStreets = (
 };
 
 /**
- * Returns the signal groups that lead only into internal links with spillback and a red signal at
- * their end. Internal links connect junctions of the same intersection. They are short, and no
- * neighbour reports on them.
+ * Returns the signal groups whose traffic can only enter internal links that have spillback from a
+ * red signal. An internal link connects two junctions within one intersection. Such links are
+ * short, and no neighbouring intersection reports on them.
  */
 export const findInternallyBlockedGroups = (
   { groups, lanes: configuredLanes = [] }: Intersection,

@@ -24,7 +24,7 @@ export interface EstimatorState {
   readonly groups: readonly GroupState[];
   /** Per-lane tracking state for sensors that count vehicles without identifying them. */
   readonly lanes: readonly LaneTrack[];
-  /** Number of sensor updates that the averages cover, at most `FLOW_STEPS_MAX`. */
+  /** Number of sensor updates included in the moving averages, at most `FLOW_STEPS_MAX`. */
   readonly steps: number;
 }
 
@@ -41,8 +41,8 @@ export interface GroupState {
   /** Time for which the signal group's first vehicle has been stopped at red, in seconds. */
   readonly waitAtRedS: number;
   /**
-   * Remaining time for which the signal group's vehicles are assumed not to move, in seconds: at
-   * any green (`stuckS`) and at a permissive green (`barredS`).
+   * Seconds for which the signal group is still treated as blocked, after its first vehicle failed
+   * to move during green. `stuckS` applies to every green, and `barredS` only to permissive greens.
    */
   readonly stuckS: number;
   readonly barredS: number;
@@ -75,21 +75,23 @@ const NEAR_LINE_M = 12;
 /** Speed below which a vehicle inside the intersection blocks the traffic of the next stage. */
 const BLOCKING_MPS = 2;
 /**
- * A vehicle that has been stopped inside the intersection for this long is part of a jam, so a
- * higher speed threshold decides whether it still blocks the intersection. Otherwise the following
- * vehicles cause gridlock. In 50 runs of SUMO's cologne1 scenario, this rule reduced the number of
- * gridlocks from 3 to 0. Rejected alternatives: applying the rule to every vehicle that has
- * stopped, or until the vehicle exits. Both add delay where turning vehicles wait for gaps.
+ * A vehicle that has been stopped inside the intersection for this many seconds is treated as part
+ * of a jam. It then counts as blocking the intersection until it exceeds a higher speed threshold,
+ * because the traffic of the next stage would otherwise cause gridlock. In 50 runs of SUMO's
+ * cologne1 scenario, this rule reduced the number of gridlocks from 3 to 0. Rejected alternatives:
+ * applying the rule to every vehicle that has stopped, or applying it until the vehicle exits. Both
+ * add delay where turning vehicles wait for gaps.
  */
 const JAMMED_AFTER_S = 10;
 const JAMMED_MPS = 4;
 /**
- * If the first vehicle is still stopped after this much green time, it is assumed to be blocked.
+ * The first vehicle in a queue is assumed to be blocked if it is still stopped after this many
+ * seconds of green.
  */
 const STUCK_AFTER_S = 6;
 /**
- * Time for which a blocked vehicle is assumed not to move: at a permissive green, and at a
- * protected green.
+ * Seconds for which a signal group is treated as blocked after its first vehicle fails to move
+ * during a permissive green (`BARRED_S`) or a protected green (`STUCK_S`).
  */
 const BARRED_S = 20;
 const STUCK_S = 8;
@@ -101,9 +103,9 @@ export const MAX_WAIT_AT_RED_S = 120;
 /** Averaging window for flows, in sensor updates (one per second). */
 const FLOW_STEPS_MAX = 600;
 /**
- * Maximum red time of a signal group that may have undetected demand: one without sensors, on
- * recall, or with a missing vehicle. It is also the maximum wait at a crossing with pedestrian
- * detection.
+ * Maximum red time, in seconds, of a signal group that may have undetected demand: it has no
+ * sensors, it is on recall, or the sensors have lost track of one of its vehicles. This is also the
+ * maximum wait at a crossing with pedestrian detection.
  */
 export const MAX_RED_S = 90;
 
@@ -180,16 +182,21 @@ export const estimateTraffic = (
   };
 };
 
-/** The first vehicle on a lane, recorded for each signal group that it may need. */
+/**
+ * The state of the vehicle at the front of a lane. It is recorded for each signal group that may
+ * control the vehicle's movement.
+ */
 interface FirstVehicle {
   readonly isStopped: boolean;
-  /** True if no other vehicle can be between this vehicle and the stop line. */
+  /**
+   * True if the vehicle is so close to the stop line that no undetected vehicle can be ahead of it.
+   */
   readonly isNear: boolean;
 }
 
 /**
- * Pedestrians who remain at a crossing during green may be waiting for a companion, so they do not
- * mark the signal group as blocked.
+ * Pedestrians who do not cross during green may be waiting for a companion, so their signal group
+ * is not marked as blocked.
  */
 const WAITING_PEDESTRIANS: FirstVehicle = { isStopped: true, isNear: false };
 
@@ -238,8 +245,8 @@ const observeVehicles = (
 };
 
 /**
- * Updates the stopped times of vehicles inside the intersection, and counts the vehicles that block
- * the next stage.
+ * Updates how long each vehicle inside the intersection has been stopped, and counts the vehicles
+ * there that block the traffic of the next stage.
  */
 const observeInside = (
   previous: EstimatorState,

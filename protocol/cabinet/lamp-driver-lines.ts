@@ -19,7 +19,7 @@ import { LATCHED_PREFIX } from './latch-refusal.ts';
 
 /** Maximum size of one line in either direction, in bytes. */
 export const LAMP_LINE_BYTES_MAX = 65_536;
-/** Maximum number of steps in the timeline of one signal group. */
+/** Maximum number of lamp states that one command can schedule for one signal group. */
 export const TIMELINE_STEPS_MAX = 64;
 
 const closed = { additionalProperties: false };
@@ -39,7 +39,7 @@ export const clearSchema = Type.Object(
   {
     ...closed,
     description:
-      'Request to clear a latch. Sent only by an operator who has inspected the intersection, never by a node.',
+      'Request to clear a latched fault. Only an operator who has inspected the intersection sends this request, never a node.',
   },
 );
 export type LampsClear = Static<typeof clearSchema>;
@@ -73,7 +73,8 @@ export const clearedSchema = Type.Object(
     intersection: idSchema,
     reason: Type.Optional(
       Type.String({
-        description: 'Cause of the latch. Absent if the intersection was not latched.',
+        description:
+          'The fault that latched the driver. The field is absent if the driver was not latched.',
       }),
     ),
     refused: Type.Optional(Type.String({ description: 'Reason why the latch was not cleared.' })),
@@ -94,7 +95,7 @@ const lastSequenceSchema = Type.Object(
   {
     ...closed,
     description:
-      'The last sequence that the driver accepted from any incarnation of this node. The driver accepts only newer sequences, so a node with a lower incarnation number must restart with a higher one.',
+      'The last lamp sequence that the driver accepted from any incarnation of this node. The driver accepts only newer sequences, so a node with a lower incarnation number must restart with a higher number.',
   },
 );
 const lampsSchema = recordOf(lampSchema, {
@@ -107,11 +108,11 @@ export const timelineSchema = Type.Array(
     minItems: 1,
     maxItems: TIMELINE_STEPS_MAX,
     description:
-      'Successive lamp states, each with its end time. The last state is red. Steps that have already ended may be omitted.',
+      'Successive lamp states of one signal group, each with its end time. The last state is red. States that have already ended may be omitted.',
   },
 );
 export type Timeline = Static<typeof timelineSchema>;
-/** Timelines by signal group id. */
+/** The schedule of lamp states for each signal group, keyed by signal group id. */
 export type Timelines = Record<string, Timeline>;
 
 export const enterSchema = Type.Object(
@@ -135,7 +136,7 @@ export const processRequestSchema = Type.Object(
   {
     ...closed,
     description:
-      'Request for the id and shutdown state of the driver process. Sent by a starting lamp driver that finds its socket in use.',
+      'Request for the process id and shutdown state of the driver. A starting lamp driver sends this request if its socket is already in use.',
   },
 );
 
@@ -155,7 +156,7 @@ export const sequenceSchema = Type.Object(
     counter: Type.Integer({
       minimum: 0,
       description:
-        'Counter that increases with every sequence that an incarnation sends. The driver rejects a sequence with a lower value.',
+        'Counter that increases with every lamp sequence that a node incarnation sends. The driver rejects a sequence whose counter is lower than that of an accepted sequence.',
     }),
     notAfterMs: Type.Number({
       description: 'Deadline: the driver rejects the sequence if it arrives after this time.',
@@ -164,7 +165,7 @@ export const sequenceSchema = Type.Object(
       minProperties: 1,
       maxProperties: GROUPS_MAX,
       description:
-        'One timeline for each signal group of the sending node. If no further sequence arrives, the lamps flash after the timelines end.',
+        'The schedule of lamp states for each signal group of the sending node. If no further `lamps.sequence` arrives, the lamps flash after the schedules end.',
     }),
   },
   { ...closed, description: 'Schedules the lamp states for the signal groups of one node.' },
@@ -178,15 +179,15 @@ export const flashSchema = Type.Object(
     incarnation: incarnationSchema,
     counter: Type.Integer({
       minimum: 0,
-      description: 'Command counter, shared with `lamps.sequence`.',
+      description: 'Command counter. `lamps.flash` and `lamps.sequence` use the same counter.',
     }),
     lamps: Type.Enum(['amber', 'dark', 'red'], {
       description:
-        '`red`: flashing red, until the other cabinets of the intersection are ready. `amber`: yellow flash. Each signal group shows its `flash` setting; if no group has one, vehicle signals flash amber and pedestrian signals are dark.',
+        '`red`: flashing red, shown until the other cabinets of a shared intersection have left normal operation. `amber`: yellow flash. In yellow flash, each signal group shows the lamp state configured in its `flash` field. If no signal group has a `flash` field, vehicle signals flash amber and pedestrian signals are dark.',
     }),
     untilMs: Type.Number({
       description:
-        'Expiry time on the driver’s clock, in milliseconds. Afterwards the lamps revert to fail-safe flashing. At most five minutes ahead, so the node must repeat the command.',
+        'Expiry time of the override on the driver’s clock, in milliseconds. After the override expires, the lamps revert to fail-safe flashing. The expiry time may be at most five minutes ahead, so the node must renew the override periodically.',
     }),
   },
   {
@@ -206,7 +207,7 @@ export const leaveSchema = Type.Object(
   {
     ...closed,
     description:
-      'Graceful shutdown of a node. The driver completes the accepted sequence and accepts no further ones.',
+      'Notifies the driver that a node is shutting down gracefully. The driver completes the node’s accepted lamp sequence and accepts no further sequences from it.',
   },
 );
 
@@ -215,7 +216,8 @@ export const inputSchema = Type.Object(
     type: Type.Literal('lamps.input'),
     intersection: idSchema,
     input: Type.Enum(['preempt', 'call'], {
-      description: '`preempt`: a preemption, such as rail or fire. `call`: a pedestrian call.',
+      description:
+        '`preempt`: a preemption input, for example from a railway crossing or a fire station. `call`: a pedestrian call.',
     }),
     group: Type.String({ minLength: 1, maxLength: 200 }),
     active: Type.Boolean(),
@@ -231,7 +233,7 @@ export const inputSchema = Type.Object(
   {
     ...closed,
     description:
-      'A cabinet input. The cabinet hardware sends it to the driver, which forwards it to every connected node. The sender is then subscribed to `lamps.showing`.',
+      'Reports a change of a cabinet input. The cabinet hardware sends the change to the driver, which forwards it to every connected node. A client that sends an input change is also subscribed to `lamps.showing`.',
   },
 );
 export type LampsInput = Static<typeof inputSchema>;
@@ -241,7 +243,7 @@ export const watchSchema = Type.Object(
   {
     ...closed,
     description:
-      'Subscribes the sender to `lamps.showing`. Intended for read-only clients other than nodes.',
+      'Subscribes the sender to lamp changes (`lamps.showing`). The subscription is intended for read-only clients other than nodes.',
   },
 );
 
@@ -251,7 +253,7 @@ export const enteredSchema = Type.Object(
     intersection: idSchema,
     digest: Type.String({
       description:
-        'Digest of the driver’s intersection configuration. The node compares it with the digest of its own.',
+        'Digest of the driver’s intersection configuration. The node compares this digest with the digest of its own configuration.',
     }),
     nowMs: driverTimeSchema,
     last: Type.Optional(lastSequenceSchema),
@@ -292,7 +294,9 @@ export const statusSchema = Type.Object(
           description:
             '`steady`: the driver executes commands. `flashing`: the driver has no commands. `latched`: the lamps flash red after a fault, until an operator clears the latch.',
         }),
-        reason: Type.Optional(Type.String({ description: 'Cause of the latch.' })),
+        reason: Type.Optional(
+          Type.String({ description: 'The fault that latched the driver in flashing mode.' }),
+        ),
         ordered: Type.Optional(
           Type.Enum(['amber', 'dark', 'red'], {
             description: 'Lamp state that an operator override imposes, as in `lamps.flash`.',
@@ -313,7 +317,7 @@ export const answerSchema = Type.Object(
     counter: Type.Integer(),
     refused: Type.Optional(
       Type.String({
-        description: `Reason why the sequence was rejected. The lamps continue unchanged. Starts with \`${LATCHED_PREFIX}\` if the driver is latched.`,
+        description: `Reason why the lamp sequence was rejected. A rejected sequence does not affect the lamps. The reason starts with \`${LATCHED_PREFIX}\` if the driver is latched.`,
       }),
     ),
     last: Type.Optional(lastSequenceSchema),
@@ -337,7 +341,11 @@ export const showingSchema = Type.Object(
       }),
     ),
   },
-  { ...closed, description: 'Current lamp states. Sent after `lamps.enter` and on every change.' },
+  {
+    ...closed,
+    description:
+      'Reports the current lamp states. The driver sends this message after `lamps.enter` and on every lamp change.',
+  },
 );
 export type LampsShowing = Static<typeof showingSchema>;
 

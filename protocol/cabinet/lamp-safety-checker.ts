@@ -5,10 +5,10 @@
  * bugs.
  *
  * Dark and flashing red are always safe, as is any transition from red to either. Conflicting
- * signal groups may both flash amber if an operator ordered it and no group of the intersection
- * shows a steady signal that lets traffic proceed: the traffic signs then apply, and all road users
- * proceed with caution. A transition from green or amber to dark or flashing is reported as unsafe
- * even though a latching driver does this deliberately, because the cause of the latch was itself
+ * signal groups may both flash amber under an operator override, provided that no steady signal at
+ * the intersection lets traffic proceed. The traffic signs then apply, and all road users proceed
+ * with caution. A transition from green or amber to dark or flashing is reported as unsafe. A lamp
+ * driver makes this transition deliberately when it latches after a fault, but the fault itself was
  * unsafe.
  */
 import type { Group, Intersection } from '../district/district.ts';
@@ -17,8 +17,8 @@ import type { Lamp, Lamps } from './lamp.ts';
 /** Tolerance for timestamps, which are taken slightly before or after a lamp change. */
 export const TIMESTAMP_TOLERANCE_MS = 50;
 /**
- * Tolerance for the minimum green. If a late timer delays the start of a green, the green still
- * ends on schedule, because its right of way expires then.
+ * Tolerance for checking the minimum green. If a late timer delays the start of a green, the green
+ * still ends on schedule, because the time granted for it expires then.
  */
 export const GREEN_TOLERANCE_MS = 300;
 /** Maximum number of violations that are listed. Further violations are only counted. */
@@ -125,8 +125,8 @@ interface GroupHistory {
   /** Time at which the current green changed from protected to permissive, if it did. */
   permissiveSinceMs: number | undefined;
   /**
-   * Time at which the signal group last stopped admitting traffic. Undefined if that has not
-   * happened yet.
+   * Time at which the signal group last stopped letting traffic enter the intersection. Undefined
+   * if that has not happened yet.
    */
   endedMs: number | undefined;
   endedPermissive: boolean;
@@ -256,8 +256,8 @@ const admitsTraffic = (lamp: Lamp | undefined): boolean => {
 const isGreenLamp = (lamp: Lamp | undefined) => lamp === 'green' || lamp === 'greenPermissive';
 
 /**
- * Returns true if traffic of this signal group must yield. This includes red-amber, when traffic
- * may not move yet.
+ * Returns true if traffic of this signal group must yield to conflicting traffic. Red-amber counts
+ * as yielding, because traffic may not move yet.
  */
 const mustYield = ({ lamp, wasPermissive }: GroupHistory): boolean =>
   lamp === 'greenPermissive' || lamp === 'redAmber' || (lamp === 'amber' && wasPermissive);

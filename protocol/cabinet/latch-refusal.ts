@@ -1,10 +1,13 @@
 /**
- * Defines how a lamp driver reports a latch in the `refused` field of `lamps.answer`. The line
- * cannot carry an error code, because its schema is closed: deployed nodes drop any line that has
- * an unknown field.
+ * Defines how a lamp driver reports a latched fault in the `refused` field of `lamps.answer`. An
+ * error code field cannot be added to that message, because deployed nodes drop any message that
+ * has an unknown field.
  */
 
-/** Protocol constant: do not reword. The cause of the latch follows this prefix. */
+/**
+ * Prefix of the rejection reason that a latched driver sends, followed by the cause of the fault.
+ * Protocol constant: do not reword.
+ */
 export const LATCHED_PREFIX = 'latched to flashing: ';
 
 /**

@@ -35,7 +35,7 @@ const groups = Type.Array(idSchema, {
 });
 const lane = Type.String({ description: 'The vehicle’s lane at the stop line.' });
 const lanes = Type.Array(Type.String(), {
-  description: 'Stop-line lanes that the detected vehicles can reach.',
+  description: 'Lanes at the stop line that the detected vehicles can reach.',
 });
 
 export const loopReadingSchema = Type.Object(
@@ -75,7 +75,7 @@ export const laneReadingSchema = Type.Object(
     queue: Type.Integer({
       minimum: 0,
       description:
-        'Number of stopped vehicles. A vehicle counts as stopped after one second below 1.39 m/s.',
+        'Number of stopped vehicles. A vehicle counts as stopped once its speed has been below 1.39 m/s for one second.',
     }),
   },
   {
@@ -91,7 +91,7 @@ export const vehicleReadingSchema = Type.Object(
     vehicle: Type.String(),
     place: Type.Enum(['approach', 'inside'], {
       description:
-        '`approach`: before the stop line. `inside`: past the stop line, but still in the intersection.',
+        '`approach`: the location is upstream of the stop line. `inside`: the location is past the stop line, within the intersection.',
     }),
     lane,
     group: idSchema,
@@ -135,7 +135,7 @@ export const edgeSchema = Type.Object(
     isOn: Type.Boolean({ description: 'True if a vehicle entered the loop, false if it left.' }),
     agoS: Type.Number({
       minimum: 0,
-      description: 'Time from the event to the end of the sampling interval, in seconds.',
+      description: 'Time from the detector event to the end of the sampling interval, in seconds.',
     }),
   },
   {
@@ -170,7 +170,7 @@ export const sensorFrameFields = {
     Type.Array(edgeSchema, {
       maxItems: READINGS_MAX,
       description:
-        'Detector on and off times in chronological order, from sensors that record them. Used only for event logs, not for control.',
+        'Detector on and off times in chronological order, if the sensors record them. These times are used only for event logs, not for signal control.',
     }),
   ),
 };

@@ -1,8 +1,9 @@
 /**
  * Creates and ranks cluster names of the form `GENERATION.FOUNDERS.NODE.SUFFIX`. A name encodes how
  * often the district has been recovered, how many nodes bootstrapped the cluster, and which node
- * started the ballot; the suffix makes it unique. The rank depends only on the name, so all nodes
- * agree on it. Names never change, so two clusters never merge into each other at the same time.
+ * started the bootstrap ballot; the suffix makes it unique. The rank decides which of two clusters
+ * joins the other in a merge. It depends only on the name, which never changes, so all nodes agree
+ * on it and two clusters never join each other at the same time.
  */
 
 import { digestOf } from '../digest.ts';
@@ -20,13 +21,13 @@ export interface ClusterOrigin extends Voter {
   readonly generation: number;
   /** Number of nodes that bootstrapped the cluster. */
   readonly founders: number;
-  /** The ballot round or recovery number that created the cluster. */
+  /** The round of the bootstrap ballot, or the number of the recovery, that created the cluster. */
   readonly round: number;
 }
 
 /**
- * Creates a cluster name. Names are unique, because a node never uses the same bootstrap ballot
- * round twice with the same store.
+ * Creates a cluster name. Names are unique, because a node never reuses a Paxos round number as
+ * long as it keeps its store.
  */
 export const createClusterName = ({
   generation,

@@ -41,12 +41,15 @@ export const headerSchema = Type.Object(
       maxLength: 64,
       description: 'Name of the sender’s cluster. Empty until the sender has joined one.',
     }),
-    incarnation: nonNegativeInteger('Incarnation of the sender. It increases at every start.'),
+    incarnation: nonNegativeInteger(
+      'Incarnation number of the sender. The number increases every time the node starts.',
+    ),
     counter: nonNegativeInteger('Sequence number of the message within the sender’s incarnation.'),
     grant: Type.Optional(
       Type.String({
         maxLength: 8192,
-        description: 'Permissions granted to the signing key, if it is not the main operator key.',
+        description:
+          'Certificate that lists the permissions of the signing key. The main operator key needs no certificate.',
       }),
     ),
     sign: Type.Optional(
@@ -56,7 +59,7 @@ export const headerSchema = Type.Object(
       Type.String({
         maxLength: 128,
         description:
-          'Message authentication code over all preceding bytes, if keys are configured. Always the last field.',
+          'Message authentication code (MAC) over all preceding bytes, if keys are configured. The MAC is always the last field.',
       }),
     ),
     payload: Type.Object({}),
@@ -95,8 +98,8 @@ export type Decoded =
       readonly message: Omit<InboundMessage, 'at'>;
       readonly counter: number;
       /**
-       * A key made of the sender's id and incarnation. Message counters are comparable only if
-       * their keys are equal.
+       * Identifies the sender by its id and incarnation. The counters of two messages can be
+       * compared only if this key is the same in both.
        */
       readonly life: string;
     }
@@ -152,7 +155,8 @@ export const decode = (bytes: Uint8Array): Decoded => {
     return malformed('payload', () => `malformed ${type}: ${cause()}`);
   }
   const header = { type, from: sender_id, group, incarnation, bytes: bytes.length };
-  // The payload was parsed here and is not shared, so it can be extended in place.
+  // This function parsed the payload and holds the only reference, so it can safely add the header
+  // fields to the same object.
   const message = Object.assign(payload, header) as Omit<InboundMessage, 'at'>;
   return { message, counter, life: `${sender_id} ${incarnation}` };
 };
@@ -167,8 +171,9 @@ const UNSAFE_STRUCTURES = {
 type UnsafeStructure = keyof typeof UNSAFE_STRUCTURES;
 
 /**
- * Finds nesting deeper than `levels`, or a `__proto__` key. `JSON.parse` makes that key an own
- * property, but a copy of the object would get a prototype with fields that no schema has checked.
+ * Detects nesting deeper than `levels`, or a `__proto__` key. `JSON.parse` creates `__proto__` as
+ * an own property, but copying the object would turn its value into a prototype with unvalidated
+ * fields.
  */
 const findUnsafeStructure = (value: unknown, levels: number): UnsafeStructure | undefined => {
   if (value === null || typeof value !== 'object') return undefined;

@@ -6,7 +6,7 @@ import { listTimingChanges } from './timing-change.ts';
 export const formatLogCommand = (command: Command): string => {
   switch (command.kind) {
     case 'term.open':
-      return `${command.leader} opens the term`;
+      return `${command.leader} starts its term as leader`;
     case 'district.admit':
       return `admits ${command.node}${command.intersection ? ` with ${command.intersection.id}` : ''}`;
     case 'district.dismiss':
@@ -38,9 +38,9 @@ export const formatLogCommand = (command: Command): string => {
         ? 'plans follow an operator timetable'
         : 'plans revert to their configured hours';
     case 'order.ready':
-      return `${command.node} has stopped steady signals at ${command.intersection}`;
+      return `${command.node} has left normal signal operation at ${command.intersection}`;
     case 'right.rest':
-      return `${command.intersection} may show the ordered flashing or dark lamps`;
+      return `${command.intersection} may flash or go dark for an operator override`;
     case 'contract.prepare':
       return `prepares a configuration change: ${listTimingChanges(command.from, command.to).join(', ')}`;
     case 'contract.ready':

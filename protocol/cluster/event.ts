@@ -1,11 +1,11 @@
 /**
- * Defines all events of the system. The prefix before the dot is the machine or effect that owns
- * the event. Each schema provides both runtime validation and the TypeScript type. For messages,
- * `message-table.ts` documents the sender, the recipient, the trigger and each field; the compiler
- * requires an entry there.
+ * Defines all events of the system. In an event type, the prefix before the dot names the machine
+ * or I/O actor that owns the event. Each schema provides both runtime validation and the TypeScript
+ * type. For messages, `message-table.ts` documents the sender, the recipient, the trigger and each
+ * field; the compiler requires an entry there.
  *
- * There are three kinds of event. Messages travel between nodes, local events (facts) stay within a
- * node, and requests invoke an effect.
+ * There are three kinds of event. Messages travel between nodes, local events (`facts`) stay within
+ * a node, and requests invoke a side effect.
  */
 
 import { ALARMS_MAX, alarmSchema } from '../alarms.ts';
@@ -91,8 +91,8 @@ const expectedLanes = Type.Array(
 );
 
 /**
- * Horizon of departure forecasts, in seconds. A current green is assumed to last at least this
- * long.
+ * How far ahead vehicle departures are forecast, in seconds. The forecast assumes that a current
+ * green continues for at least this long.
  */
 export const FORECAST_S_MAX = 10;
 /** Maximum number of streets per intersection, and of vehicles per street, in a forecast. */
@@ -128,14 +128,18 @@ export type Proposal = Static<typeof proposalSchema>;
  */
 export const messages = {
   /**
-   * Multicast if keys are configured: challenges an unknown sender to prove that its messages are
-   * not replayed. Handled entirely by the wire layer.
+   * Challenges an unknown sender to prove that its messages are not replays. The challenge is
+   * multicast, and only if authentication keys are configured. The network actor handles challenges
+   * without involving a machine.
    */
   'wire.challenge': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, nonce: nonceSchema }),
   },
-  /** Multicast response to challenges, which proves that the sender is currently running. */
+  /**
+   * Multicast response to `wire.challenge`. The response proves that the sender is currently
+   * running.
+   */
   'wire.proof': {
     scope: 'open',
     payload: Type.Object({
@@ -159,7 +163,7 @@ export const messages = {
       contract: digest,
       /**
        * Digests of the earlier and the pending cluster configurations. The node also accepts peers
-       * that have one of these.
+       * that announce one of these digests.
        */
       former: Type.Optional(Type.Array(digest, { maxItems: FORMER_CONTRACTS_MAX })),
       next: Type.Optional(digest),
@@ -173,8 +177,8 @@ export const messages = {
     }),
   },
   /**
-   * Response to an observer with the node's active alarms and operator overrides. The node does not
-   * respond if it has neither.
+   * Reports the node's active alarms and operator overrides to an observer. A node without alarms
+   * or overrides does not respond to an observer's announcement.
    */
   'node.alarms': {
     scope: 'open',
@@ -183,14 +187,17 @@ export const messages = {
       alarms: Type.Array(alarmSchema, { maxItems: ALARMS_MAX }),
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
       /**
-       * The current lamp states and the sensors that have reported. Included only in response to a
-       * status request (`phases.ask`).
+       * The current lamp states and the names of the sensors that have sent readings. Both fields
+       * are included only in response to a status request (`phases.ask`).
        */
       lamps: Type.Optional(recordOf(lampSchema)),
       sensors: Type.Optional(Type.Array(sensorName, { maxItems: REPORTED_SENSORS_MAX })),
     }),
   },
-  /** Response to an observer: the forecast start and end of green for the node's signal groups. */
+  /**
+   * Reports to an observer when each of the node's signal groups is expected to start and end its
+   * green.
+   */
   'node.forecast': {
     scope: 'open',
     payload: Type.Object({
@@ -200,8 +207,8 @@ export const messages = {
     }),
   },
   /**
-   * Multicast by an operator to acknowledge the alarms whose subject is `about`. Nodes with such
-   * alarms respond with `node.alarms`.
+   * Multicast by an operator to acknowledge the alarms of the intersection, sensor or node named in
+   * `about`. Nodes that have a matching alarm respond with `node.alarms`.
    */
   'node.acknowledge': {
     scope: 'open',
@@ -218,27 +225,30 @@ export const messages = {
     payload: Type.Object({ district: nameSchema, why: Type.Enum(['goodbye', 'refused']) }),
   },
   /**
-   * Multicast of the full cluster configuration, so that a node with a different one can report
-   * which keys differ.
+   * Multicasts the full cluster configuration, so that a node with a different configuration can
+   * report which keys differ.
    */
   'membership.contract': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, contract: contractSchema }),
   },
-  /** Duplicate id check, sent to the address at which another node announced the sender's id. */
+  /**
+   * Checks for a duplicate node id. When a node receives an announcement of its own id from another
+   * process, it sends this challenge to the address in the announcement.
+   */
   'membership.challenge': {
     scope: 'open',
     payload: Type.Object({
       district: nameSchema,
       store: nameSchema,
       reply: addressSchema,
-      /** How long the sender has had a leader and peers without interruption. */
+      /** Time for which the sender has continuously had a leader and peers, in milliseconds. */
       presentMs: Type.Optional(milliseconds),
     }),
   },
   /**
-   * Notifies a node that its announced incarnation (`announced`) is older than the one that the
-   * sender knows (`known`).
+   * Notifies a node that the incarnation in its announcement (`announced`) is older than its newest
+   * known incarnation (`known`).
    */
   'membership.life': {
     scope: 'open',
@@ -249,11 +259,14 @@ export const messages = {
       known: count,
     }),
   },
-  /** Response to `membership.challenge`, which confirms that the sender is running. */
+  /**
+   * Confirms that the sender is running, in response to a duplicate id check
+   * (`membership.challenge`).
+   */
   'membership.present': { scope: 'open', payload: Type.Object({ store: nameSchema }) },
   /**
-   * Sent to the leader if the sender's membership list differs from the leader's. Contains a
-   * checksum for each bucket of the sender's list.
+   * Sent to the leader if the sender's membership list differs from the leader's. The sender splits
+   * its list into buckets and includes one checksum per bucket.
    */
   'membership.compare': {
     scope: 'group',
@@ -263,8 +276,8 @@ export const messages = {
     }),
   },
   /**
-   * The leader's response to `membership.compare`: the members in one bucket of the membership list
-   * whose checksum differs.
+   * The leader's response to `membership.compare`. Each response lists the members of one
+   * membership list bucket whose checksum differs.
    */
   'membership.view': {
     scope: 'group',
@@ -287,8 +300,8 @@ export const messages = {
     payload: Type.Object({ district: nameSchema, ballot: ballotSchema }),
   },
   /**
-   * Multicast of the highest ballot that the sender has promised and the last proposal that it
-   * accepted (Paxos, phase 1b). It also serves as the rejection of a lower ballot.
+   * Multicasts the sender's highest promised ballot and its last accepted proposal (Paxos, phase
+   * 1b). The same message is used to reject a lower ballot.
    */
   'genesis.promise': {
     scope: 'open',
@@ -313,19 +326,23 @@ export const messages = {
     payload: Type.Object({ district: nameSchema, store: nameSchema, ballot: ballotSchema }),
   },
   /**
-   * Multicast request to merge into the cluster `wanted`. The sender may leave its own cluster if
-   * that cluster's leader responds.
+   * Multicast request to join the cluster named in `wanted`. The sender may leave its current
+   * cluster once the leader of the requested cluster responds.
    */
   'merge.ask': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, wanted: nameSchema, reply: addressSchema }),
   },
-  /** Response to `merge.ask` from the leader of the target cluster, whose name is in the header. */
+  /**
+   * Accepts a `merge.ask` request. The leader of the requested cluster sends this response, and the
+   * message header contains the name of that cluster.
+   */
   'merge.welcome': { scope: 'open', payload: Type.Object({ district: nameSchema }) },
   /**
-   * Heartbeat, which includes the state of the sender's log. With up to 16 nodes, every node
-   * multicasts it. In a larger cluster, only the leader multicasts it, and voters send theirs to
-   * the leader. The leader adds `view`, the checksum of its membership list excluding itself.
+   * Heartbeat that includes the state of the sender's log. In a cluster of up to 16 nodes, every
+   * node multicasts heartbeats. In a larger cluster, only the leader multicasts heartbeats, and
+   * voters send their heartbeats to the leader. The leader's heartbeat also contains a checksum of
+   * its membership list (`view`), which excludes the leader itself.
    */
   'detector.beat': {
     scope: 'group',
@@ -339,8 +356,8 @@ export const messages = {
     }),
   },
   /**
-   * Ring heartbeat, used in clusters of more than 16 nodes. A node sends it round-robin to the
-   * peers that monitor it.
+   * Unicast heartbeat for clusters of more than 16 nodes. A node sends these heartbeats round-robin
+   * to the peers that monitor it.
    */
   'detector.pulse': { scope: 'group', payload: Type.Object({}) },
   /** Liveness probe (SWIM's ping). `for` is set if the probe is sent on behalf of another node. */
@@ -366,8 +383,8 @@ export const messages = {
     payload: Type.Object({ peer: nameSchema, peerIncarnation: count, reason: text }),
   },
   /**
-   * Pre-vote request: checks whether the recipient would vote for the sender in `term`. It changes
-   * no state (Raft thesis, section 9.6).
+   * Pre-vote request: checks whether the recipient would vote for the sender in `term`. A pre-vote
+   * does not change the state of any node (Raft thesis, section 9.6).
    */
   'election.poll': { scope: 'group', payload: Type.Object({ term: count, ...logEnd }) },
   /** Pre-vote response. A rejection contains the term and index of the voter's last log entry. */
@@ -415,7 +432,7 @@ export const messages = {
     payload: Type.Object({
       term: count,
       index: count,
-      /** Index of the last committed entry that the leader lacks. */
+      /** Index of the last committed entry that the sender has but the leader lacks. */
       lost: Type.Optional(count),
     }),
   },
@@ -441,8 +458,8 @@ export const messages = {
   /** Request to the leader to append `command` to the log. */
   'replica.propose': { scope: 'group', payload: Type.Object({ ticket: count, command }) },
   /**
-   * Response to `replica.propose`: the command was appended at `index`, or rejected because of
-   * `problems`. After a `transient` rejection, the command may be retried.
+   * Response to `replica.propose`: the command was either appended at `index` or rejected for the
+   * reasons in `problems`. If `transient` is true, a rejected command may be retried.
    */
   'replica.answer': {
     scope: 'group',
@@ -453,11 +470,14 @@ export const messages = {
       transient: Type.Boolean(),
     }),
   },
-  /** Multicast by the leader to request a read lease. Each round has its own number. */
+  /**
+   * Multicast by the leader to request a read lease. Each request has its own sequence number
+   * (`round`).
+   */
   'lease.renew': { scope: 'group', payload: Type.Object({ term: count, round: count }) },
   /**
-   * Grants the leader's read lease request for one round. Sent only by a voter whose term equals
-   * the leader's.
+   * Grants the read lease that the leader requested with the sequence number `round`. A voter
+   * grants the lease only if its term equals the leader's.
    */
   'lease.grant': {
     scope: 'group',
@@ -465,8 +485,8 @@ export const messages = {
   },
   /**
    * Requests the cluster time from the leader. `sentMs` is the sender's local time, which the
-   * response echoes. `heard` is the last response received in `term`; it proves to the leader that
-   * the sender was in this cluster at that time.
+   * response echoes. The `heard` field echoes the term and cluster time of the leader's previous
+   * response, which proves that the sender was in this cluster at that time.
    */
   'timekeeper.ask': {
     scope: 'group',
@@ -476,7 +496,7 @@ export const messages = {
     }),
   },
   /**
-   * Response to `timekeeper.ask`. Contains the cluster time at which it was sent and the
+   * Response to `timekeeper.ask`. The response contains the current cluster time and the
    * requester's incarnation (`life`).
    */
   'timekeeper.tell': {
@@ -489,9 +509,8 @@ export const messages = {
     }),
   },
   /**
-   * Sent to the leader by a node of a shared intersection: the signal groups with pedestrian calls
-   * at its cabinet, and whether its lamps are unavailable. The report expires unless it is
-   * repeated.
+   * Reports a cabinet's pedestrian calls, and whether its lamps are unavailable, to the leader.
+   * Only nodes at shared intersections send this report. The report expires unless it is repeated.
    */
   'demand.tell': {
     scope: 'group',
@@ -502,15 +521,15 @@ export const messages = {
     }),
   },
   /**
-   * Sent to the leader: the recent flow and green utilisation of each signal group of an
-   * intersection. The data affects only plans, and no plan can change which signal groups may be
-   * green together.
+   * Reports the recent flow and green utilisation of each signal group of an intersection to the
+   * leader. The measurements affect only signal plans, and a plan cannot change which signal groups
+   * may be green together.
    */
   'arrivals.tell': { scope: 'group', payload: Type.Object(flowFields) },
   /**
    * Multicast forecast of the vehicles that are about to leave an intersection towards its
-   * neighbours. It also lists the neighbours whose link to this intersection is blocked by queue
-   * spillback.
+   * neighbours. The forecast also lists the neighbours whose link to this intersection is blocked
+   * by queue spillback.
    */
   'arrivals.forecast': {
     scope: 'group',
@@ -529,8 +548,8 @@ export const messages = {
     }),
   },
   /**
-   * Multicast by an operator to request each node's control status, and to subscribe to changes for
-   * `forMs`.
+   * Multicast by an operator to request each node's control status, and to subscribe to status
+   * changes for `forMs` milliseconds.
    */
   'phases.ask': {
     scope: 'group',
@@ -539,13 +558,14 @@ export const messages = {
       forMs: Type.Integer({ minimum: 0, maximum: SUBSCRIPTION_MS_MAX }),
       /** Also requests `node.alarms`, even from nodes without active alarms. */
       alarms: Type.Optional(Type.Boolean()),
-      /** Also subscribes to `node.forecast` for the same duration. */
+      /** If true, the sender also subscribes to `node.forecast` for `forMs` milliseconds. */
       forecast: Type.Optional(Type.Boolean()),
     }),
   },
   /**
-   * Control status of an intersection. Sent in response to a request (`asked`), when a plan or call
-   * is applied from the log (`taken`), or when a stage turns green as a result (`lit`).
+   * Reports the control status of an intersection. `moment` gives the trigger: a status request
+   * (`asked`), a committed plan or call that the node has applied (`taken`), or a stage that has
+   * turned green as a result (`lit`).
    */
   'phases.tell': {
     scope: 'group',
@@ -564,11 +584,14 @@ const peer = nameSchema;
 const reason = text;
 
 /**
- * Local events (facts), emitted by a machine or an effect. The bus delivers each one to every
- * machine of the node that handles it.
+ * Local events, which a machine or an I/O actor emits. The bus delivers each event to every machine
+ * of the node that handles its type.
  */
 export const facts = {
-  /** The transport is listening at this address. The port may be higher than the configured one. */
+  /**
+   * The transport is listening at this address. The port number may be higher than the configured
+   * port if that port was in use.
+   */
   'wire.opened': Type.Object(addressFields),
   /**
    * The connection to a peer was `reset` or `refused`, the peer was `unreachable`, or the send
@@ -580,7 +603,10 @@ export const facts = {
   }),
   /** An incoming message was rejected. `code` is the kind of rejection, as counted in the metrics. */
   'wire.refused': Type.Object({ reason, code: Type.Optional(text), peer: Type.Optional(text) }),
-  /** A message was sent. `counter` identifies it within this incarnation. */
+  /**
+   * A message was sent. `counter` is the sequence number of the message within the node's current
+   * incarnation.
+   */
   'wire.said': Type.Object({ message: text, to: text, counter: count, bytes: count }),
   /** A duplicate message was received and dropped. */
   'wire.repeated': Type.Object({
@@ -606,22 +632,25 @@ export const facts = {
     wallMs: Type.Optional(Type.Number()),
   }),
   /**
-   * The operator overrides at this node's intersection have changed. `orders` lists the active
-   * ones.
+   * The operator overrides at this node's intersection have changed. The `orders` field lists the
+   * active overrides.
    */
   'orders.changed': Type.Object({ orders: Type.Array(orderSchema) }),
   /** The lamp driver reported the current lamp states. */
   'lamps.shown': Type.Object({ lamps: recordOf(lampSchema) }),
-  /** The lamp driver rejected a sequence or this node. `code` is set if the driver is latched. */
+  /**
+   * The lamp driver rejected a lamp sequence, or refused to accept this node as a controller.
+   * `code` is set if the driver is latched in flashing mode after a fault.
+   */
   'lamps.refused': Type.Object({ reason, code: Type.Optional(Type.Enum(['latched'])) }),
   /**
-   * The lamp driver accepted the sequence with this request id (`ticket`). The sequence replaces
-   * all earlier ones.
+   * The lamp driver accepted the lamp sequence with this request id (`ticket`). An accepted
+   * sequence replaces all earlier sequences.
    */
   'lamps.accepted': Type.Object({ ticket: count }),
   /**
-   * The lamp driver is connected. `boundMs` is the error bound of the node's estimate of the
-   * driver's clock; the event is emitted again when the bound changes.
+   * The lamp driver is connected. `boundMs` is the maximum error of the node's estimate of the
+   * driver's clock. The event is emitted again whenever `boundMs` changes.
    */
   'lamps.ready': Type.Object({ boundMs: Type.Optional(milliseconds) }),
   /**
@@ -632,8 +661,8 @@ export const facts = {
   /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
   'lamps.outlived': Type.Object({ by: count }),
   /**
-   * A cabinet input changed: a preemption (rail, fire) or a pedestrian call. Pedestrian detectors
-   * place calls with the same event.
+   * A cabinet input changed: either a preemption input (railway or fire station) or a pedestrian
+   * call. Pedestrian detectors also place their calls with this event.
    */
   'lamps.input': Type.Object({
     input: Type.Enum(['preempt', 'call']),
@@ -644,8 +673,8 @@ export const facts = {
   'sensors.read': Type.Object(sensorFrameFields),
   /**
    * A sensor has failed: it reports no activity (`noActivity`), permanent occupancy (`maxPresence`)
-   * or implausible counts (`erraticCounts`). The signal groups of its lanes are on recall until it
-   * recovers.
+   * or implausible counts (`erraticCounts`). The signal groups that serve the sensor's lanes are
+   * placed on recall until the sensor recovers.
    */
   'sensors.failed': Type.Object({
     sensor: text,
@@ -679,16 +708,17 @@ export const facts = {
     overdue: Type.Array(text),
   }),
   /**
-   * Leader only: the flows measured by the leader's own sensors, in the format of `arrivals.tell`.
+   * The leader's own sensors have measured new traffic flows. Only the leader emits this event,
+   * which has the same fields as `arrivals.tell`.
    */
   'arrivals.counted': Type.Object(flowFields),
   /** Sensor readings are absent or have stopped, so no traffic estimate is available. */
   'arrivals.lost': Type.Object({ reason }),
-  /** An operator requested this node to stop. */
+  /** An operator requested that this node stop. */
   'node.stopping': Type.Object({}),
   /**
-   * An announcement was received from a node of this district, in any cluster, with a compatible
-   * cluster configuration.
+   * An announcement was received from a node that belongs to this district and has a compatible
+   * cluster configuration. The announcing node may be in a different cluster.
    */
   'membership.sighted': Type.Object({
     peer,
@@ -726,8 +756,8 @@ export const facts = {
    */
   'membership.doubted': Type.Object({ peer }),
   /**
-   * A peer was rejected because of its cluster configuration, protocol version or intersection
-   * description. `code` is set if the cluster configurations differ.
+   * A peer was rejected because its cluster configuration, protocol version or intersection
+   * description is incompatible. `code` is set if the cluster configurations differ.
    */
   'membership.refused': Type.Object({
     peer,
@@ -737,22 +767,23 @@ export const facts = {
   /** Another node has this node's id. */
   'membership.duplicate': Type.Object({ reason }),
   /**
-   * This node has joined the cluster `group`. `voters` lists the cluster's initial voters, if
-   * known.
+   * This node has joined the cluster whose name is in `group`. `voters` lists the cluster's initial
+   * voters, if known.
    */
   'genesis.formed': Type.Object({
     group: nameSchema,
     voters: Type.Optional(Type.Array(voterSchema)),
   }),
   /**
-   * This node has left its cluster to merge into the cluster named `group`. It must now restart and
-   * reload its store.
+   * This node has left its cluster to join the cluster whose name is in `group`. The node must now
+   * restart and reload its store.
    */
   'merge.yielded': Type.Object({ group: nameSchema }),
   /**
-   * The cluster configuration has changed. `timing` is now in effect, and peers with the
-   * configurations `former` or `next` are also accepted. `changes` lists the keys that differ from
-   * the previous timing; it is empty if only the set of accepted configurations changed.
+   * The cluster configuration has changed. `timing` contains the timing parameters that are now in
+   * effect. Peers with an earlier (`former`) or pending (`next`) configuration are also accepted.
+   * `changes` lists the timing keys that changed, and is empty if only the set of accepted
+   * configurations changed.
    */
   'contract.changed': Type.Object({
     timing: timingSchema,
@@ -777,13 +808,14 @@ export const facts = {
   /** The leader of `term` is unreachable or has stepped down. */
   'election.lost': Type.Object({ term: count, reason }),
   /**
-   * The last log entry now has this `index` and `term`. The log is known to match the leader's up
-   * to index `matched`.
+   * The log has changed, and its last entry now has the given `index` and `term`. The log is known
+   * to match the leader's log up to the index in `matched`.
    */
   'replica.appended': Type.Object({ index: count, term: count, matched: count, commit: count }),
   /**
-   * The set of voters has changed. `voters` takes effect as soon as its entry is in the log.
-   * `former` lists the previous voters until the entry is known to be committed.
+   * The set of voters has changed. The new set (`voters`) takes effect as soon as its entry is
+   * appended to the log. `former` lists the previous voters until that entry is known to be
+   * committed.
    */
   'replica.configured': Type.Object({
     voters: Type.Array(voterSchema),
@@ -793,7 +825,8 @@ export const facts = {
   /** The log entry at `index` is committed. */
   'replica.committed': Type.Object({ index: count, term: count, command }),
   /**
-   * The leader rejected a peer's command or, if `code` is set, committed entries have been lost.
+   * The leader rejected a peer's command. If `code` is set, the event instead reports that
+   * committed log entries have been lost.
    */
   'replica.refused': Type.Object({
     peer,
@@ -801,8 +834,8 @@ export const facts = {
     code: Type.Optional(Type.Enum(['entriesLost'])),
   }),
   /**
-   * The leader is shutting down and accepts no more commands. `holders` lists the voters that have
-   * its complete log.
+   * The leader is shutting down and accepts no more commands. The `holders` field lists the voters
+   * that have all of the leader's log entries.
    */
   'replica.drained': Type.Object({ holders: Type.Array(nameSchema) }),
   /**
@@ -829,17 +862,17 @@ export const facts = {
     problems: Type.Array(text),
     transient: Type.Boolean(),
   }),
-  /** The monotonic clock paused or jumped by approximately `byMs`. */
+  /** The monotonic clock paused or jumped by approximately `byMs` milliseconds. */
   'clock.jumped': Type.Object({ byMs: milliseconds }),
   /**
-   * Leader only: `peer` is known to have been a member of this cluster at or after `sinceMs`,
-   * measured on the clock of the leader of `term`.
+   * The leader has evidence that `peer` was a member of this cluster at time `sinceMs` or later.
+   * `sinceMs` is measured on the clock of the leader of `term`. Only the leader emits this event.
    */
   'timekeeper.present': Type.Object({ peer, term: count, sinceMs: milliseconds }),
   /**
-   * Leader only: the cluster time of this term (its timescale) is the leader's local clock plus
-   * `offsetMs`. `related` gives the maximum offset from the cluster time of each earlier term,
-   * newest first.
+   * The leader has defined the cluster time for its term as its local clock plus `offsetMs`. For
+   * each earlier term, newest first, `related` gives the maximum difference between that term's
+   * cluster time and the new one. Only the leader emits this event.
    */
   'timekeeper.kept': Type.Object({
     term: count,
@@ -849,21 +882,22 @@ export const facts = {
   /** The node's estimate of the cluster time is no longer valid. */
   'timekeeper.voided': Type.Object({ reason }),
   /**
-   * All rights of way that another cluster may have granted to this node have expired. The node may
-   * now confirm its membership to this cluster's leader and use rights of way.
+   * All green intervals that a previous cluster may have granted to this node have expired. The
+   * node may now confirm its membership to the current leader and show the greens that this cluster
+   * grants.
    */
   'holder.settled': Type.Object({}),
   /** The log contains a newer incarnation (`by`) of this node. */
   'holder.outlived': Type.Object({ by: count }),
   /**
-   * This node's state at its shared intersection has changed: `settling` (waiting for rights of way
-   * from another cluster to expire), `entering` (registering in the log) or `following` (showing
-   * the granted greens).
+   * The node's mode at its shared intersection has changed. In `settling` mode, the node waits for
+   * green intervals granted by a previous cluster to expire. In `entering` mode, the node registers
+   * in the replicated log. In `following` mode, the node shows the greens that the leader grants.
    */
   'holder.changed': Type.Object({ mode: text }),
   /**
    * The pedestrian calls or the availability of the lamps at this node's cabinet have changed. The
-   * fields are those of `demand.tell`.
+   * event has the same fields as `demand.tell`.
    */
   'demand.changed': Type.Object({
     intersection: text,
@@ -871,8 +905,9 @@ export const facts = {
     isDark: Type.Boolean(),
   }),
   /**
-   * The cluster time is the node's clock plus `offsetMs`, with an error of at most `boundMs`. If
-   * `isOwn` is true, this node's clock defines the cluster time, so there is no drift.
+   * The node has estimated the cluster time as its own clock plus `offsetMs`, with an error of at
+   * most `boundMs`. If `isOwn` is true, this node's clock defines the cluster time, so the estimate
+   * does not drift.
    */
   'timekeeper.synced': Type.Object({
     offsetMs: milliseconds,
@@ -881,12 +916,12 @@ export const facts = {
     isOwn: Type.Boolean(),
   }),
   /**
-   * A stage turned green. `plan` or `call` is the plan or call that it serves, if any. `mode` is
-   * `adaptive` or `actuated` (timed by sensors), `coordinated` (timed by the plan), `fixed` (timed
-   * by the plan, without the cluster time), `free` (no plan) or `preempted`. `endedBy` is set if
-   * the previous green ended because of a gap in traffic (`gapOut`) or reached its maximum
-   * (`maxOut`). Otherwise that green was forced off by the plan, by a call, or in favour of higher
-   * demand elsewhere.
+   * A stage turned green. `plan` and `call` identify the signal plan or the call that the stage
+   * serves, if any. `mode` is `adaptive` or `actuated` (timed by sensors), `coordinated` (timed by
+   * the plan), `fixed` (timed by the plan, without clock synchronisation), `free` (no plan) or
+   * `preempted`. `endedBy` is set if the previous green gapped out (`gapOut`) or reached its
+   * maximum (`maxOut`). If `endedBy` is absent, the previous green was forced off by the plan, by a
+   * call, or by higher demand on another approach.
    */
   'phases.changed': Type.Object({
     stage: text,
@@ -926,19 +961,19 @@ export type InboundMessage<M extends Message = Message> = M & {
 };
 /**
  * Extra fields of local events that are passed only between the machines of a node. Journals and
- * inspectors omit them (`withoutState`), because they would dominate the output.
+ * inspectors omit these fields (see `withoutState`), because they are very large.
  */
 interface InternalFields {
   /**
-   * The replicated state after applying the log entry. It is included so that only the replica has
-   * to apply commands.
+   * The replicated state after the log entry was applied. The event includes the state so that no
+   * machine other than `replica` has to apply commands.
    */
   'replica.committed': { state?: State };
 }
 type InternalFieldsOf<K> = K extends keyof InternalFields ? InternalFields[K] : unknown;
 /**
- * A local event, as a machine or an effect emits it. Local events never leave the node.
- * `docs/journal.md` describes those that are written to the journal.
+ * A local event, as emitted by a machine or an I/O actor. Local events never leave the node.
+ * `docs/journal.md` describes the local events that are written to the journal.
  */
 export type Fact = {
   [K in FactType]: { type: K } & Static<(typeof facts)[K]> & InternalFieldsOf<K>;
@@ -949,7 +984,9 @@ export const withoutState = <E extends { readonly type: string }>(event: E): E =
   const { state: _, ...rest } = event as E & { state?: unknown };
   return rest as unknown as E;
 };
-/** The bus stamps every event with the node's monotonic clock, in milliseconds. */
+/**
+ * An event with the timestamp that the bus adds from the node's monotonic clock, in milliseconds.
+ */
 export type Stamped<E> = E & { at: number };
 
 /**
@@ -961,7 +998,7 @@ export type Send<M extends Message = Message> = {
   to: string | { host: string; port: number };
   message: M;
 };
-/** The broadcast recipient. No node may have this id. */
+/** The recipient id that addresses all nodes. No node may have this id. */
 export const ALL = '*';
 
 /**
@@ -978,7 +1015,8 @@ export type Write = {
 };
 /**
  * Request to clear the store, assign it a new id and write `puts`, in one atomic and durable step.
- * The response is `storage.written`. The current incarnation writes and sends nothing afterwards.
+ * The response is `storage.written`. Afterwards, the node performs no more writes and sends no more
+ * messages until it restarts.
  */
 export type Reset = {
   type: 'storage.reset';
@@ -993,27 +1031,31 @@ export type Reset = {
 export type WakeRequest = { type: 'clock.wake'; id: string; atMs: number };
 /** Request for the time of day. The response is `clock.told`. */
 export type TimeOfDayRequest = { type: 'clock.ask' };
-/** Request to the lamp driver to show timelines. Timestamps refer to the node's clock. */
+/**
+ * Request to the lamp driver to execute a schedule of lamp states for each signal group. Timestamps
+ * refer to the node's clock.
+ */
 export type ShowLampsRequest = {
   type: 'lamps.show';
   /** Request id, which `lamps.accepted` echoes. */
   ticket?: number;
   /**
-   * Maximum permitted error of the estimate of the driver's clock. If the error is larger, the
-   * sequence is not sent, and `lamps.ready` is emitted with the current bound.
+   * Maximum permitted error of the node's estimate of the lamp driver's clock. If the actual error
+   * bound is larger, the lamp sequence is not sent, and `lamps.ready` reports the actual bound.
    */
   boundMs?: number;
   notAfterMs: number;
   timelines: Record<string, { lamp: Static<typeof lampSchema>; untilMs: number }[]>;
   /**
-   * Operator override that replaces the timelines: ends every green, then shows flashing or dark
-   * lamps until `untilMs` or the next sequence.
+   * An operator override that applies instead of the scheduled lamp states. The driver ends every
+   * green, then flashes the lamps or switches them off until `untilMs` or the next lamp command.
    */
   flash?: Flash;
 };
 export interface Flash {
   /**
-   * `red` means flashing red, shown until the other cabinets of a shared intersection are ready.
+   * The lamp state to show. `red` means flashing red, which is shown until the other cabinets of a
+   * shared intersection have also left normal operation.
    */
   lamps: 'amber' | 'dark' | 'red';
   untilMs: number;

@@ -14,10 +14,10 @@
  */
 
 /**
- * Maximum amount by which a reported incarnation may exceed the node's own, in milliseconds. No
- * clock with 32-bit seconds can be wrong by more (2^42 ms is 139 years). A board whose clock starts
- * in 1970 can therefore recover, while an attacker who reports the highest possible number cannot
- * exhaust the range.
+ * Maximum amount by which an incarnation number (a timestamp in milliseconds) reported by another
+ * party may exceed the node's own. No clock that counts seconds in 32 bits can be wrong by more
+ * than this limit (2^42 ms is 139 years). A device whose clock starts in 1970 can therefore
+ * recover, but an attacker cannot exhaust the range by reporting the highest possible number.
  */
 export const INCARNATION_STEP_MAX = 2 ** 42;
 /**
@@ -28,9 +28,9 @@ export const INCARNATION_STEP_MAX = 2 ** 42;
 export const INCARNATION_BUMPS_MAX = 3;
 
 /**
- * Size of the random jitter added when a node restarts above a reported incarnation. If the node
- * crashes before its peers learn the new number and then receives the same report again, it is very
- * unlikely to reuse the number.
+ * Size of the random jitter that is added when a node restarts because a newer incarnation of it
+ * was reported. If the node crashes before its peers learn the new number and then receives the
+ * same report again, it is very unlikely to reuse the number.
  */
 export const INCARNATION_JITTER = 2 ** 20;
 /**
@@ -56,9 +56,10 @@ export interface IncarnationInputs {
 }
 
 /**
- * Computes the next incarnation number, which exceeds both the stored and the reported one. The
- * wall-clock value is capped at `INCARNATION_STEP_MAX`, so that the node can still accept a report
- * of this number after losing its disk and its clock setting.
+ * Computes the next incarnation number. It exceeds both the stored number and any number that other
+ * parties have reported for this node. The wall-clock time is a lower bound, capped at
+ * `INCARNATION_STEP_MAX`. Because of the cap, a node that later loses both its disk and its clock
+ * setting still accepts this number when a peer reports it.
  */
 export const nextIncarnation = ({
   stored = -1,
@@ -72,12 +73,15 @@ export const nextIncarnation = ({
   return Math.max(aboveStored, aboveReported);
 };
 
-/** The last sequence that a lamp driver accepted from a node. */
+/** Identifies the last lamp sequence that a lamp driver accepted from a node. */
 export interface LastSequence {
   readonly incarnation: number;
   readonly counter: number;
 }
 
-/** Returns true if `a` is newer than `b`. Both sequences must come from the same node. */
+/**
+ * Returns true if lamp sequence `a` is newer than lamp sequence `b`. Both must come from the same
+ * node.
+ */
 export const isNewerSequence = (a: LastSequence, b: LastSequence): boolean =>
   a.incarnation > b.incarnation || (a.incarnation === b.incarnation && a.counter > b.counter);

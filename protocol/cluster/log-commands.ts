@@ -35,7 +35,11 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 
 export const voterSchema = Type.Object(
   { node: nameSchema, store: nameSchema },
-  { title: 'Voter', description: 'A node and the store that holds its votes and its log.' },
+  {
+    title: 'Voter',
+    description:
+      'A voter, identified by its node id and by the id of the store that holds its votes and its log.',
+  },
 );
 export type Voter = Static<typeof voterSchema>;
 
@@ -63,20 +67,21 @@ const preemptionFields = {
   isLocal: Type.Optional(
     Type.Boolean({
       description:
-        'True if the call came from a cabinet input. Such calls take priority over all others.',
+        'True if the preemption call came from a cabinet input. Calls from cabinet inputs take priority over all other calls.',
     }),
   ),
 };
 export const preemptionSchema = Type.Object(preemptionFields, {
   title: 'Preemption',
   description:
-    'A call for green. The signal group stays green until the call is cleared or `forS` seconds have elapsed.',
+    'A preemption call that requests green for a signal group. The signal group stays green until the call is cleared or `forS` seconds have elapsed.',
 });
 export type Preemption = Static<typeof preemptionSchema>;
 
 export const commandTable = {
   /**
-   * The first entry of every term. It commits the entries of earlier leaders (Raft, section 5.4.2).
+   * The first log entry of every term. Committing this entry also commits the entries of earlier
+   * leaders (Raft, section 5.4.2).
    */
   'term.open': Type.Object({ leader: nameSchema }),
   /**
@@ -91,27 +96,27 @@ export const commandTable = {
   }),
   /** Removes a node that has left gracefully, together with its intersection. */
   'district.dismiss': Type.Object({ node: nameSchema }),
-  /** Sets the voters. The new set differs from the previous one by one voter. */
+  /** Replaces the set of voters. The new set differs from the previous set by exactly one voter. */
   'voters.change': Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
   /** Adopts a plan for the intersections that the plan lists. */
   'plan.adopt': Type.Object({ plan: planSchema }),
   /**
-   * Starts a new timescale (the cluster time kept by one leader's clock). `to` gives the maximum
-   * offset from an earlier timescale, if known.
+   * Makes the current leader's clock the time reference for green intervals at shared
+   * intersections. `to` gives the maximum offset from an earlier leader's clock, if known.
    */
   'timescale.open': Type.Object({
     ...timescaleFields,
     to: Type.Optional(Type.Object({ term: count, boundMs: Type.Number({ minimum: 0 }) })),
   }),
   /**
-   * Registers the current incarnation of a node at a shared intersection. Only this incarnation may
-   * release rights of way.
+   * Registers the current incarnation of a node at a shared intersection. Only the registered
+   * incarnation may release the node's granted green intervals.
    */
   'right.enter': Type.Object({ node: nameSchema, incarnation: count }),
   /**
-   * Grants rights of way at a shared intersection, with times on the clock of the latest leader
-   * (`term`). `present` gives the latest time at which each node of the intersection was known to
-   * be in this cluster.
+   * Grants green intervals (rights of way) at a shared intersection. Times refer to the clock of
+   * the latest leader, identified by `term`. For each node of the intersection, the `present` field
+   * gives the latest time at which the node was known to be in this cluster.
    */
   'right.grant': Type.Object({
     intersection: idSchema,
@@ -124,8 +129,8 @@ export const commandTable = {
     grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
   }),
   /**
-   * Reserves an interval at a shared intersection in which no cabinet operates normally, so that
-   * all cabinets may flash amber or go dark for an operator override.
+   * Reserves an interval in which no green is granted at a shared intersection. During that
+   * interval, all cabinets may flash amber or go dark for an operator override.
    */
   'right.rest': Type.Object({
     intersection: idSchema,
@@ -138,8 +143,8 @@ export const commandTable = {
     untilMs: Type.Number(),
   }),
   /**
-   * Releases the part of a right of way after `untilMs`. Proposed by the node that holds the right
-   * of way.
+   * Gives up the part of a granted green interval after `untilMs`. The node to which the interval
+   * was granted proposes this command.
    */
   'right.release': Type.Object({
     intersection: idSchema,
@@ -154,19 +159,19 @@ export const commandTable = {
    * Starts a preemption: a signal group receives green regardless of the plan. A call with an
    * existing id replaces the earlier call.
    *
-   * The call specifies delays instead of cluster timestamps, and each node measures them on its own
-   * clock. A node that is partitioned or has just started does not know the cluster time, and the
-   * cluster time jumps if all nodes that knew it have failed. This has two costs: a node that
-   * restarts during a call measures it from the beginning again, and a snapshot may restore a call
-   * that has already ended at its node, which then clears it again.
+   * The call specifies delays instead of cluster timestamps, and each node measures the delays on
+   * its own clock. A node that is partitioned or has just started does not know the cluster time,
+   * and the cluster time jumps if all nodes that knew it have failed. Using delays has two
+   * drawbacks. A node that restarts during a call times the call from the beginning again. A
+   * snapshot may also restore a call that has already ended, in which case the node clears the call
+   * again.
    */
   'preempt.call': Type.Object(preemptionFields),
   /** Ends a preemption. */
   'preempt.clear': Type.Object({ id: nameSchema }),
   /**
    * Transit signal priority: a signal group receives one early or extended green, within the limits
-   * of the plan. The call is not stored in the replicated state, because it would expire before it
-   * could be read.
+   * of the plan. A priority call is so short-lived that it is not stored in the replicated state.
    */
   'priority.call': Type.Object({
     id: nameSchema,
@@ -182,8 +187,9 @@ export const commandTable = {
   /** Ends operator overrides at an intersection: all of them, all of one kind, or a single one. */
   'order.end': Type.Object(orderEndFields),
   /**
-   * Confirms that this node's lamp driver at a shared intersection has left normal signal
-   * operation, in preparation for an override to flashing or dark lamps.
+   * Confirms that the lamp driver of one node at a shared intersection has left normal signal
+   * operation. Each node confirms before an operator override makes the lamps flash amber or go
+   * dark.
    */
   'order.ready': Type.Object({ intersection: idSchema, node: nameSchema, incarnation: count }),
   /**
@@ -192,27 +198,27 @@ export const commandTable = {
    */
   'timetable.set': Type.Object({ timetable: Type.Optional(timetableSchema) }),
   /**
-   * First step of a cluster configuration change: `from` is in effect and `to` is pending. All
-   * nodes accept both.
+   * First step of a cluster configuration change: the timing parameters in `from` remain in effect,
+   * and those in `to` are pending. All nodes accept peers with either configuration.
    */
   'contract.prepare': Type.Object({ from: timingSchema, to: timingSchema }),
   /**
    * Confirms that a node has applied and persisted the first step of a cluster configuration
-   * change. `next` is the digest of the pending configuration.
-   * The confirmation is a log entry instead of a heartbeat field for two reasons: in a large
-   * cluster the leader does not receive a heartbeat from every node, and a new leader must know
-   * which nodes have confirmed. The cost is one entry per member, the same as for admission.
+   * change. `next` is the digest of the pending configuration. The confirmation is a log entry
+   * instead of a heartbeat field for two reasons: in a large cluster the leader does not receive a
+   * heartbeat from every node, and a new leader must know which nodes have confirmed. The
+   * confirmations cost one log entry per member, as does admitting the members.
    */
   'contract.ready': Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
   /**
-   * Second step of a cluster configuration change: the new timing takes effect at this entry.
-   * `absent` lists the members that have not confirmed.
+   * Second step of a cluster configuration change: the new timing parameters take effect at this
+   * log entry. `absent` lists the members that have not confirmed the first step.
    */
   'contract.switch': Type.Object({
     next: digest,
     absent: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
   }),
-  /** Cancels a cluster configuration change between its two steps. */
+  /** Cancels a cluster configuration change that has been prepared but has not yet taken effect. */
   'contract.withdraw': Type.Object({ next: digest }),
 } as const;
 
@@ -227,8 +233,8 @@ export type Command = {
 
 /**
  * Returns true if the command requires an operator signature when an operator key is configured.
- * Nodes themselves may start preemptions for their cabinet inputs, and may end calls that have been
- * served and overrides that have expired.
+ * Nodes need no signature to start a preemption for a cabinet input, to clear a call that has been
+ * served, or to remove an expired override.
  */
 export const isOperatorCommand = (command: Command): boolean =>
   command.kind === 'plan.adopt' ||
@@ -276,7 +282,7 @@ export const stateSchema = Type.Object(
       Type.Array(preemptionSchema, {
         maxItems: PREEMPTIONS_MAX,
         description:
-          'Active preemptions, in the order in which they were requested. The oldest is served first.',
+          'Active preemptions, in the order in which they were requested. The oldest preemption is served first.',
       }),
     ),
     timetable: Type.Optional(timetableSchema),

@@ -19,7 +19,10 @@
 import type { Command } from './log-commands.ts';
 import type { OperatorLimits } from './operator-limits.ts';
 
-/** The author of a message: any holder of the district key (`node`), or an operator. */
+/**
+ * The author of a message: either an operator, or any process that has the district's shared key
+ * (`node`).
+ */
 export type Author = 'node' | 'operator';
 
 /** Reasons why authentication fails. Protocol constants: do not reword. */
@@ -67,9 +70,9 @@ export interface MessageAuthenticator {
   /** Generates an unpredictable nonce. */
   nonce(): string;
   /**
-   * Returns the reason why a key with these limits may not issue `command` or, if `command` is
-   * omitted, acknowledge an alarm. If this method is absent, all messages from restricted keys are
-   * rejected.
+   * Returns the reason why a restricted operator key may not issue `command`. Without `command`, it
+   * checks the permission to acknowledge alarms instead. If an authenticator does not implement
+   * this method, all messages from restricted keys are rejected.
    */
   objection?(limits: OperatorLimits, command?: Command): string | undefined;
 }

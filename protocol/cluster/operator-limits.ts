@@ -14,8 +14,8 @@ export const LIMITED_COMMANDS = ['order', 'plan', 'preempt', 'priority', 'acknow
 export type LimitedCommand = (typeof LIMITED_COMMANDS)[number];
 
 /**
- * Maximum number of intersections in a key's limits. The list is included in every message that the
- * key signs.
+ * Maximum number of intersections to which an operator key can be restricted. The list is included
+ * in every message that the key signs.
  */
 export const LIMITED_INTERSECTIONS_MAX = 64;
 
@@ -36,7 +36,8 @@ interface Permission {
 }
 
 /**
- * Returns the reason why a key with these limits may not issue the command, or undefined if it may.
+ * Returns the reason why a restricted operator key may not issue the command, or undefined if it
+ * may.
  */
 export const findLimitViolation = (
   limits: OperatorLimits,
@@ -54,8 +55,8 @@ export const findLimitViolation = (
 };
 
 /**
- * Returns the reason why a key with these limits may not acknowledge alarms, or undefined if it
- * may. This permission is not restricted by intersection.
+ * Returns the reason why a restricted operator key may not acknowledge alarms, or undefined if it
+ * may. This permission applies to all intersections.
  */
 export const findAcknowledgeViolation = ({ commands }: OperatorLimits): string | undefined =>
   commands.includes('acknowledge') ? undefined : 'this key may not acknowledge alarms';

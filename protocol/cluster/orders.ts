@@ -13,8 +13,8 @@ import { type Static, Type } from '../schema.ts';
 export const ORDERS_MAX = 300;
 
 /**
- * Kinds of operator override. `flash`, `dark` and `stage` replace each other. Each forced sensor,
- * input or output has its own override.
+ * Kinds of operator override. Only one of `flash`, `dark` and `stage` can be active at a time. Each
+ * forced sensor, input or output has its own override.
  */
 export const ORDER_KINDS = [
   'flash',
@@ -30,14 +30,14 @@ export type OrderKind = (typeof ORDER_KINDS)[number];
 
 const kindSchema = Type.Enum(ORDER_KINDS, {
   description:
-    '`flash`: yellow flash. `dark`: lamps off. `stage`: hold one stage until the next override (manual control). `fixed`: fixed-time control. `sensor`, `input`, `output`: force on or off. `sensitivity`: set the sensitivity of a loop, for the program that reads its amplifier.',
+    '`flash`: all signals switch to yellow flash. `dark`: all lamps are switched off. `stage`: one stage stays green until the next override (manual control). `fixed`: the intersection uses fixed-time control. `sensor`, `input`, `output`: the target is forced on or off. `sensitivity`: sets the sensitivity of a loop detector, to be applied by the software that reads the detector’s amplifier.',
 });
 
 const targetSchema = Type.String({
   minLength: 1,
   maxLength: 210,
   description:
-    'Target of the override: a stage, a sensor or an output. For an input, `preempt:GROUP` or `call:GROUP`.',
+    'Target of the override: a stage, a sensor, an input or an output. An input is written as `preempt:GROUP` or `call:GROUP`.',
 });
 
 export const orderFields = {
@@ -46,7 +46,11 @@ export const orderFields = {
   of: Type.Optional(targetSchema),
   on: Type.Optional(Type.Boolean({ description: 'Forced state of the sensor, input or output.' })),
   value: Type.Optional(
-    Type.Integer({ minimum: 0, maximum: 1000, description: 'Sensitivity of the loop.' }),
+    Type.Integer({
+      minimum: 0,
+      maximum: 1000,
+      description: 'Sensitivity setting of the loop detector.',
+    }),
   ),
   untilMs: Type.Optional(
     Type.Number({
@@ -65,7 +69,7 @@ export const orderEndFields = {
   untilMs: Type.Optional(
     Type.Number({
       description:
-        'Ends only the overrides with this expiry time. Nodes use it to remove expired overrides without affecting newer ones.',
+        'If set, only the overrides with this expiry time are ended. Nodes set the expiry time to remove expired overrides without affecting newer ones.',
     }),
   ),
 };
@@ -76,7 +80,7 @@ export const orderSchema = Type.Object(
     ready: Type.Optional(
       Type.Array(Type.Object({ node: idSchema, incarnation: Type.Integer({ minimum: 0 }) }), {
         description:
-          'Nodes of a shared intersection whose lamp driver has left normal signal operation. No cabinet flashes amber or goes dark until all nodes are listed.',
+          'Nodes of a shared intersection whose lamp drivers have left normal signal operation. No cabinet flashes amber or goes dark until all nodes of the intersection have left normal operation.',
       }),
     ),
   },

@@ -9,22 +9,22 @@ import { type Static, Type } from '../schema.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const timestamp = Type.Number({
-  description: 'Timestamp on a timescale (one leader’s clock), in milliseconds.',
+  description: 'Timestamp on the clock of one term’s leader, in milliseconds.',
 });
 const duration = Type.Number({ minimum: 0, description: 'Duration in milliseconds.' });
 
 export const timescaleFields = {
   term: count,
-  /** The time on the leader's clock at which this timescale started. */
+  /** The time on the leader's clock at which that clock became the time reference for its term. */
   startMs: timestamp,
   /**
-   * Maximum permitted error of a node's estimate of this leader's clock. A node with a larger error
-   * shows red.
+   * Maximum permitted error of a node's estimate of the leader's clock. A node with a larger error
+   * keeps its signals red.
    */
   clockBoundMs: duration,
   /**
-   * Maximum time by which a right of way may extend past the moment when the nodes that hold it
-   * were last known to be in the cluster.
+   * Limits how far ahead green intervals are granted. An interval must end within this time after
+   * its nodes last confirmed their cluster membership.
    */
   horizonMs: duration,
   /** Maximum drift of any clock, in parts per million. */
@@ -35,15 +35,15 @@ export const timescaleSchema = Type.Object(
   {
     ...timescaleFields,
     /**
-     * Maximum offset between this timescale (one leader's clock) and each older one, measured when
-     * this timescale started.
+     * For each earlier term, the maximum offset between its leader's clock and this term's leader's
+     * clock, measured when this term's clock became the time reference.
      */
     related: Type.Array(Type.Object({ term: count, boundMs: duration })),
   },
   {
     title: 'Timescale',
     description:
-      'A timescale: the clock of the leader of one term. The start and end of each right of way are measured on a timescale.',
+      'The clock of one term’s leader, used as a time reference. The start and end of each green interval granted at a shared intersection are measured on such a clock.',
   },
 );
 export type Timescale = Static<typeof timescaleSchema>;
@@ -58,26 +58,26 @@ export const grantSchema = Type.Object({
   permissive: Type.Boolean(),
   fromMs: timestamp,
   untilMs: timestamp,
-  /** Id of the preemption or priority call for which the right of way was granted. */
+  /** Id of the preemption or priority call for which this green interval was granted. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
 });
 export type Grant = Static<typeof grantSchema>;
 
 /**
- * A granted right of way: an interval on the clock of the leader of `term`. `fromMs` never changes,
- * so it identifies the interval.
+ * A right of way: an interval in which a signal group may be green, measured on the clock of the
+ * leader of `term`. The start time `fromMs` never changes, so it identifies the interval.
  */
 export const intervalSchema = Type.Object({
   ...grantSchema.properties,
   /**
-   * The holder: the node that controlled the signal group when the interval was granted. Only this
-   * node may release the interval.
+   * The node that controlled the signal group when the green interval was granted. Only this node
+   * may release the interval.
    */
   node: idSchema,
   term: count,
   /**
-   * True if the holder has released the remainder of the interval, which is then no longer
-   * extended.
+   * True if the node has given up the remainder of its granted green interval. A released interval
+   * is never extended.
    */
   released: Type.Boolean(),
   /**
@@ -89,16 +89,19 @@ export const intervalSchema = Type.Object({
 export type Interval = Static<typeof intervalSchema>;
 
 /**
- * The most recently granted stage. The current leader and its successor continue scheduling from
- * this stage.
+ * The stage for which the leader most recently granted green. The current leader, or a new leader
+ * after an election, schedules the next stages from this one.
  */
 export const lastStageSchema = Type.Object({
   stage: idSchema,
   fromMs: timestamp,
-  /** End of the stage's green as granted so far (`greenUntilMs`) and as planned (`plannedMs`). */
+  /**
+   * The end of the stage's green: `greenUntilMs` is the end that has been granted so far, and
+   * `plannedMs` is the planned end.
+   */
   greenUntilMs: timestamp,
   plannedMs: timestamp,
-  /** Id of the plan that determined `plannedMs`. */
+  /** Id of the signal plan that determined the planned end of the green (`plannedMs`). */
   plan: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
   /** Id of the preemption or transit priority call that the stage serves. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
@@ -112,7 +115,7 @@ export const rightOfWaySchema = Type.Object(
   },
   {
     title: 'Right of way',
-    description: 'The rights of way granted at one shared intersection.',
+    description: 'The green intervals that the leader has granted at one shared intersection.',
   },
 );
 export type RightOfWay = Static<typeof rightOfWaySchema>;

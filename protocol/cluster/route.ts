@@ -17,7 +17,10 @@ export interface Stop {
 /** The preemption call for one intersection on the route. */
 export interface Leg extends Stop {
   readonly id: string;
-  /** Arrival time of the vehicle, in seconds from now. Null if a link on the way is unknown. */
+  /**
+   * Arrival time of the vehicle, in seconds from now. Null if the route so far uses a link that the
+   * district file does not define.
+   */
   readonly arrivalS: number | null;
   readonly afterS: number;
   readonly forS: number;
@@ -49,8 +52,8 @@ export const createPreemptCommand = ({ arrivalS: _, ...call }: Leg): Command => 
 });
 
 /**
- * Computes the calls for a route. Each call precedes the vehicle's arrival by the longest time that
- * the intersection may need to change to green.
+ * Computes the preemption calls for a vehicle's route. Each call starts early enough for the
+ * intersection to turn green before the vehicle arrives, even in the worst case.
  */
 export const planRouteLegs = (
   { intersections, links }: RoadNetwork,
@@ -79,8 +82,8 @@ export const planRouteLegs = (
 };
 
 /**
- * Returns the maximum time until any signal group of the intersection can be green, in seconds:
- * twice the largest minimum duration (minimum green plus clearance) of its stages.
+ * Returns the worst-case time that an intersection needs to turn any signal group green, in
+ * seconds. This is twice the longest minimum stage duration (minimum green plus clearance).
  */
 const computeMaxChangeS = (intersection: Intersection): number =>
   2 * Math.max(...intersection.stages.map((stage) => stageSecondsMin(intersection, stage)));

@@ -1,10 +1,11 @@
 /**
  * An operator timetable, which specifies when each plan starts on each day of the week. It is part
- * of the replicated state and replaces the plan hours that the district file defines for ordinary
- * days. Holidays and specific dates keep the hours from the file.
+ * of the replicated state and replaces the plan schedule that the district file defines for
+ * ordinary days. Holidays and specific dates keep the schedule from the file.
  *
- * As in conventional controllers, several days can share a day table, and a plan remains in effect
- * until the next switch, even past midnight. If a switch specifies no plan, the leader selects one.
+ * As in conventional controllers, several days can share a daily schedule, and a plan remains in
+ * effect until the next scheduled plan change, even past midnight. If a scheduled change specifies
+ * no plan, the leader selects one.
  */
 import { type Static, Type } from '../schema.ts';
 
@@ -34,7 +35,7 @@ export const timetableFields = {
     minItems: 7,
     maxItems: 7,
     description:
-      'For each day of the week, starting on Monday, the number of the daily schedule that applies; 0 for none.',
+      'The number of the daily schedule for each day of the week, starting on Monday. The number 0 means that the day has no schedule.',
   }),
   tables: Type.Array(
     Type.Object({

@@ -6,11 +6,12 @@
  * A node reads each timeout from the configuration when it starts the timer, so most keys may
  * change at any time. The following keys affect safety:
  *
- * - *Rights of way* (`RIGHT_OF_WAY_KEYS`): each timescale keeps the values with which it was
- *   opened, so new values apply from the next leader's timescale. They may only be lowered. A node
- *   that has lost its store waits until the rights of way from its forgotten cluster have expired,
- *   and it takes the horizon from its own district file, which no command rewrites. No right of way
- *   may therefore extend beyond the horizon in any node's file.
+ * - *Rights of way*, the green intervals granted at shared intersections (`RIGHT_OF_WAY_KEYS`):
+ *   each leader keeps the values with which its term started, so new values apply from the next
+ *   leader's term. The values may only be lowered. A node that has lost its store waits until all
+ *   intervals granted by its previous cluster have expired. It reads the waiting time
+ *   (`rightHorizonMs`) from its own district file, which no command rewrites. No interval may
+ *   therefore be granted further ahead than any node's file allows.
  * - *The lease*: its duration may change in either direction, because a new leader waits for the
  *   longest lease that was ever configured (`longest`).
  * - *Heartbeats*: nodes switch one at a time, so the longer heartbeat interval must be compatible
@@ -33,8 +34,8 @@ import { type Static, Type } from '../schema.ts';
 export const FORMER_CONTRACTS_MAX = 4;
 
 /**
- * The timing keys that are stored with each timescale (one leader's clock) and apply to all rights
- * of way granted on it.
+ * The timing keys that govern the green intervals granted at shared intersections. Each leader
+ * records their values in the log and uses them for its whole term.
  */
 export const RIGHT_OF_WAY_KEYS = ['clockBoundMsMax', 'clockDriftPpmMax', 'rightHorizonMs'] as const;
 
@@ -72,7 +73,7 @@ export const contractStateSchema = Type.Object(
   {
     title: 'Contract',
     description:
-      'The timing parameters in effect. Present only if an operator command has changed them.',
+      'The timing parameters in effect. The replicated state contains timing parameters only if an operator has changed them by command.',
   },
 );
 /**
@@ -106,8 +107,8 @@ export const describeEffectiveTime = (key: keyof Timing): string => {
 };
 
 /**
- * Returns the reasons why a running district may not change from one timing to the other. The
- * result is empty if the change is allowed.
+ * Returns the reasons why a running district may not switch from the timing parameters `from` to
+ * the parameters `to`. The result is empty if the change is allowed.
  */
 export const checkTimingChange = (from: Timing, to: Timing): Problem[] => {
   const problems = checkTiming(to);
@@ -121,7 +122,7 @@ export const checkTimingChange = (from: Timing, to: Timing): Problem[] => {
     report(
       key,
       `cannot be raised from ${from[key]} to ${to[key]} while the district is running, because a node ` +
-        'that has lost its store uses its own district file to wait for earlier rights of way. ' +
+        'that has lost its store uses the value in its own district file to wait until earlier green intervals expire. ' +
         'Stop all nodes, change all files, then restart the nodes (if the configuration has ever ' +
         'been changed by command, first run recover --by-file on one store)',
     );

@@ -15,8 +15,8 @@ export const HOLIDAY = 'holiday';
 const DAY_MINUTES = 24 * 60;
 
 /**
- * The day names in a plan's `hours.days` that match today and yesterday: day of the week, `holiday`
- * or date.
+ * The names by which a plan schedule (`hours.days`) can refer to today and to yesterday: a day of
+ * the week, `holiday` or a date.
  */
 export interface Days {
   readonly today: string[];
@@ -24,8 +24,8 @@ export interface Days {
 }
 
 /**
- * Returns the specificity of a day name: 1 for a day of the week, 2 for `holiday` and 3 for a date.
- * A time range without `days` has specificity 0.
+ * Ranks a day name by how specific it is: 1 for a day of the week, 2 for `holiday` and 3 for a
+ * date. A plan schedule that lists no `days` has rank 0.
  */
 const specificity = (name: string): number => {
   if (WEEKDAYS.includes(name)) return 1;
@@ -45,8 +45,8 @@ const parseMinutes = (time: string): number => {
 
 /**
  * Returns the precedence of a plan's time range if the range contains `minute`, otherwise
- * undefined. A range that starts on a more specific day has higher precedence. At equal
- * specificity, a range that began today outranks one that continues from yesterday.
+ * undefined. A date outranks a holiday, which outranks a day of the week. Between days of the same
+ * kind, a range that began today outranks one that continues from yesterday.
  */
 export const computePrecedence = (
   hours: Hours,
@@ -64,7 +64,10 @@ export const computePrecedence = (
   return specificity === undefined ? undefined : 2 * specificity;
 };
 
-/** Returns true if both time ranges can apply at the same minute with equally specific days. */
+/**
+ * Returns true if two plans' time ranges can apply at the same minute on the same kind of day
+ * (date, holiday or day of the week), so that neither takes precedence.
+ */
 export const hoursConflict = (a: Hours, b: Hours): boolean => {
   if (!a.days && !b.days) return dailyRangesOverlap(a, b);
   const { days = [] } = a;
@@ -78,7 +81,7 @@ export const hoursConflict = (a: Hours, b: Hours): boolean => {
 
 /**
  * Returns the number of days from `day` to `other`, from -1 to 1. Returns undefined if the days are
- * further apart or differ in specificity.
+ * further apart or of different kinds (date, holiday or day of the week).
  */
 const daysBetween = (day: string, other: string): number | undefined => {
   if (specificity(day) !== specificity(other)) return undefined;

@@ -264,7 +264,8 @@ const findSchemaProblems = (
   if (errors.length >= ERRORS_MAX) malformed.push('');
   for (const error of errors) {
     if (!TYPE_PRESERVING_KEYWORDS.has(error.keyword)) malformed.push(error.instancePath);
-    // An `additionalProperties` error duplicates the errors of the individual unknown keys.
+    // Skip an `additionalProperties` error, because each unknown key is already reported
+    // separately.
     if (error.keyword === 'additionalProperties') continue;
     const message = formatSchemaError(error);
     const text = `${error.instancePath} ${message}`;

@@ -13,8 +13,8 @@ export type Path = readonly (string | number)[];
 export type Report = (path: Path, message: string) => void;
 
 /**
- * Caches an index by id for each list of intersections. The list in the replicated state rarely
- * changes.
+ * Caches a lookup table by id for each list of intersections. Caching is effective because the list
+ * in the replicated state rarely changes.
  */
 const indexCache = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
 

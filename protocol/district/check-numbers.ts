@@ -9,7 +9,7 @@ import type { Numbered } from './numbers.ts';
 interface AssignedNumber {
   readonly path: Path;
   readonly number: number | undefined;
-  /** Id of the item to which the external number is assigned. */
+  /** Id of the item that has this number in event logs and field protocols. */
   readonly owner: string;
 }
 
@@ -31,9 +31,9 @@ const collectNumbers = (items: readonly NumberedItem[], at: Path, key: Key): Ass
   items.map((item, k) => ({ path: [...at, k, key], number: item[key], owner: item.id }));
 
 /**
- * Returns the lists of external numbers of an intersection; numbers must be unique within each
- * list. Pedestrian and vehicle signal groups are listed separately, because a crossing often shares
- * the number of the parallel vehicle signal group.
+ * Returns an intersection's numbers for event logs and field protocols, as lists within which each
+ * number must be unique. Pedestrian and vehicle signal groups are listed separately, because a
+ * crossing often shares the number of the parallel vehicle signal group.
  */
 const listNumberSpaces = ({ groups, lanes = [] }: NumberedIntersection): AssignedNumber[][] => {
   const numbers = collectNumbers(groups, ['groups'], 'number');

@@ -77,13 +77,13 @@ export const groupSchema = Type.Object(
     onCall: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the signal group stays red until it is called. This applies when the intersection runs without a plan, and always at a shared intersection. By default, the signal group is served in every cycle.',
+          'If true, the signal group stays red until it receives a call. The setting takes effect when the intersection runs without a plan, and at all times at a shared intersection. By default, the signal group is served in every cycle.',
       }),
     ),
     recall: Type.Optional(
       Type.Enum(['minimum', 'maximum'], {
         description:
-          'Recall mode under sensor-based control. `minimum`: the signal group is served every time, as if traffic were waiting (for pedestrians, pedestrian recall). `maximum`: in addition, the green does not gap out and runs to its maximum while other signal groups wait. Adaptive control treats both as `minimum`.',
+          'Recall mode under sensor-based control. `minimum`: the signal group is always served as if traffic were waiting (pedestrian recall for a crossing). `maximum`: the signal group is always served, and its green runs to the maximum instead of gapping out while other signal groups wait. Adaptive control treats `maximum` recall as `minimum` recall.',
       }),
     ),
     flash: Type.Optional(
@@ -97,7 +97,7 @@ export const groupSchema = Type.Object(
           {
             link: Type.Integer({
               minimum: 0,
-              description: 'Index of the signal in the SUMO program.',
+              description: 'Link index of the movement in the SUMO traffic light program.',
             }),
             from: Type.String({
               maxLength: 200,
@@ -122,7 +122,8 @@ export const groupSchema = Type.Object(
         ),
         {
           maxItems: MOVEMENTS_MAX,
-          description: 'Imported movements that the signal group controls.',
+          description:
+            'Traffic movements that the signal group controls, as imported from the road network.',
         },
       ),
     ),
@@ -204,7 +205,7 @@ export const timetableSchema = Type.Object(
     additionalProperties: false,
     title: 'Timetable',
     description:
-      'The green times of each signal group. Under `fixed` control, the lamps follow the timetable exactly, or `steps` if there is no timetable.',
+      'The green intervals of each signal group in a fixed-time program. Under `fixed` control, the lamps follow this timetable exactly. A program without a timetable runs the stages in its `steps` field.',
   },
 );
 /** The green times of each signal group within a cycle, in seconds. */
@@ -238,7 +239,7 @@ export const programSchema = Type.Object(
   {
     additionalProperties: false,
     title: 'Program',
-    description: 'A fixed-time program that was imported with the network.',
+    description: 'A fixed-time signal program that was imported with the road network.',
   },
 );
 export type Program = Static<typeof programSchema>;
@@ -274,14 +275,14 @@ export const intersectionSchema = Type.Object(
       Type.Array(pair('group', 'group'), {
         maxItems: PAIRS_MAX,
         description:
-          'Pairs of signal groups whose traffic comes from the same edge and merges. SUMO lists them as foes, but they do not conflict. Informational only.',
+          'Pairs of signal groups whose traffic comes from the same edge and merges. SUMO lists these pairs as foes, but they do not conflict. The list is informational only.',
       }),
     ),
     lanes: Type.Optional(Type.Array(laneSchema, lanesOptions)),
     control: Type.Optional(
       Type.Enum(CONTROLS, {
         description:
-          'The most adaptive control mode allowed. `adaptive`: timed by sensors alone. `coordinated`: timed by the district’s plan. `actuated`: timed by gaps in traffic. `fixed`: fixed times. If a mode lacks the data it needs, the intersection falls back to the next one. A shared intersection always follows its plan. Default: `adaptive`.',
+          'The most advanced control mode that the intersection may use. `adaptive`: greens are timed by sensors alone. `coordinated`: greens are timed by the district’s plan. `actuated`: greens end at gaps in traffic. `fixed`: greens have fixed durations. If a mode lacks the data it needs, the intersection falls back in the order `adaptive`, `coordinated`, `actuated`, `fixed`. A shared intersection always follows its plan. Default: `adaptive`.',
       }),
     ),
     forecasts: Type.Optional(
@@ -295,7 +296,7 @@ export const intersectionSchema = Type.Object(
       Type.Array(stageSchema, {
         maxItems: STAGES_MAX,
         description:
-          'Additional stages that adaptive control may select. Plans and programs cannot use them.',
+          'Additional stages that adaptive control may select. Signal plans and fixed-time programs cannot use these stages.',
       }),
     ),
     programs: Type.Optional(Type.Array(programSchema, { maxItems: PROGRAMS_MAX })),
@@ -324,13 +325,15 @@ export const linkSchema = Type.Object(
     fromGroups: Type.Optional(
       Type.Array(idSchema, {
         maxItems: GROUPS_MAX,
-        description: 'Signal groups of `from` whose traffic enters this link.',
+        description:
+          'Signal groups of the upstream intersection (`from`) whose traffic enters this link.',
       }),
     ),
     toGroups: Type.Optional(
       Type.Array(idSchema, {
         maxItems: GROUPS_MAX,
-        description: 'Signal groups of `to` whose traffic comes from this link.',
+        description:
+          'Signal groups of the downstream intersection (`to`) whose traffic comes from this link.',
       }),
     ),
   },
@@ -365,15 +368,16 @@ export const borderSchema = extendSchema(
 export type Border = Static<typeof borderSchema>;
 
 /*
- * A signal group with its external numbers. The `numbered…` schemas apply only to district files:
- * `numbers.ts` removes the numbers and names from the descriptions that nodes exchange and compare.
+ * A signal group with the numbers that identify it in event logs and field protocols. The
+ * `numbered…` schemas apply only to district files: `numbers.ts` removes the numbers and display
+ * names from the intersection descriptions that nodes exchange and compare.
  */
 
 export const numberedGroupSchema = extendSchema(
   groupSchema,
   {
     number: numberField(
-      'Phase or signal group number in event logs and field protocols. A crossing may share the number of a vehicle group.',
+      'Phase or signal group number in event logs and field protocols. A pedestrian signal group may have the same number as a vehicle signal group.',
     ),
     callNumber: numberField(
       'Input channel of the signal group’s push button. Default: the signal group’s number.',
@@ -403,7 +407,8 @@ export const numberedIntersectionSchema = extendSchema(
   { additionalProperties: false, title: 'Intersection' },
 );
 /**
- * An intersection as written in a district file, including its external numbers and display name.
+ * An intersection as written in a district file, including its display name and the numbers used in
+ * event logs and field protocols.
  */
 export type NumberedIntersection = Static<typeof numberedIntersectionSchema>;
 
@@ -420,7 +425,7 @@ export const districtSchema = Type.Object(
         minimum: 1,
         maximum: INTERSECTIONS_MAX,
         description:
-          'Initial number of nodes in the district. The cluster is bootstrapped once a majority of them is running.',
+          'Initial number of nodes in the district. The cluster is bootstrapped once a majority of the initial nodes is running.',
       }),
     ),
     intersections: Type.Array(numberedIntersectionSchema, {
@@ -449,7 +454,7 @@ export const districtSchema = Type.Object(
         exclusiveMinimum: 0,
         maximum: 744,
         description:
-          'Maximum time for which an operator can force a sensor or an input (`greenwave order`), in hours. Default: 24.',
+          'Maximum duration of an operator override (`greenwave order`) that forces a sensor or an input on or off, in hours. Default: 24.',
       }),
     ),
     timing: Type.Optional(partialSchema(timingSchema)),

@@ -12,7 +12,8 @@ export const numberField = (description: string, maximum = NUMBER_MAX) =>
 const options = {
   additionalProperties: false,
   title: 'Lane',
-  description: 'A lane that ends at a stop line. Movements refer to it in their `from` field.',
+  description:
+    'A lane that ends at a stop line. Movements refer to the lane in their `from` field.',
 };
 
 export const laneSchema = Type.Object(
@@ -36,14 +37,14 @@ export const laneSchema = Type.Object(
         minLength: 1,
         maxLength: 200,
         description:
-          'Name shared by adjacent lanes between which vehicles can change. Loop counts are then pooled across these lanes.',
+          'Name of the approach, shared by adjacent lanes between which vehicles can change. Loop detector counts are pooled across the lanes of an approach.',
       }),
     ),
     lengthM: Type.Optional(
       Type.Number({
         minimum: 0,
         description:
-          'Length in metres, for a short lane between two junctions of the same intersection, which fills up quickly.',
+          'Length of the lane, in metres. Specify the length for a short lane between two junctions of the same intersection, because such a lane has little queue storage.',
       }),
     ),
   },

@@ -17,7 +17,7 @@ export const INTERSECTION_NUMBER_MAX = 65_535;
 /** Highest pattern number in NTCIP 1202. The values above it mean free operation and flashing. */
 export const PLAN_NUMBER_MAX = 253;
 
-/** The parts of a district file that can have external numbers. */
+/** The parts of a district file that can have numbers for use in event logs and field protocols. */
 export type Numbered = Pick<DistrictFile, 'intersections' | 'plans'>;
 
 const LABELS = ['number', 'name', 'callNumber', 'preemptNumber', 'advanceNumber'] as const;
@@ -30,13 +30,17 @@ const withoutLabels = <T extends object>(item: T): Omit<T, Label> => {
   return Object.fromEntries(entries) as Omit<T, Label>;
 };
 
-/** Returns true if the file specifies any external numbers or names. */
+/**
+ * Returns true if the district file specifies any display names, or any numbers for event logs and
+ * field protocols.
+ */
 export const isNumbered = ({ intersections, plans = [] }: Numbered): boolean =>
   plans.some(hasLabel) ||
   intersections.some((item) => [item, ...item.groups, ...(item.lanes ?? [])].some(hasLabel));
 
 /**
- * Returns the intersection without its external numbers and names, in the form that nodes exchange.
+ * Returns the intersection in the form that nodes exchange: without its display name and its
+ * numbers for event logs and field protocols.
  */
 export const stripIntersectionLabels = (source: NumberedIntersection): Intersection => {
   const { groups, lanes, ...rest } = withoutLabels(source);
@@ -49,7 +53,10 @@ export const stripIntersectionLabels = (source: NumberedIntersection): Intersect
 
 export const stripPlanLabels = (source: NumberedPlan): ConfiguredPlan => withoutLabels(source);
 
-/** The external numbers of one intersection. The maps are keyed by signal group id or lane id. */
+/**
+ * The numbers that identify the parts of one intersection in event logs and field protocols. The
+ * maps are keyed by signal group id or lane id.
+ */
 export interface IntersectionNumbers {
   /** `DeviceId` in event logs. */
   readonly device: number;
@@ -80,9 +87,9 @@ interface NumberSource {
 }
 
 /**
- * Returns the external numbers of a district. An item without a number in the file gets its 1-based
- * position in its list, or the next free number if that is in use. Numbers are therefore stable as
- * long as new items are appended.
+ * Returns the numbers that identify the parts of a district in event logs and field protocols. An
+ * item without a number in the file gets its 1-based position in its list, or the next free number
+ * if that is in use. Numbers are therefore stable as long as new items are appended.
  */
 export const numbersOf = (district: NumberSource): DistrictNumbers => {
   const { intersections, plans = [] } = district.numbered ?? district;
@@ -134,8 +141,8 @@ const numberIntersection = (
 interface NumberRequest {
   readonly explicit: number | undefined;
   /**
-   * The default external number, used if the district file specifies none and no other item has
-   * this number.
+   * The item's default number in event logs and field protocols. It is used if the district file
+   * specifies none and no other item has this number.
    */
   readonly preferred: number;
 }
@@ -149,7 +156,8 @@ const requestByPosition = (
 });
 
 /**
- * Assigns an external number to each item. Items for which no free number remains get undefined.
+ * Assigns each item a number for event logs and field protocols. An item gets undefined if no free
+ * number remains.
  */
 const assignNumbers = (
   requests: readonly NumberRequest[],
@@ -194,8 +202,9 @@ const byId = (
 const LEADER_SUFFIX = /\.t\d+\.\d+$/;
 
 /**
- * Creates a function that returns the external number for a plan id in the log. A plan that the
- * leader computed is not in the file, and gets the highest number.
+ * Creates a function that maps a plan id in the replicated log to the plan's number in event logs
+ * and field protocols. A plan that the leader computed is not in the district file, and gets the
+ * highest valid number.
  */
 export const createPlanNumberLookup =
   ({ plans }: Pick<DistrictNumbers, 'plans'>) =>

@@ -83,7 +83,8 @@ export const configuredPlanSchema = extendSchema(
           }),
           to: Type.String({
             pattern: TIME_OF_DAY_PATTERN,
-            description: 'End time. If it is earlier than `from`, the plan ends on the next day.',
+            description:
+              'End time of the range. If the end time is earlier than `from`, the plan ends on the next day.',
           }),
           days: Type.Optional(
             Type.Array(Type.String({ pattern: DAY_PATTERN }), {
@@ -97,7 +98,7 @@ export const configuredPlanSchema = extendSchema(
         {
           additionalProperties: false,
           description:
-            'Time range in which this plan is in effect regardless of traffic. Outside all such ranges, the leader starts with the first plan that has no `hours`, and changes plans according to the measured traffic.',
+            'Time range in which this plan is in effect regardless of traffic. When no plan is scheduled, the leader starts with the first plan that has no `hours` field, and then selects plans according to the measured traffic.',
         },
       ),
     ),
@@ -107,7 +108,7 @@ export const configuredPlanSchema = extendSchema(
 /** A plan in a district file. */
 export type ConfiguredPlan = Static<typeof configuredPlanSchema>;
 
-/** A plan as written in a district file, including its external number. */
+/** A plan as written in a district file, including its number in event logs and field protocols. */
 export const numberedPlanSchema = extendSchema(
   configuredPlanSchema,
   {
@@ -116,7 +117,7 @@ export const numberedPlanSchema = extendSchema(
         minimum: 1,
         maximum: PLAN_NUMBER_MAX,
         description:
-          'Plan or pattern number in event logs and field protocols. Some protocols support only 1 to 16.',
+          'Plan or pattern number in event logs and field protocols. Some field protocols support only the numbers 1 to 16.',
       }),
     ),
   },

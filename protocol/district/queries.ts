@@ -11,8 +11,8 @@ export const nodesOf = (intersection: Intersection): string[] =>
     : [...new Set(Object.values(intersection.nodes ?? {}))].sort();
 
 /**
- * Returns true if several nodes serve the intersection. Each green then requires a committed right
- * of way.
+ * Returns true if several nodes serve the intersection. The leader must then grant each green
+ * through the replicated log.
  */
 export const isShared = (intersection: Intersection): boolean => nodesOf(intersection).length > 1;
 
@@ -65,13 +65,14 @@ export const findGroupsLosingProtection = (
 export const streetOf = (lane: string): string => lane.replace(/_\d+$/, '');
 
 /**
- * Default time limit for an override that forces a sensor or an input. It is long enough to get a
- * vehicle detector repaired on a working day.
+ * Default time limit for an override that forces a sensor or an input on or off. It allows enough
+ * time to repair a vehicle detector on a working day.
  */
 const DEFAULT_FORCED_HOURS = 24;
 
 /**
- * Returns the maximum time for which an operator can force a sensor or an input, in milliseconds.
+ * Returns the maximum duration of an operator override that forces a sensor or an input on or off,
+ * in milliseconds.
  */
 export const forcedMsMax = ({
   forcedHoursMax = DEFAULT_FORCED_HOURS,

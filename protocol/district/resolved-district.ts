@@ -28,15 +28,15 @@ export interface District {
   /** Dates that count as holidays for plans. */
   readonly holidays?: readonly string[];
   /**
-   * Maximum time for which an operator can force a sensor or an input, in hours. `forcedMsMax`
-   * applies the default.
+   * Maximum duration of an operator override that forces a sensor or an input on or off, in hours.
+   * Read it with `forcedMsMax`, which applies the default.
    */
   readonly forcedHoursMax?: number;
   readonly timing: Timing;
   readonly discovery: Discovery;
   /**
-   * The intersections and plans with their external numbers and names, if the file specifies any.
-   * Use `numbersOf` to read the numbers.
+   * The intersections and plans with their display names and their numbers for event logs and field
+   * protocols, if the file specifies any. Use `numbersOf` to read the numbers.
    */
   readonly numbered?: Numbered;
 }

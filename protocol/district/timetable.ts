@@ -149,15 +149,18 @@ const reportTimes = (
 interface ConflictPair {
   readonly one: Group;
   readonly other: Group;
-  /** Whether `one` yields to `other` during a permissive green, and vice versa. */
+  /**
+   * Two flags: whether signal group `one` yields to `other` on a permissive green, and whether
+   * `other` yields to `one`.
+   */
   readonly mayYield: readonly [boolean, boolean];
   readonly cycleS: number;
 }
 
 /**
- * Returns an error message if signal group `other` is active while the conflicting signal group
- * `one` is active or in its red clearance. Also reports `other` starting after `one` changes from
- * protected to permissive without amber.
+ * Returns an error message if signal group `other` is not red while the conflicting signal group
+ * `one` is not red or is in its red clearance. It is also an error if `other` starts after `one`
+ * has changed from a protected to a permissive green without amber.
  */
 const findConflict = (
   { one, other, mayYield: [oneYields, otherYields], cycleS }: ConflictPair,
@@ -189,8 +192,9 @@ const findConflict = (
 };
 
 /**
- * Returns the intervals in which the traffic of one continuous green occupies the intersection:
- * each part of the green, with the last part extended by amber and red clearance.
+ * Returns the intervals in which traffic occupies the intersection during one continuous green.
+ * There is one interval for each protected or permissive part, and the last interval includes amber
+ * and red clearance.
  */
 const listOccupiedIntervals = (
   { parts, amberS, isEndless }: GreenRun,
@@ -203,8 +207,8 @@ const listOccupiedIntervals = (
   );
 
 /**
- * Returns the intervals in which a signal group is active for one continuous green, from the start
- * of red-amber to the end of amber.
+ * Returns the intervals in which a signal group shows anything other than plain red for one
+ * continuous green, from the start of red-amber to the end of amber.
  */
 const listLitIntervals = ({ parts, amberS, redAmberS, isEndless }: GreenRun): GreenPart[] =>
   parts.map((part, k) => ({

@@ -14,74 +14,74 @@ const duration = (description: string, minimum = 1) =>
 export const timingSchema = Type.Object(
   {
     heartbeatTimeoutMs: duration(
-      'Heartbeat timeout (T_hb): a peer from which no message arrives for this long is declared failed. If too low, short pauses remove nodes from the cluster; if too high, failed nodes remain members for longer.',
+      'Heartbeat timeout (T_hb): a peer from which no message arrives for this long is declared failed. If the timeout is too short, brief pauses remove nodes from the cluster; if it is too long, failed nodes remain members for longer.',
     ),
     electionTimeoutMs: duration(
-      'Election timeout (T_elect): maximum duration of a whole election. If too low, a heavily loaded district elects no leader; if too high, new plans are delayed.',
+      'Election timeout (T_elect): maximum duration of a whole election. If the timeout is too short, a heavily loaded district elects no leader; if it is too long, new plans are delayed.',
     ),
     beatMs: duration(
-      'Heartbeat interval. If too low, network traffic increases; if too high, failures are detected later.',
+      'Heartbeat interval. A shorter interval increases network traffic; a longer interval delays failure detection.',
     ),
     suspicionPhi: Type.Number({
       minimum: 1,
       maximum: 16,
       description:
-        'Threshold of φ at which a peer is suspected (Hayashibara et al., 2004). If too low, healthy peers are suspected; if too high, failed peers are suspected late.',
+        'Threshold of the φ accrual failure detector at which a peer is suspected (Hayashibara et al., 2004). If the threshold is too low, healthy peers are suspected; if it is too high, failed peers are suspected late.',
     }),
     acceptablePauseMs: duration(
-      'Heartbeat delay that is tolerated without suspicion, to allow for CPU load. If too low, load causes false suspicions; if too high, failed peers are suspected late.',
+      'Heartbeat delay that the failure detector tolerates, to allow for CPU load. If the tolerance is too low, healthy peers are suspected under load; if it is too high, failed peers are suspected late.',
       0,
     ),
     deviationFloorMs: duration(
-      'Minimum standard deviation assumed for heartbeat arrival times. If too low, a short delay on a stable network causes a suspicion; if too high, failed peers are suspected late.',
+      'Minimum standard deviation assumed for heartbeat arrival times. If the minimum is too low, a short delay on a stable network makes a healthy peer look failed; if it is too high, failed peers are suspected late.',
     ),
     probeTimeoutMs: duration(
-      'Timeout for a direct probe, and again for the indirect probes. If too low, slow responses are missed; if too high, failures are detected later.',
+      'Timeout for a direct probe, and also for the indirect probes that follow it. If the timeout is too short, slow responses are missed; if it is too long, failures are detected later.',
     ),
     leaderSilenceMs: duration(
-      'Time without contact with a majority of the voters after which a leader steps down. If too low, lost heartbeats end its term; if too high, a partitioned leader remains leader for longer.',
+      'Timeout after which a leader steps down if it has no contact with a majority of the voters. If the timeout is too short, a few lost heartbeats make the leader step down; if it is too long, a partitioned leader remains leader for longer.',
     ),
     placeSpacingMs: duration(
-      'Delay between the candidacies of successive voters. It must cover a round trip, a disk write and a late timer. If too low, candidates compete; if too high, elections take longer.',
+      'Delay between the times at which successive voters start an election. The delay must cover a network round trip, a disk write and timer lag. If the delay is too short, candidates compete; if it is too long, elections take longer.',
     ),
     announceMs: duration(
-      'Announcement interval of a member. If too low, network traffic increases; if too high, separate clusters discover each other later.',
+      'Interval between the announcements of a cluster member. A shorter interval increases network traffic; with a longer interval, separate clusters discover each other later.',
     ),
     joinAnnounceMs: duration(
-      'Announcement interval of a joining node. If too low, network traffic increases; if too high, nodes start more slowly.',
+      'Interval between the announcements of a joining node. A shorter interval increases network traffic; with a longer interval, nodes start more slowly.',
     ),
     discoveryMs: duration(
-      'Time for which a node listens for an existing cluster before it may bootstrap one. If too low, nodes miss each other; if too high, a new district starts later.',
+      'Time for which a node listens for an existing cluster before it may bootstrap one. If the time is too short, nodes fail to discover each other; if it is too long, a new district starts later.',
     ),
     settleMs: duration(
-      'Time for which a node must be reachable before it becomes a voter, or a voter must be unreachable before it is replaced. If too low, short outages change the voter set; if too high, failed voters are replaced later.',
+      'Time for which a node must be reachable before it becomes a voter, or a voter must be unreachable before it is replaced. If the time is too short, brief outages change the voter set; if it is too long, failed voters are replaced later.',
     ),
     retryMs: duration(
-      'Time after which an unanswered request is retried. If too low, requests are retried needlessly; if too high, a lost message causes a longer delay.',
+      'Timeout after which an unanswered request is retried. If the timeout is too short, requests are retried needlessly; if it is too long, a lost message causes a longer delay.',
     ),
     repairMs: duration(
-      'Time after which missing log entries are requested again. If too low, requests are retried needlessly; if too high, nodes catch up later.',
+      'Timeout after which missing log entries are requested again. If the timeout is too short, requests are retried needlessly; if it is too long, lagging nodes catch up later.',
     ),
     leaseMs: duration(
-      'Duration of the read lease that a majority grants to the leader. If too low, more messages are sent; if too high, the next leader waits longer before it serves reads.',
+      'Duration of the read lease that a majority grants to the leader. A shorter lease needs more renewal messages; with a longer lease, a new leader waits longer before it serves reads.',
     ),
     clockDriftPpmMax: Type.Integer({
       minimum: 0,
       maximum: 100_000,
       description:
-        'Maximum drift of a monotonic clock, in parts per million. If too low, a former leader may still serve reads; if too high, a new leader waits longer.',
+        'Maximum drift assumed for a monotonic clock, in parts per million. If the assumed drift is too low, a former leader may serve stale reads; if it is too high, a new leader waits longer for the previous lease to expire.',
     }),
     clockBoundMsMax: duration(
-      'Maximum error of a node’s cluster time estimate. Above this error, the node shows no green at a shared intersection. Conflicting greens are separated by an extra margin of twice this value. If too low, lamps turn red on a slow network; if too high, the margin wastes green time.',
+      'Maximum permitted error of a node’s estimate of the cluster time. A node with a larger error shows no green at a shared intersection. Conflicting greens are separated by an extra margin of twice the permitted error. If the permitted error is too small, signals turn red on a slow network; if it is too large, green time is wasted.',
     ),
     rightHorizonMs: duration(
-      'Maximum time for which rights of way are granted in advance at a shared intersection. If too low, signals stay red during a leader election; if too high, start-up is slow, because new districts and nodes that change clusters show red for this long.',
+      'How far in advance the leader may grant green intervals at a shared intersection. If this horizon is too short, signals stay red during a leader election. A long horizon slows start-up, because a new district, or a node that changes clusters, shows red for the length of the horizon.',
     ),
     sequenceLeadMs: duration(
-      'Time before the end of a stage at which the next stage is sent to the lamp driver. If too low, a late timer misses the change; if too high, stages are chosen earlier than necessary.',
+      'How long before the end of a stage the next stage is sent to the lamp driver. If this lead time is too short, a late timer can miss the stage change; if it is too long, stages are chosen earlier than necessary.',
     ),
     timeSyncMs: duration(
-      'Interval between clock synchronisations with the leader and with the lamp driver. If too low, network traffic increases; if too high, clock estimates are less accurate.',
+      'Interval between clock synchronisations with the leader and with the lamp driver. A shorter interval increases network traffic; a longer interval makes clock estimates less accurate.',
     ),
     startUpRedMs: duration('Duration of all-red after start-up, before the first green.'),
   },
@@ -104,7 +104,7 @@ export const discoverySchema = Type.Object(
       minimum: 1,
       maximum: 65535,
       description:
-        'First TCP port that a node tries. If it is in use, the node uses and announces the next free port.',
+        'First TCP port that a node tries to bind. If that port is in use, the node binds and announces the next free port.',
     }),
   },
   { additionalProperties: false, title: 'Discovery' },

@@ -51,7 +51,8 @@ const id = Type.String({
 const message = { type: text, peer: text, id, bytes };
 const cause = Type.Optional(
   Type.String({
-    description: 'The message that caused this line: its sender and its id, separated by a space.',
+    description:
+      'The message that caused this journal line, written as the sender’s id and the message id, separated by a space.',
   }),
 );
 
@@ -109,14 +110,14 @@ export const journalTable = {
     groupMs: Type.Optional(
       Type.Number({
         description:
-          'Current cluster time, in milliseconds. Present only for `timekeeper.synced` events.',
+          'Current cluster time, in milliseconds. The time is recorded only for `timekeeper.synced` events.',
       }),
     ),
     cause,
   }),
   /** A message was received and accepted. */
   heard: Type.Object({ ...common, kind: Type.Literal('heard'), ...message }),
-  /** A duplicate message was received and dropped. At most 20 such lines are written per second. */
+  /** A duplicate message was received and dropped. At most 20 duplicates are logged per second. */
   repeated: Type.Object({ ...common, kind: Type.Literal('repeated'), ...message }),
   /**
    * A message was sent. `peer` is `all` for multicast, or `HOST:PORT` if the recipient is not a
@@ -147,9 +148,9 @@ export const journalTable = {
     cause,
   }),
   /**
-   * A message, a cluster configuration or an intersection description was rejected. Each reason is
-   * logged at most once per second; the next line for that reason reports how many occurrences were
-   * suppressed.
+   * A message, a cluster configuration or an intersection description was rejected. Each rejection
+   * reason is logged at most once per second. The next line with the same reason reports how many
+   * rejections were not logged.
    */
   refused: Type.Object({
     ...common,
@@ -158,19 +159,20 @@ export const journalTable = {
     code: Type.Optional(
       Type.String({
         description:
-          'The kind of rejection. Programs should match this, because the wording of `reason` may change.',
+          'Code for the kind of rejection. Programs should match the code instead of `reason`, whose wording may change.',
       }),
     ),
     peer: Type.Optional(text),
   }),
   /**
-   * An error or warning for operators. If `node` is `city`, the line records a fault injected by a
-   * simulation or from the web UI of `greenwave up`, such as `cut n1 → n2`.
+   * An error or warning for operators. If the `node` field has the value `city`, the line records
+   * an injected fault, such as `cut n1 → n2`. Faults are injected by a simulation or from the web
+   * UI of `greenwave up`.
    */
   error: Type.Object({ ...common, kind: Type.Literal('error'), message: text }),
   /**
-   * One of the node's alarms was `raised`, was `acknowledged` by the operator in `by`, or has
-   * `ended`.
+   * One of the node's alarms was raised (`raised`), acknowledged (`acknowledged`) or cleared
+   * (`ended`). `by` names the operator who acknowledged the alarm.
    */
   alarm: Type.Object({
     ...common,
@@ -190,8 +192,9 @@ export const journalTable = {
     how: Type.Optional(text),
   }),
   /**
-   * The status of a node, as `greenwave watch` derives it from messages. The node is either in the
-   * observer's membership list (`there`) or has been removed from it (`gone`).
+   * The status of a node, as `greenwave watch` derives it from the node's messages. The value
+   * `there` means that the node is in the observer's membership list, and `gone` means that it has
+   * been removed.
    */
   seen: Type.Object({
     ...common,
@@ -201,19 +204,19 @@ export const journalTable = {
     ...observedFields,
   }),
   /**
-   * The road network of the simulated traffic. Written once, before the first `traffic` line, with
-   * `node` set to `traffic`.
+   * The road network of the traffic simulation. The network is written once, before the first
+   * `traffic` line, with `node` set to `traffic`.
    */
   roads: Type.Object({ ...common, kind: Type.Literal('roads'), ...roadsFields }),
   /**
-   * One second of simulated traffic, or one SUMO step under `greenwave up --sumo`. With more than
-   * 1000 vehicles, only every second line includes `vehicles`; with more than 2000, only every
-   * third line does.
+   * The state of the simulated traffic, written once per second, or once per SUMO step under
+   * `greenwave up --sumo`. Vehicle positions (`vehicles`) are included in every second line if
+   * there are more than 1000 vehicles, and in every third line if there are more than 2000.
    */
   traffic: Type.Object({ ...common, kind: Type.Literal('traffic'), ...trafficFields }),
   /**
-   * The last line of `greenwave up`. `findings` lists the safety violations, and `traffic`
-   * summarises the traffic.
+   * The last journal line that `greenwave up` writes. `findings` lists the safety violations, and
+   * `traffic` summarises the simulated traffic.
    */
   summary: Type.Object({
     ...common,

@@ -18,13 +18,14 @@ export const roadSchema = Type.Object(
   {
     from: Type.Optional(
       Type.String({
-        description: 'Intersection where the road starts. Absent at the edge of the district.',
+        description:
+          'Intersection where the road starts. The field is absent if the road enters the district from outside.',
       }),
     ),
     to: Type.Optional(
       Type.String({
         description:
-          'Intersection at whose stop line the road ends. Absent at the edge of the district.',
+          'Intersection at whose stop line the road ends. The field is absent if the road leaves the district.',
       }),
     ),
     towards: Type.Optional(
@@ -51,7 +52,7 @@ export const roadsFields = {
 
 export const trafficFields = {
   perHour: Type.Number({
-    description: 'Current demand to enter the district, in vehicles per hour.',
+    description: 'Current traffic demand at the entries of the district, in vehicles per hour.',
   }),
   inside: Type.Integer({ minimum: 0, description: 'Number of vehicles on the district’s roads.' }),
   queue: Type.Integer({
@@ -65,7 +66,8 @@ export const trafficFields = {
   }),
   came: Type.Integer({
     minimum: 0,
-    description: 'Number of vehicles that have arrived since the simulation started.',
+    description:
+      'Number of vehicles that have arrived at the district since the simulation started.',
   }),
   left: Type.Integer({
     minimum: 0,
@@ -73,7 +75,8 @@ export const trafficFields = {
   }),
   delayS: Type.Optional(
     Type.Number({
-      description: 'Average delay of the vehicles that left in the last five minutes, in seconds.',
+      description:
+        'Average delay of the vehicles that left the district in the last five minutes, in seconds.',
     }),
   ),
   vehicles: Type.Optional(

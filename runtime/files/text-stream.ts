@@ -45,7 +45,8 @@ export async function* streamBytes(file: string): AsyncGenerator<Uint8Array> {
   try {
     yield* decompress(stream[Symbol.asyncIterator]());
   } finally {
-    // Callers may stop iterating before the end of the file.
+    // Close the stream explicitly, because the caller may stop iterating before the end of the
+    // file.
     stream.destroy();
   }
 }
@@ -57,7 +58,8 @@ async function* decompress(chunks: AsyncIterator<Uint8Array>): AsyncGenerator<Ui
     yield head;
     yield* { [Symbol.asyncIterator]: () => chunks };
   };
-  // The pipeline's callback can ignore errors, because iterating its last stream throws them.
+  // The `pipeline` callback can ignore errors, because they are also thrown when the output stream
+  // is read.
   if (isCompressed(head)) yield* pipeline(allChunks, createUnzip(), () => {});
   else yield* allChunks();
 }

@@ -5,8 +5,8 @@ import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/di
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 
 /**
- * An import or export warning. `place` is the affected part of the file, and appears in JSON
- * output.
+ * A warning from an import or export. The `place` field, which also appears in JSON output,
+ * identifies the affected part of the file.
  */
 export interface Warning {
   readonly place: string;

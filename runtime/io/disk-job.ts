@@ -9,7 +9,10 @@ import { createDirectory, readLatch, writeLatch } from '../../cabinet/file-latch
 export type DiskJob =
   /** Reads a latch file. The result is the reason why the intersection was latched to flashing. */
   | { readonly kind: 'readLatch'; readonly file: string }
-  /** Writes a latch file, or removes it if `reason` is omitted. */
+  /**
+   * Writes the file that records why an intersection is latched to flashing, or removes the file if
+   * `reason` is omitted.
+   */
   | { readonly kind: 'writeLatch'; readonly file: string; readonly reason?: string }
   /** Writes a crash report. The result is its path. */
   | {
@@ -47,9 +50,10 @@ let mainQueue: Promise<unknown> = Promise.resolve();
 let appendQueue: Promise<unknown> = Promise.resolve();
 
 /**
- * Runs a disk job. Jobs run in submission order, so the most recent latch state is written last
- * even if the disk stalls. There are two exceptions: `find` is read-only and runs immediately, and
- * `append` has its own queue so that it never delays writing a latch file.
+ * Runs a disk operation. Operations run in submission order, so the most recent latch state is
+ * written last even if the disk stalls. There are two exceptions. Reading a watched file (`find`)
+ * runs immediately. Appending to a file (`append`) has its own queue, so that it never delays
+ * writing a latch file.
  */
 export const runDiskJob = (job: DiskJob): Promise<string | undefined> => {
   if (job.kind === 'find') return readSnapshot(job.file, job.bytesMax);

@@ -34,7 +34,7 @@ export interface OutputSink {
   write(text: string): void;
 }
 
-/** The response to a disk job, sent as one line of JSON. */
+/** The result of a disk operation, which the I/O child process sends as one line of JSON. */
 export interface JobResponse {
   readonly id: number;
   readonly result?: string | undefined;
@@ -102,7 +102,7 @@ export class IoProcess {
         resolve();
       });
     });
-    // Data still buffered in the sockets would keep this process alive.
+    // Destroy the sockets, because their buffered data would keep this process alive.
     for (const socket of sockets) socket.destroy();
     this.#child = undefined;
   }
@@ -110,16 +110,16 @@ export class IoProcess {
   #start(): void {
     const child = spawn(process.execPath, [PROGRAM, `${process.pid}`], {
       stdio: ['pipe', this.output, this.output, 'pipe', 'pipe'],
-      // Ctrl-C and Ctrl-Z must not reach the I/O process.
+      // Detach the I/O process, so that Ctrl-C and Ctrl-Z do not reach it.
       detached: true,
-      // The I/O process opens no network connections, and loading certificates would dominate its
-      // startup time.
+      // Do not load extra CA certificates: the I/O process opens no network connections, and
+      // loading them would dominate its startup time.
       env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '', UV_THREADPOOL_SIZE: '5' },
     });
     this.#child = child;
     child.unref();
     for (const socket of socketsOf(child)) {
-      socket.on('error', () => {}); // The `exit` handler deals with this.
+      socket.on('error', () => {}); // Ignore socket errors, because the `exit` handler replaces the failed child process.
       socket.unref();
     }
     child.once('exit', () => this.#replace(child));
@@ -171,9 +171,9 @@ const socketsOf = (child: ChildProcess): Socket[] =>
 const ioProcesses: IoProcess[] = [];
 
 /**
- * Returns an I/O process that supports the given output mode, and starts one if necessary. Returns
- * undefined if `io-program.js` is missing, which happens when Greenwave is bundled into a single
- * file.
+ * Returns an I/O child process that supports the given output mode, and starts one if necessary.
+ * Returns undefined if `io-program.js` is missing, which happens when Greenwave is bundled into a
+ * single file.
  */
 export const openIo = (output: OutputMode): IoProcess | undefined => {
   if (!existsSync(PROGRAM)) return undefined;

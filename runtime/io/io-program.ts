@@ -69,11 +69,13 @@ const runJob = (id: number, job: DiskJob): Promise<JobResponse> =>
   );
 
 /**
- * Serves disk jobs. Resolves when the parent has disconnected and all its writes have completed.
+ * Runs the disk operations that the parent process requests. Resolves when the parent has
+ * disconnected and all its writes have completed.
  */
 const serveJobs = async (fd: number): Promise<void> => {
   const socket = new Socket({ fd });
-  socket.on('error', () => {}); // An error means that the parent process has exited.
+  // Ignore socket errors, which only mean that the parent process has exited.
+  socket.on('error', () => {});
   createInterface({ input: socket }).on('line', async (line) => {
     const { id, job } = JSON.parse(line) as { id: number; job: DiskJob };
     socket.write(`${JSON.stringify(await runJob(id, job))}\n`);

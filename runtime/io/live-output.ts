@@ -66,8 +66,8 @@ export const createLivePrinter = (
   let droppedCount = 0;
   let { exitCount } = sink;
   return (line) => {
-    // After dropping lines, resume only when half of the buffer is free, so that the output does
-    // not alternate between notices and single lines.
+    // After dropping lines, resume output only when half of the buffer is free. Otherwise the
+    // output would alternate between single lines and notices about dropped lines.
     const limitBytes = droppedCount === 0 ? BUFFERED_BYTES_MAX : BUFFERED_BYTES_MAX / 2;
     if (sink.writableLength > limitBytes) {
       droppedCount += 1;

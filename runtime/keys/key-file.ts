@@ -93,8 +93,8 @@ export const newOperatorKey = (): { readonly public: string; readonly private: s
 };
 
 /**
- * Builds a key file whose holder can issue commands only within `limits`. Throws an `OperatorError`
- * unless `from` is the unrestricted operator key file.
+ * Builds a key file that authorises only the commands and intersections in `limits`. Throws an
+ * `OperatorError` unless `from` is the unrestricted operator key file.
  */
 export const buildLimitedKeyFile = (from: KeyFile, limits: OperatorLimits): KeyFile => {
   const { operator, district } = from;

@@ -44,8 +44,8 @@ export const rotateKeys = (files: readonly string[]): RotationResult => {
 };
 
 /**
- * Copies the district keys from `newest` into the other files. A rotation never changes the
- * operator key pair, so this is enough to repair an operator key file.
+ * Copies the district keys from the file `newest` into the other key files. A rotation never
+ * changes the operator key pair, so this is enough to repair an operator key file.
  */
 export const repairKeys = (newest: string, files: readonly string[]): void => {
   const reference = readKeyFile(newest);
@@ -63,7 +63,7 @@ export const repairKeys = (newest: string, files: readonly string[]): void => {
 };
 
 /**
- * Suggests the `key repair` command. Assumes that the operator key file is the outdated one,
+ * Formats advice to run `key repair`. Assumes that the operator key file is the outdated file,
  * because nodes with an outdated key file would have lost contact with their peers.
  */
 const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: string): string => {
@@ -75,8 +75,8 @@ const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: st
 };
 
 /**
- * Returns true for the unrestricted operator key file. Returns false for a key with limited
- * permissions, because rotating only that key would still lock operators out.
+ * Returns true if the file holds the unrestricted operator key. A key with limited permissions does
+ * not count, because a rotation that includes only that key would still lock operators out.
  */
 const isOperatorKeyFile = ({ operator }: KeyFile): boolean =>
   operator?.private !== undefined && operator.grant === undefined;

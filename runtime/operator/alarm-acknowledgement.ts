@@ -19,7 +19,10 @@ export class AlarmAcknowledgement {
   /** The nodes that confirmed the acknowledgement, by kind of alarm. */
   readonly #confirmed = new Map<string, Set<string>>();
 
-  /** `about` is the intersection, sensor or node of the alarm; `by` is the operator's name. */
+  /**
+   * `about` identifies the intersection, sensor or node that the alarm refers to. `by` is the
+   * operator's name.
+   */
   constructor(about: string, by: string) {
     this.#about = about;
     this.#by = by;
@@ -35,7 +38,9 @@ export class AlarmAcknowledgement {
     }
   };
 
-  /** Sends the acknowledgement until a node confirms it. The result is empty after a timeout. */
+  /**
+   * Resends the alarm acknowledgement until a node confirms it. Returns an empty result on timeout.
+   */
   async send(client: DistrictClient): Promise<AcknowledgedAlarm[]> {
     for (let k = 0; k < TIMEOUT_MS / RETRY_MS && this.#confirmed.size === 0; k += 1) {
       client.acknowledge(this.#about, this.#by);

@@ -59,8 +59,8 @@ export const parseRoute = (text: string): Stop[] =>
   });
 
 /**
- * Computes the legs of a route. Throws an `OperatorError` that lists the valid choices if an
- * intersection or signal group on the route is unknown.
+ * Computes the preemption request for each intersection along a route. Throws an `OperatorError`
+ * that lists the valid choices if an intersection or signal group on the route is unknown.
  */
 export const resolveLegs = ({ members }: State, route: readonly Stop[], forS: number): Leg[] => {
   for (const { intersection, group } of route) requireGroup({ members }, intersection, group);

@@ -25,8 +25,9 @@ import {
 } from './observer.ts';
 
 /**
- * Timeouts for the nodes to become ready, and then to announce the new configuration. The second
- * timeout grows with the cluster size; the constant is its minimum.
+ * Timeouts for the two phases of a configuration change: until the nodes are ready, and until they
+ * announce the new configuration. The second value is a minimum, which is increased for larger
+ * clusters.
  */
 const READY_TIMEOUT_MS = 60_000;
 const ANNOUNCE_TIMEOUT_MS_MIN = 10_000;
@@ -34,7 +35,8 @@ const ANNOUNCE_TIMEOUT_MS_MIN = 10_000;
 const ANNOUNCE_ROUNDS = 2;
 
 /**
- * The time from the command until a node was ready, and until it announced the new configuration.
+ * The time from the operator's command until a node was ready for the new configuration, and until
+ * it announced that configuration.
  */
 interface NodeResult {
   readonly node: string;
@@ -44,8 +46,9 @@ interface NodeResult {
 
 export interface ContractResult {
   /**
-   * `half-way` means that a live node is not ready yet. `unseen` means that the change is in
-   * effect, but not every node was observed to apply it.
+   * The outcome of a configuration change. `half-way` means that a live node is not ready for it
+   * yet. `unseen` means that the change is in effect, but some nodes have not confirmed that they
+   * applied it.
    */
   readonly outcome: 'changed' | 'same' | 'withdrawn' | 'half-way' | 'unseen';
   readonly changes: readonly { readonly text: string; readonly when: string }[];
@@ -83,9 +86,9 @@ export const withdrawContract = (
 ): Promise<ContractResult> => withActiveContract(proposed, joinOptions, withdraw);
 
 /**
- * Joins the district as an observer and runs `action`. If the nodes reject the observer because the
- * operator's district file differs from the active configuration, retries with the timing
- * parameters that the rejection contains.
+ * Joins the district as an observer and runs `action`. The nodes reject the observer if the
+ * operator's district file differs from the active configuration. In that case, the function
+ * retries with the timing parameters from the rejection message.
  */
 const withActiveContract = async <T>(
   { district }: ProposedContract,

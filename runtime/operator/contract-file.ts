@@ -21,8 +21,9 @@ type Problems = Parameters<ParsedFile['list']>[0];
 export interface ProposedContract {
   readonly district: District;
   /**
-   * Returns the proposed timing, given the active timing. A district file sets every key, using
-   * defaults for omitted ones. A timing-only file changes only the keys that it contains.
+   * Returns the proposed timing parameters, given the active ones. A district file sets every
+   * parameter, using defaults for those that it omits. A file with only timing parameters changes
+   * just those that it lists.
    */
   readonly applyTo: (active: Timing) => Timing;
   readonly createError: (problems: Problems) => OperatorError;

@@ -30,8 +30,8 @@ export interface DistrictClient {
    */
   commit(command: Command): Promise<Committed>;
   /**
-   * Broadcasts one alarm acknowledgement. `about` is the intersection, sensor or node that the
-   * alarms concern, and `by` is the operator's name.
+   * Broadcasts one alarm acknowledgement. `about` identifies the intersection, sensor or node that
+   * the alarms refer to, and `by` is the operator's name.
    */
   acknowledge(about: string, by: string): void;
   /** Calls `listener` for each newly committed command, with the state before that command. */

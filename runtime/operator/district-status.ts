@@ -41,8 +41,8 @@ export interface NodeForecast {
 }
 
 /**
- * The summary of one cluster. The cluster id (`group`) is empty for nodes that belong to no
- * cluster.
+ * The status summary of one cluster. The `group` field holds the cluster id, which is empty for
+ * nodes that belong to no cluster.
  */
 export interface ClusterStatus {
   readonly group: string;
@@ -51,7 +51,7 @@ export interface ClusterStatus {
   readonly leader: string | null;
   readonly term: number;
   readonly commit: number;
-  /** Node ids by configuration digest. */
+  /** The ids of the nodes, grouped by the digest of their cluster configuration. */
   readonly contract: Readonly<Record<string, readonly string[]>>;
   readonly nextContract: Readonly<Record<string, readonly string[]>>;
 }
@@ -106,8 +106,8 @@ const computeNodeStatuses = (
         expectedMs: beatMs,
         floorMs: beatMs / 8,
       });
-      // In a large district only leaders broadcast heartbeats, so use the discovery announcements
-      // of the other nodes instead.
+      // In a large district only leaders broadcast heartbeats, so the status of the other nodes
+      // comes from their discovery announcements.
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';

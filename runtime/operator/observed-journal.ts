@@ -1,7 +1,7 @@
 /**
  * Builds a journal from the messages that an observer receives: heartbeats, announcements and lamp
- * status reports. An observer cannot read the nodes' own journals, so this journal contains nothing
- * else.
+ * status reports. The journal is limited to these, because an observer cannot read the nodes' own
+ * journals.
  */
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import type { Alarm, AlarmChange } from '../../protocol/alarms.ts';
@@ -154,8 +154,8 @@ export class ObservedJournal {
     const { by, wall, write } = this.#options;
     const record = this.#recordOf(node);
     const { leader: _, ...rest } = record.seen;
-    // A heartbeat or announcement without a leader means that the node has none. Other messages
-    // carry no leader information.
+    // If a heartbeat or announcement names no leader, its sender has no leader. Other message types
+    // say nothing about the leader.
     const hasLeaderInfo = seen.term !== undefined;
     record.seen = { ...(hasLeaderInfo ? rest : record.seen), ...seen };
     const serialised = JSON.stringify(record.seen);

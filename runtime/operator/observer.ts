@@ -47,9 +47,9 @@ const REJECTION_GRACE_MS = 2_000;
 const RETRY_INTERVAL_MS = 1_000;
 const COMMIT_TIMEOUT_MS = 20_000;
 /**
- * How long nodes report their lamp status after each request, and how often the request is
- * repeated. Repetition is needed because a request can be lost and subscriptions do not survive a
- * node restart.
+ * The duration of a subscription to the nodes' lamp status, and the interval at which it is
+ * renewed. Renewal is needed because a request can be lost and subscriptions do not survive a node
+ * restart.
  */
 const SUBSCRIPTION_MS = 20_000;
 const REQUEST_INTERVAL_MS = 2_000;
@@ -98,7 +98,8 @@ const startObserver = async (
   const node = createNode({
     decode,
     id: `operator-${newStoreId()}`,
-    // An observer serves no intersection, and gets the district's description from the log.
+    // An observer node controls no intersection, and reads the district's description from the
+    // replicated log.
     district: { ...district, intersections: [], links: [], plans: [] },
     store: volatileStore({ id: newStoreId(), incarnation: newIncarnation() }),
     transport: udpTcp({ discovery: district.discovery, interface: address, keys: keyring }),
@@ -287,7 +288,8 @@ class JoinedObserver implements Observer {
     let check: () => void = () => {};
     let timer: NodeJS.Timeout | undefined;
     const satisfied = new Promise<void>((resolve, reject) => {
-      // Check in a microtask, because an event takes effect only after the bus has dispatched it.
+      // Check the condition in a microtask, because the state changes only after the event bus has
+      // dispatched the event.
       check = () => queueMicrotask(() => condition() && resolve());
       timer = setTimeout(() => reject(new OperatorError(timeoutMessage())), limitMs);
     });
@@ -306,7 +308,7 @@ class JoinedObserver implements Observer {
 const REASONS_MAX = 5;
 
 export class RejectionReasons {
-  /** The first reason for each combination of sender and rejection code. */
+  /** The first rejection reason recorded for each combination of sender and rejection code. */
   readonly #reasons = new Map<string, string>();
   readonly #remedies = new Set<string>();
 
@@ -321,10 +323,10 @@ export class RejectionReasons {
   };
 
   /**
-   * The rejection reasons as text to append to an error message, or an empty string if nothing was
-   * rejected. If one reason has a known remedy, the others are omitted because they are only side
-   * effects. For example, an observer without a key also rejects authenticated connections as `not
-   * JSON`.
+   * The reasons why messages were rejected, formatted for an error message, or an empty string if
+   * there are none. If one reason has a known remedy, the others are omitted because they are only
+   * side effects. For example, an observer without a key also rejects authenticated connections as
+   * `not JSON`.
    */
   get text(): string {
     return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons.values())].join('');
@@ -356,8 +358,8 @@ export class ContractMismatchError extends OperatorError {
 }
 
 /**
- * Returns the cluster configuration from a `membership.contract` message, or undefined for other
- * events. A node's subscribers receive network messages as well as local events.
+ * Returns the cluster configuration from a `membership.contract` message, or undefined for any
+ * other event. The node's event subscribers receive both network messages and local events.
  */
 const extractContract = (event: { type: string }): Contract | undefined =>
   event.type === 'membership.contract'

@@ -50,8 +50,8 @@ export const nodesAt = (state: State, intersectionId: string): string[] =>
   );
 
 /**
- * Defaults the target of a `stage` override to the next stage in the sequence. Throws if a `sensor`
- * override refers to a sensor that the intersection does not have.
+ * If a `stage` override names no stage, selects the next stage in the sequence. Throws if a
+ * `sensor` override refers to a sensor that the intersection does not have.
  */
 export const resolveOrder = async (
   { observer, reports }: OrderSession,
@@ -93,8 +93,8 @@ export const resolveOrder = async (
 };
 
 /**
- * The overrides that replace normal signal control. The `normal` command ends these, but leaves
- * forced sensors, inputs and outputs unchanged.
+ * The overrides that replace normal signal control. The `normal` command ends these overrides, but
+ * not those that force the value of a sensor, input or output.
  */
 const CONTROL_ORDERS: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
 
@@ -144,9 +144,9 @@ export const isApplied = (command: Command, orders: readonly Order[] = []): bool
 };
 
 /**
- * Returns true if the lamps are consistent with the override. A `flash` override must show flashing
- * amber if the district file configures any, which distinguishes it from flashing for another
- * reason.
+ * Returns true if the lamps are consistent with the override. If the district file configures
+ * flashing amber for any signal group, a `flash` override must show it. This distinguishes the
+ * override from flashing caused by something else.
  */
 export const doLampsFollow = (
   { order, of }: OrderSpec,

@@ -36,8 +36,8 @@ export const findNextOccurrence = (
     const local = localTime(ms);
     return local.minute === minute && (date === undefined || local.date === date);
   };
-  // The search covers one day plus the largest daylight saving shift. Every local time occurs in
-  // that window unless a daylight saving change skips it.
+  // Search for the requested local time within one day plus the largest daylight saving shift.
+  // Every local time occurs in that window unless a daylight saving change skips it.
   const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
   if (startMs - nowMs > DAYS_MAX * DAY_MS) {
     throw new OperatorError(`${label} is more than a year in the future`);

@@ -15,8 +15,8 @@ import type { Problems } from './plan-file.ts';
 
 /**
  * The timeout for a new plan to take effect is this many signal cycles plus a margin. The new plan
- * applies from the controller's next stage decision, so a green that is still running under the old
- * plan can delay it. At a shared intersection, greens that are already granted can delay it too.
+ * applies from the controller's next stage change, so a green that started under the old plan can
+ * delay it. At a shared intersection, greens that are already scheduled can delay it too.
  */
 const WAIT_CYCLES = 2;
 const WAIT_MARGIN_MS = 60_000;
@@ -113,8 +113,8 @@ const intersectionsOf = ({ members }: State) =>
   );
 
 /**
- * Returns true if all of the node's signal groups are demand-actuated. Returns false if every
- * signal group of the intersection is, because the groups are then served in rotation even without
+ * Returns true if all of the node's signal groups are demand-actuated, unless the same holds for
+ * the whole intersection. A fully actuated intersection serves its groups in rotation even without
  * calls.
  */
 const isOnCall = (

@@ -13,8 +13,7 @@ import { OperatorError } from '../files/operator-error.ts';
 import type { DistrictClient } from './district-client.ts';
 
 /**
- * Timeout for the leader to select a plan automatically after the operator's plan has been
- * released.
+ * Timeout for the leader to select a plan after the operator has restored automatic plan selection.
  */
 const SELECTION_TIMEOUT_MS = 2_000;
 
@@ -65,7 +64,7 @@ export const planChangeError = (plan: Plan, problems: readonly Problem[]): Opera
 
 /** The result of `--automatic`, as printed with `--json`. */
 export interface PlanReleaseResult {
-  /** The id of the operator's plan that was released. */
+  /** The id of the operator's plan that was active before automatic plan selection resumed. */
   readonly released: string;
   readonly index: number;
   readonly term: number;

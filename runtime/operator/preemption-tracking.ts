@@ -1,7 +1,7 @@
 /**
- * Tracks preemption calls from the command to the lamps: when each node received a call, which
- * nodes released their right of way, which rights of way had to expire, and when the lamps turned
- * green.
+ * Tracks preemption calls from the operator's command to the lamps: when each node received a call,
+ * which nodes gave up their green early, which greens had to run until they expired, and when the
+ * requested lamps turned green.
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
@@ -14,12 +14,15 @@ import type { DistrictClient } from './district-client.ts';
 
 /** Timeout for the lamps to turn green. */
 export const GREEN_TIMEOUT_MS = 120_000;
-/** Time to wait after the first green for the remaining lamps of the same stage. */
+/**
+ * Time to wait, after the first signal group turns green, for the other signal groups of the same
+ * stage.
+ */
 const SETTLE_MS = 500;
 
 /**
- * The time from the command until a node received the call (`takenMs`), released its right of way
- * (`gaveMs`) and showed green (`litMs`).
+ * The time from the operator's command until a node received the preemption call (`takenMs`), gave
+ * up its conflicting green (`gaveMs`) and showed the requested green (`litMs`).
  */
 interface NodeTimes {
   readonly node: string;
@@ -44,8 +47,8 @@ export interface CallOutcome extends Leg {
    */
   readonly isCleared: boolean;
   /**
-   * Nodes that held a conflicting green and did not respond, so that their rights of way had to
-   * expire.
+   * Nodes that had a conflicting green and did not respond, so the preemption had to wait until
+   * their scheduled green time expired.
    */
   readonly waitedFor: readonly string[];
   readonly nodes: readonly NodeTimes[];

@@ -38,7 +38,10 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'unknown key': WRONG_KEYS_ADVICE,
 } satisfies Partial<Record<KeyFault, string>>;
 
-/** Returns advice for the `code` of a `wire.refused` event, if there is any. */
+/**
+ * Returns advice for the operator about a rejected message (a `wire.refused` event), based on its
+ * `code`. Not every code has advice.
+ */
 export const remedyFor = (code: string): string | undefined => REMEDIES[code];
 
 export class StatusListener implements Handlers {

@@ -12,19 +12,22 @@ import { type JoinOptions, withObserver } from './observer.ts';
 /** Interval at which the failure detector's suspicion level (φ) is updated. */
 const PHI_INTERVAL_MS = 500;
 /**
- * How long nodes report their lamp status after each request, and how often the request is
- * repeated. The request also covers alarms.
+ * The duration of a subscription to the nodes' lamp status and alarms, and the interval at which it
+ * is renewed.
  */
 const SUBSCRIPTION_MS = 60_000;
 const REQUEST_INTERVAL_MS = 10_000;
 
 export interface WatchOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
   readonly write: (line: JournalLine) => void;
-  /** The observer leaves when this promise resolves. */
+  /** The observer node disconnects from the district when this promise resolves. */
   readonly stopped: Promise<void>;
 }
 
-/** Resolves when `stopped` does. Throws an `OperatorError` if the district is not found. */
+/**
+ * Runs until the `stopped` promise resolves. Throws an `OperatorError` if the district is not
+ * found.
+ */
 export const watchDistrict = async (
   district: District,
   { write, stopped, ...options }: WatchOptions,

@@ -10,7 +10,10 @@ export interface StoredRecord {
   readonly value: unknown;
 }
 
-/** Encodes a record as one line: `checksum write json`. */
+/**
+ * Encodes a record as one line that contains its checksum, its write sequence number and its JSON
+ * value.
+ */
 export const encodeRecord = ({ write, value }: StoredRecord): string => {
   const body = `${write} ${JSON.stringify(value)}`;
   return `${checksum(body)} ${body}`;
@@ -24,7 +27,9 @@ export const decodeRecord = (text: string): StoredRecord | undefined => {
   try {
     return { write: Number(write), value: JSON.parse(body.slice(write.length + 1)) };
   } catch {
-    return undefined; // Invalid JSON can have a matching checksum, by collision or forgery.
+    // Invalid JSON can still have a matching checksum, because of a checksum collision or a forged
+    // record.
+    return undefined;
   }
 };
 

@@ -14,20 +14,24 @@ import { join } from 'node:path';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
 const FILE = 'CONFIRMED';
-/** The size of a slot: the largest block size that disks write as a unit. */
+/**
+ * The size of each of the file's two slots. It equals the largest block size that disks write as a
+ * unit.
+ */
 const SLOT_BYTES = 4096;
 const SLOTS = [0, 1];
 
 /**
- * With `O_DSYNC`, a write is durable when it returns. Platforms without it call `datasync` instead.
+ * With `O_DSYNC`, a write is durable when it returns. On platforms without this flag, `datasync` is
+ * called instead.
  */
 const { O_DSYNC = 0, O_RDWR } = constants;
 
 export class LastConfirmed {
   readonly #file: FileHandle;
   /**
-   * The number of the last confirmed write when the file was opened, or undefined if neither slot
-   * is valid.
+   * The sequence number of the last confirmed write, as read when the file was opened. Undefined if
+   * the file contains no valid number.
    */
   readonly initialValue: number | undefined;
   #slot: number;
@@ -56,8 +60,8 @@ export class LastConfirmed {
   }
 
   /**
-   * Allocates both slots of the file, and syncs the file and its directory entry before the first
-   * sequence number is recorded.
+   * Preallocates the two slots in which the file stores sequence numbers, then syncs the file and
+   * its directory. This happens before the first number is recorded.
    */
   async initialise(directory: string, write: number): Promise<void> {
     for (const _ of SLOTS) await this.record(write);
@@ -67,7 +71,10 @@ export class LastConfirmed {
     await folder.sync().finally(() => folder.close());
   }
 
-  /** Records a confirmed write, and resolves when the number is durable. Calls must not overlap. */
+  /**
+   * Records the sequence number of a confirmed write, and resolves when that number is durable.
+   * Calls must not overlap.
+   */
   async record(write: number): Promise<void> {
     const slot = this.#slot;
     const text = encodeRecord({ write, value: null }).padEnd(SLOT_BYTES);

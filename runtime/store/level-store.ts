@@ -216,7 +216,8 @@ const readStore = async (db: Level): Promise<StoreContents> => {
   if (keys.some((key, k) => key !== logKey(first + k)) || first > (base?.index ?? 0) + 1) {
     throw new CorruptError('log entries are missing');
   }
-  // Verify the store checksum only if it is current, because earlier releases do not update it.
+  // Verify the whole-store checksum only if it is up to date. Earlier Greenwave releases write to
+  // the store without updating it.
   if (sum?.write === lastWrite && sum.value !== index.sum) {
     throw new CorruptError('records from earlier writes are missing');
   }

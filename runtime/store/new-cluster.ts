@@ -72,8 +72,8 @@ export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = fals
   const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
   const generation = parseClusterRank(previousCluster).generation + 1;
   const group = createClusterName({ generation, founders: 1, ...self, round: index });
-  // Discard the old cluster's right-of-way grants. The new cluster issues no grants until the old
-  // ones have expired.
+  // Discard the green intervals that the old cluster scheduled. The new cluster schedules none
+  // until the old ones have expired.
   const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
   const retained: State = {
     ...rest,

@@ -27,7 +27,8 @@ export class RecordIndex {
   /** Records that `text` is stored under `key`, replacing any previous record. */
   put(key: string, text: string): void {
     this.#remove(key);
-    // Hash only the record's own checksum and write number, which already cover the rest of it.
+    // Hash only the record's checksum and write sequence number, because the checksum already
+    // covers the record's contents.
     const hash = hash48(`${key} ${text.slice(0, text.indexOf(' ', text.indexOf(' ') + 1))}`);
     this.#hashes.set(key, hash);
     this.#sum = (this.#sum + hash) % SUM_MODULUS;

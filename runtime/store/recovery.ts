@@ -19,12 +19,13 @@ export interface RecoveryOptions {
 
 export interface RecoveryResult extends StoreSummary {
   readonly store: string;
-  /** The new cluster and store, if the store was recovered. */
+  /** The ids of the new cluster and the new store. Set only if the store was recovered. */
   readonly recovered?: { readonly group: string; readonly store: string };
 }
 
 /**
- * Returns a summary of the store. With `yes`, also rewrites the store as a new single-node cluster.
+ * Returns a summary of the store. If the `yes` option is set, also rewrites the store as a new
+ * single-node cluster.
  */
 export const recoverStore = async (
   node: string,

@@ -6,7 +6,7 @@ import type { Log } from '../../machines/consensus/log.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 
-/** The state of one node incarnation that the invariant checker reads. */
+/** The part of a running node's state that the invariant checker reads. */
 export interface ObservedNode {
   readonly id: string;
   readonly store: string;
@@ -25,7 +25,8 @@ export interface ClusterRecord {
   readonly committed: Map<number, { term: number; inTerm: number; command: string }>;
   lastCommitted: number;
   /**
-   * Each log entry's command fingerprint and the term of its predecessor, keyed by index and term.
+   * For each log entry, the hash of its command and the term of the preceding entry. Keyed by index
+   * and term.
    */
   readonly entries: Map<number, { command: string; prevTerm: number }>;
   readonly states: Map<number, string>;

@@ -72,7 +72,7 @@ export class Invariants {
   readonly #now: () => number;
   readonly #safetyChecker: ReturnType<typeof createSafetyChecker>;
   readonly #clusterOf = new Map<string, ClusterRecord>();
-  /** Each node's log as of its last check. */
+  /** A copy of each node's log from the last time it was checked. */
   readonly #logs = new Map<string, Replica['log']>();
   #lampViolationCount = 0;
 
@@ -124,7 +124,10 @@ export class Invariants {
     }
   }
 
-  /** Checks a lamp change. `byHardware` is true if the hardware flashed without the driver. */
+  /**
+   * Checks a lamp change. `byHardware` is true if the hardware watchdog, rather than the lamp
+   * driver, switched to flashing.
+   */
   lamps(observation: LampObservation, node: string, byHardware = false): void {
     if (byHardware) this.streets.slept(node);
     this.streets.lamps(observation.intersection, observation.lamps, node);
@@ -133,8 +136,8 @@ export class Invariants {
     const last = unsafe.at(-1);
     const isNewViolation = unsafe.length > this.#lampViolationCount;
     this.#lampViolationCount = unsafe.length;
-    // Without a running driver, the hardware must flash red immediately, even during a minimum
-    // green.
+    // If the lamp driver is not running, the hardware must flash red immediately, even during a
+    // minimum green.
     if (!isNewViolation || !last || byHardware) return;
     this.violate('lamps are safe', node, `${last.intersection}: ${last.message}`);
   }
@@ -278,7 +281,8 @@ export class Invariants {
     for (let k = log.entries.length - 1; k >= 0; k -= 1) {
       const entry = log.entries[k] as Entry;
       const index = log.offset + k + 1;
-      // This entry and all earlier ones were covered by the previous check and have not changed.
+      // Stop here: this entry and all earlier entries have already been checked and have not
+      // changed.
       if (entry === previousEntryAt(index)) return;
       const prevTerm = log.entries[k - 1]?.term ?? log.offsetTerm;
       const command = fingerprint(entry.command);

@@ -1,10 +1,9 @@
 /**
  * Checks the lamps of shared intersections across all of their cabinets, which cannot observe each
  * other. The checks allow no tolerance for late timestamps, because virtual time is exact.
- *
- * The checker has access to the exact time of each timescale (the clock of the leader that
- * maintains it) and to every right of way that any node considers committed. It therefore detects a
- * lamp that is lit outside its right of way long before two conflicting lamps are lit together.
+ * The checker can read every leader's clock exactly, and knows every right of way (a time window in
+ * which a signal group may be lit) that any node considers committed. It therefore detects a lamp
+ * that is lit outside its time window long before two conflicting lamps are lit together.
  */
 import { LATE_MS, tailMs } from '../../machines/shared-intersection/grant.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -25,19 +24,19 @@ const TOLERANCE_MS = 10;
 /** How long the checker retains the record of a right-of-way grant after the grant ends. */
 const RETENTION_MS = 120_000;
 /**
- * Maximum time for a committed right-of-way grant to take effect at the lamps of the node that
- * holds it, even if the lamp driver rejects the first attempt.
+ * Maximum delay between the commit of a right-of-way grant and the lamp change at the node that
+ * received it. Allows for one rejection by the lamp driver.
  */
 const REACTION_MS = 1_500;
 
 export const rightOfWayInvariants = {
   'never two greens':
     'conflicting signal groups of an intersection are never lit together or within the clearance ' +
-    'time, even across cabinets; ordered flashing amber conflicts with all lit lamps except flashing amber',
+    'time, even across cabinets; a flashing-amber override conflicts with all lit lamps except flashing amber',
   'greens have a right':
     'a signal group of a shared intersection is only lit during a committed right of way, within the clock error bound',
   'greens are kept':
-    'a green lasts for the whole grant that its holder has received, even if other nodes fail',
+    'once a node knows its scheduled green interval, the green lasts for that whole interval, even if other nodes fail',
 } as const;
 export type RightOfWayInvariant = keyof typeof rightOfWayInvariants;
 
@@ -46,8 +45,8 @@ interface Timescale {
   readonly now: () => number;
   readonly keeper: string;
   /**
-   * True if the leader's host was suspended. The cluster time of that leader's term is undefined
-   * afterwards.
+   * True if the leader's host was suspended. The leader's clock defines cluster time, so cluster
+   * time is undefined for the rest of that term.
    */
   isLost: boolean;
 }
@@ -58,8 +57,8 @@ interface Right {
   readonly fromMs: number;
   untilMs: number;
   /**
-   * The end time of a right-of-way grant, as known to the node that holds it. `knownMs` is the
-   * virtual time at which that node learned of the grant.
+   * The end of a time window in which a node may show green, as known to that node. `knownMs` is
+   * the virtual time at which the node learned of the window.
    */
   knownUntilMs: number;
   knownMs: number;
@@ -100,12 +99,12 @@ export class RightOfWayChecker {
   readonly #lastCounted = new Map<string, number>();
   readonly #now: () => number;
   readonly #onViolation: ViolationHandler;
-  /** The time at which each node started to drive its lamps from its right-of-way grants. */
-  readonly #followingSinceMs = new Map<string, number>();
   /**
-   * The timescales (one per leader's clock) with which each node's current incarnation has
-   * synchronised.
+   * The time at which each node started to control its lamps according to the right-of-way grants
+   * in the log.
    */
+  readonly #followingSinceMs = new Map<string, number>();
+  /** For each node, the leader clocks with which its current incarnation has synchronised. */
   readonly #syncedTimescales = new Map<string, Set<Timescale>>();
   /** The time of the last preemption call or operator override at each intersection. */
   readonly #lastInterruptionMs = new Map<string, number>();
@@ -130,8 +129,8 @@ export class RightOfWayChecker {
   }
 
   /**
-   * Resets the tracked state when a node starts a new incarnation. The node does not change its
-   * lamps until it is registered in the log.
+   * Resets the checker's state for a node that has restarted. The node does not change its lamps
+   * until the log records its new incarnation.
    */
   started(id: string): void {
     this.#followingSinceMs.delete(id);
@@ -208,8 +207,8 @@ export class RightOfWayChecker {
   }
 
   /**
-   * Records a committed right-of-way grant, even though the machines may ignore it. Recording an
-   * ignored grant can hide a violation, but never causes a false positive.
+   * Records a committed right-of-way grant, even if the nodes ignore it. Recording an ignored grant
+   * can hide a violation, but never causes a false positive.
    */
   #observeGrant(node: ObservedNode, group: string, command: GrantRecord): void {
     const state = this.#intersections.get(command.intersection);
@@ -270,7 +269,7 @@ export class RightOfWayChecker {
       this.#onViolation('greens have a right', node, `${id} is lit without a right of way`);
   }
 
-  /** Checks a green that has just changed to amber. */
+  /** Checks that a green that has just changed to amber ended at the right time. */
   #checkGreenEnded(
     { intersection, rights }: SharedIntersection,
     { group }: GroupLamp,
@@ -302,7 +301,7 @@ export class RightOfWayChecker {
       if (scale.isLost || !this.#syncedTimescales.get(node)?.has(scale)) continue;
       if (remainingMs <= 0 || groupMs < fromMs || nowMs - Math.max(knownMs, sinceMs) < REACTION_MS)
         continue;
-      const message = `the green of ${group.id} ended ${remainingMs.toFixed(0)} ms earlier than the grant that its holder had received`;
+      const message = `the green of ${group.id} ended ${remainingMs.toFixed(0)} ms before the scheduled end that its node had received`;
       this.#onViolation('greens are kept', node, message);
     }
   }

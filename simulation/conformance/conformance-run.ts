@@ -52,8 +52,8 @@ export interface ConformanceReport {
   /** The reason why the run was aborted, if it was. */
   readonly ended?: string;
   /**
-   * The longest interval between two heartbeats. Set only if the interval was long enough to
-   * trigger the node's leader timeout.
+   * The longest interval between two heartbeats. Set only if it was long enough for the node to
+   * consider its leader failed.
    */
   readonly pauseMs?: number;
   /** The ids and addresses of the other nodes that announced themselves. */

@@ -25,7 +25,10 @@ export const requestVote = (term: number, end: LogEnd, transfer = false): Messag
   lastIndex: end.lastIndex,
 });
 
-/** Helpers that derive a candidate's last log term and index from those of the node under test. */
+/**
+ * Helpers that compute a candidate's last log term and index relative to the log of the node under
+ * test.
+ */
 const shorter = ({ lastTerm, lastIndex }: LogEnd) => ({ lastTerm, lastIndex: lastIndex - 1 });
 const longerButOlder = ({ lastTerm, lastIndex }: LogEnd) => ({
   lastTerm: lastTerm - 1,
@@ -51,8 +54,8 @@ export function* stepDown(session: Session, ids: readonly RequirementId[] = []):
 }
 
 /**
- * Returns the term and index of the last log entry of the reference node, which the node under test
- * should match.
+ * Returns the term and index of the reference node's last log entry. The node under test is
+ * expected to have the same last entry.
  */
 export const logEndOf = ({ reference }: Session): LogEnd =>
   reference?.logEnd ?? { lastTerm: 0, lastIndex: 0 };

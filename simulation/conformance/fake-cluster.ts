@@ -34,8 +34,8 @@ export class FakeCluster {
   leader: FakePeer | null;
   term = 1;
   /**
-   * The last log index that the leader's heartbeats report. Never exceeds the entries that the
-   * leader has sent.
+   * The last log index that the leader reports in its heartbeats. It never exceeds the index of the
+   * last entry sent.
    */
   sentIndex = 0;
   /** The longest observed interval between two heartbeats of a fake peer. */
@@ -88,8 +88,9 @@ export class FakeCluster {
   }
 
   /**
-   * Pauses or resumes heartbeats around a request. On resuming, overdue heartbeats are sent
-   * immediately, because the next request may pause them again right away.
+   * Pauses or resumes the fake peers' heartbeats, which are paused while a test waits for a
+   * response. On resuming, overdue heartbeats are sent immediately, because the next request may
+   * pause them again.
    */
   setHeartbeatsPaused(isPaused: boolean): void {
     this.#pausedAtMs = isPaused ? this.#options.clock.now() : undefined;

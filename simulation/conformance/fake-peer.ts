@@ -78,8 +78,8 @@ export class FakePeer {
   }
 
   /**
-   * Encodes a message from this peer. Uses the next counter value unless the override specifies a
-   * counter.
+   * Encodes a message from this peer. Uses the next message counter value, unless the caller
+   * specifies one.
    */
   encode(message: Message, { alter, ...override }: MessageOverride = {}): Uint8Array {
     const { id, group, incarnation, wall, seal } = this.#options;

@@ -1,6 +1,6 @@
 /**
- * Tests that a node responds to probes, announcements, challenges and lease requests, performs
- * indirect probes, and sends its heartbeats on time.
+ * Tests that a node responds to probes, announcements, duplicate-id challenges and lease requests,
+ * performs indirect probes, and sends its heartbeats on time.
  */
 import type { Message } from '../../protocol/cluster/event.ts';
 import { logEndOf, requestVote } from './elections.ts';
@@ -65,7 +65,7 @@ export function* testAnnouncementsAndChallenges(session: Session): Script {
     store,
     reply: a.address,
   };
-  // Send the challenge as if it came from a second node with the same id.
+  // Send the duplicate-id challenge as if it came from a second node with the same id.
   const override = {
     id: nodeUnderTest.id,
     group: '',

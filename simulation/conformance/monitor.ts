@@ -44,7 +44,7 @@ export class Monitor {
   /** The candidate that the node voted for, by term. */
   readonly #votes = new Map<number, string>();
   readonly #terms: { counter: number; term: number; label: string }[] = [];
-  /** The highest match index that the node's log can have reached so far. */
+  /** An upper bound on the Raft match index of the node under test. */
   #highestMatchIndex = 0;
 
   constructor(options: MonitorOptions) {
@@ -52,7 +52,8 @@ export class Monitor {
   }
 
   /**
-   * Updates the highest match index. Must be called after the reference node receives a message.
+   * Updates the upper bound on the node's Raft match index. Must be called after the reference node
+   * receives a message.
    */
   updateMatchIndex({ status }: ReferenceNode): void {
     this.#highestMatchIndex = Math.max(this.#highestMatchIndex, status.index);

@@ -42,7 +42,8 @@ export function* testRandomMessages(
     history.push(envelope);
     if (history.length > HISTORY_MAX) history.shift();
     if (!isMatch) return;
-    // Heartbeats continue between the random messages, and trigger the recovery of lost entries.
+    // Check the node's heartbeat periodically. The leader's heartbeats continue during the test,
+    // and make the node request any lost entries.
     if (k % 20 === 19) yield* checkHeartbeat(session, ['order']);
   }
 }
@@ -101,8 +102,8 @@ const randomVoteRequest = (session: Session, rng: Random): Message => {
 };
 
 /**
- * Generates a replication message with new, old or no entries, which may leave a gap in the node's
- * log.
+ * Generates a replication message that contains new entries, previously sent entries or no entries.
+ * The message may leave a gap in the node's log.
  */
 const randomEntries = ({ cluster }: Session, rng: Random): Message => {
   const { log, term } = cluster;

@@ -4,7 +4,10 @@
  * requirements.
  */
 
-/** A location in docs/protocol.md: a section and, for `Life cycle`, a step number. */
+/**
+ * A reference to docs/protocol.md: a section title and, for the `Life cycle` section, a step
+ * number.
+ */
 export interface SpecLocation {
   readonly section: 'Bytes' | 'The contract' | 'Life cycle' | 'Messages';
   readonly step?: number;

@@ -16,8 +16,8 @@ const RESPONSE_TYPES: ReadonlySet<MessageType> = new Set<MessageType>([
 ]);
 
 /**
- * True if the message is a response. A probe counts as a response only if it is an indirect probe
- * that another node requested.
+ * True if the message is a response. A probe counts as a response only if the node sends it on
+ * behalf of another node (an indirect probe).
  */
 export const isResponse = (message: { readonly type: MessageType; readonly for?: unknown }) =>
   RESPONSE_TYPES.has(message.type) ||
@@ -28,7 +28,10 @@ export interface Exchange {
   readonly request: Message;
   readonly expected: readonly Send[];
   readonly received: readonly ReceivedMessage[];
-  /** True if the node requested missing entries so recently that it may omit another request. */
+  /**
+   * True if the node has requested missing entries so recently that it is allowed not to request
+   * them again.
+   */
   readonly hasJustRequestedEntries: boolean;
 }
 

@@ -27,11 +27,11 @@ export class Session {
   reference: ReferenceNode | undefined;
   /** The reason for each lost connection to the node under test. */
   readonly connectionLosses: string[] = [];
-  /** Number of consecutive synchronisation probes that the node did not answer. */
+  /** Number of consecutive probes that the node under test did not answer. */
   unansweredBarriers = 0;
   /**
-   * Message counter and arrival time of the node's response to the last synchronisation probe. That
-   * response proves that the node had received all earlier messages.
+   * The message counter and arrival time of the node's response to the last probe that was sent as
+   * a barrier. That response proves that the node had received all earlier messages.
    */
   lastBarrier = { counter: 0, at: 0 };
   readonly options: SessionOptions;
@@ -121,8 +121,8 @@ export class Session {
     if (!this.reference) return [];
     const expected = this.reference.receive(message, peer);
     this.#monitor.updateMatchIndex(this.reference);
-    // Limit the index in heartbeats to the entries already sent. Otherwise every heartbeat would
-    // make the node request the missing entries.
+    // Heartbeats must not report a log index beyond the entries already sent. Otherwise every
+    // heartbeat would make the node request the missing entries.
     this.cluster.sentIndex = this.reference.status.index;
     return expected;
   }
@@ -151,18 +151,21 @@ export class Session {
   }
 
   /**
-   * True if the host delayed heartbeats for so long that the node's leader timeout may have
-   * expired.
+   * True if the host that runs the test delayed heartbeats for so long that the node may have
+   * considered its leader failed.
    */
   get isHostBusy(): boolean {
     const { beatMs, acceptablePauseMs } = this.cluster.timing;
     return this.longestHeartbeatGapMs > beatMs + acceptablePauseMs / 2;
   }
 
-  /** True if the node sent the message after its response to the last synchronisation probe. */
+  /**
+   * True if the node sent this message after it answered the last barrier probe, and therefore
+   * after it had received all messages before that probe.
+   */
   isAfterBarrier({ counter, message: { at } }: ReceivedMessage): boolean {
     const { lastBarrier, cluster } = this;
-    // Fall back to the arrival time in case the node's counter does not increase as required.
+    // Also compare arrival times, in case a faulty node does not increase its message counter.
     return counter > lastBarrier.counter || at > lastBarrier.at + cluster.timing.beatMs;
   }
 

@@ -60,8 +60,8 @@ export function* testUnusualMessages(session: Session): Script {
     description: 'the same counter sent three times',
   });
   const oldCounter = b.counter;
-  // Skip a range of counter values, so that the late messages below cannot collide with messages
-  // that are still in flight.
+  // Skip a range of message counter values, so that the deliberately late messages in this test do
+  // not reuse the counter of a message that is still in flight.
   b.counter += REPLAY_WINDOW * 2;
   yield* waitForBarrier(session, b);
   const late = (behind: number): MessageOverride => ({ counter: b.counter - behind });

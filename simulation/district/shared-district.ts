@@ -21,7 +21,10 @@ export const nodesPerIntersectionChoices = [2, 3, 4] as const;
 /** The number of nodes that control a shared intersection. */
 export type NodesPerIntersection = (typeof nodesPerIntersectionChoices)[number];
 
-/** Maps each approach to the id suffix of its node. The suffix lists the node's approaches. */
+/**
+ * Maps each approach to the id suffix of the node that controls it. For example, a node with the
+ * suffix `ns` controls the north and south approaches.
+ */
 const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Approach, string>>>> =
   {
     2: { N: 'ns', E: 'ew', S: 'ns', W: 'ew' },
@@ -30,8 +33,8 @@ const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Ap
   };
 
 /**
- * Returns the node count of each intersection, which is `sharers` for all of them. The list is long
- * enough for the counts to sum to at least `nodes`.
+ * Returns a list that assigns `nodeCount` nodes to each intersection. The list has enough
+ * intersections for at least `nodes` nodes in total.
  */
 export const createUniformNodeCounts = (
   nodes: number,
@@ -39,8 +42,8 @@ export const createUniformNodeCounts = (
 ): NodesPerIntersection[] => Array.from({ length: Math.ceil(nodes / nodeCount) }, () => nodeCount);
 
 /**
- * The node counts per intersection to sample from. The value 2 is listed twice, because two nodes
- * take half as long to simulate as four.
+ * The possible numbers of nodes per intersection, for random selection. The value 2 is listed
+ * twice, because two nodes take half as long to simulate as four.
  */
 const WEIGHTED_COUNTS: readonly NodesPerIntersection[] = [2, 2, 3, 4];
 
@@ -52,7 +55,8 @@ export const generateNodeCounts = (seed: number, nodes: number): NodesPerInterse
   const rng = createRandom(seed, 'sharers');
   const nodeCounts: NodesPerIntersection[] = [];
   for (let remaining = Math.max(2, nodes); remaining > 0; ) {
-    // Never leave a remainder of one node, because a shared intersection needs at least two.
+    // Never leave a single node for the last intersection, because a shared intersection needs at
+    // least two.
     const picked = rng.pick(
       WEIGHTED_COUNTS.filter((count) => count === remaining || count < remaining - 1),
     );
@@ -63,8 +67,8 @@ export const generateNodeCounts = (seed: number, nodes: number): NodesPerInterse
 };
 
 /**
- * Generates a district from the node count of each intersection. At every third crossroads, the
- * northern node also controls a pedestrian crossing.
+ * Generates a district, given the number of nodes at each intersection. At every third
+ * intersection, the node for the north approach also controls a pedestrian crossing.
  */
 export const createSharedDistrict = (
   nodeCounts: readonly NodesPerIntersection[],

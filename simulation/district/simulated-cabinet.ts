@@ -18,7 +18,7 @@ const LATENCY_MS = 0.2;
 /** The time that the driver needs to accept a node's connection and synchronise clocks with it. */
 const HANDSHAKE_MS = 5;
 
-/** The cause of a lamp state that no node commanded. */
+/** The reason why the lamps show a state that no node requested. */
 export interface LampChangeCause {
   /** True if the lamp hardware set the state while the driver was suspended. */
   readonly byHardware: boolean;
@@ -86,8 +86,8 @@ export class Cabinet {
   }
 
   /**
-   * Returns the lamp connection factory for a process. `enqueue` delivers the driver's messages to
-   * that process's event loop.
+   * Returns a function that connects a node process to the lamp driver. `enqueue` delivers the
+   * driver's messages to that process's event loop.
    */
   openFor =
     (enqueue: (handle: () => void) => void): OpenLamps =>

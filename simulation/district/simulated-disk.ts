@@ -43,13 +43,13 @@ export interface DiskLoss {
 }
 
 /**
- * The inputs that determine the next incarnation number, in addition to the incarnation number on
+ * The values that the next incarnation number is derived from, apart from the number stored on
  * disk.
  */
 export interface StartConditions {
   /** The host's wall-clock time in milliseconds since the Unix epoch. */
   readonly wallMs: number;
-  /** An incarnation of the node that its peers have seen. */
+  /** The newest incarnation number of the node that its peers have seen. */
   readonly known?: number | undefined;
 }
 
@@ -126,7 +126,8 @@ export class Disk {
   }
 
   /**
-   * Records a process crash. Whether the unconfirmed writes survive is decided later, by `settle`.
+   * Records a process crash. The `settle` method decides later which of the unconfirmed writes
+   * survive it.
    */
   crash(): void {
     this.#unfinished = [...this.#stopWriting(), ...this.#pending];

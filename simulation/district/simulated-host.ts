@@ -164,8 +164,8 @@ export class EventLoop implements Clock {
   #firingsSinceMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * `reportBusyLoop` is called when timers fire too often, because nothing else would end such a
-   * loop.
+   * `reportBusyLoop` is called if timers fire too often. Without this check, a busy loop would
+   * never end.
    */
   constructor(host: HostClock, reportBusyLoop = (message: string): void => assert(false, message)) {
     this.#host = host;

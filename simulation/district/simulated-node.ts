@@ -45,8 +45,8 @@ export interface SimulatedNodeOptions {
   /** Called when the node has left its cluster to merge into another one, and must restart. */
   readonly yielded: () => void;
   /**
-   * Called when peers have seen the newer incarnation `by` of this node. The node must restart with
-   * a higher incarnation.
+   * Called when peers have seen a newer incarnation of this node; `by` is its number. The node must
+   * restart with a higher incarnation number.
    */
   readonly outlived: (by: number) => void;
 }
@@ -57,9 +57,9 @@ const START_WALL_MS = 1_000_000_000_000;
 export type ProcessState = 'running' | 'stopping' | 'down';
 
 /**
- * A node in a simulation, as returned by `Simulation.place`. Use it to inspect the node and to send
- * it commands or sensor readings. Inject faults through the `Simulation`, which also updates the
- * network and the journal.
+ * A node in a simulation, as returned by the `place` method of `Simulation`. Use it to inspect the
+ * node and to send it commands or sensor readings. Inject faults through the `Simulation`, which
+ * also updates the network and the journal.
  */
 export class SimulatedNode {
   /** The node's id. */

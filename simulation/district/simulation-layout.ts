@@ -49,8 +49,9 @@ export interface LayoutOptions {
 }
 
 /**
- * Creates all nodes, keyed by id and in district order. Each node of a shared intersection has its
- * own host and cabinet, and no cabinet can observe the lamps of another.
+ * Creates all nodes, keyed by id, in the order in which the district lists them. Each node of a
+ * shared intersection has its own host and cabinet, and no cabinet can observe the lamps of
+ * another.
  */
 export const createSimulatedNodes = (options: LayoutOptions): Map<string, SimulatedNode> => {
   const nodesById = new Map<string, SimulatedNode>();

@@ -90,9 +90,11 @@ const createFaultCounts = (): FaultCounts => ({
 
 /** Maximum random delay before each node starts. */
 const START_JITTER_MS = 300;
-/** The lamp hardware flashes red after this long without a refresh from the driver. */
+/**
+ * The hardware watchdog timeout: the lamps flash red if the driver sends no update for this long.
+ */
 const WATCHDOG_MS = 100;
-/** Upper bound on the number of microtask turns that opening a transport takes. */
+/** Maximum number of microtasks to wait for a node's transport to open. */
 const PROMISE_TURNS = 12;
 
 /**
@@ -167,7 +169,7 @@ export class Simulation {
   /** Returns the virtual time in milliseconds since the start of the simulation. */
   now = (): number => this.#clock.now();
 
-  /** The ids of all nodes, in district order. */
+  /** The ids of all nodes, in the order in which the district lists them. */
   get ids(): readonly string[] {
     return [...this.#nodes.keys()];
   }
@@ -256,7 +258,7 @@ export class Simulation {
   }
 
   /**
-   * Calls `callback` immediately, or once the node's host has resumed if it is suspended. No
+   * Calls `callback` immediately or, if the node's host is suspended, when the host resumes. No
    * process can start on a suspended host.
    */
   whenAwake(id: string, callback: () => void): void {
@@ -403,8 +405,8 @@ export class Simulation {
   }
 
   /**
-   * Restarts a node on its existing disk, after it has changed cluster or been superseded by a
-   * newer incarnation.
+   * Restarts a node with its existing disk, because it has moved to another cluster or its peers
+   * have seen a newer incarnation of it.
    */
   #startNextIncarnation(id: string, knownIncarnation?: number): void {
     if (knownIncarnation === undefined) this.counts.yields += 1;

@@ -28,8 +28,8 @@ export class VirtualClock {
   #order = 0;
   #heap: Timer[] = [];
   /**
-   * The number of cancelled timers in the heap. They are removed when they are due or outnumber the
-   * active timers.
+   * The number of cancelled timers that are still in the heap. They are removed when they become
+   * due, or when they outnumber the active timers.
    */
   #cleared = 0;
   /** The number of timers that have fired at the current timestamp. */
@@ -96,7 +96,8 @@ export class VirtualClock {
     const last = this.#heap.pop() as Timer;
     if (first !== last) this.#siftDown(last);
     if (first.isCleared) this.#cleared -= 1;
-    // Mark the timer, so that cancelling it after it has fired does not increase `#cleared`.
+    // Mark the timer as finished, so that cancelling it later does not increase the count of
+    // cancelled timers (`#cleared`).
     first.isCleared = true;
     return first;
   }

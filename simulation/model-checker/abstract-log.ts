@@ -22,7 +22,10 @@ export interface LogOutcome {
   readonly fault: FaultKind | null;
 }
 
-/** Maximum number of outcomes per transition that the numeric encoding of transitions supports. */
+/**
+ * Maximum number of outcomes per transition. The limit comes from the numeric encoding of
+ * transitions.
+ */
 export const OUTCOMES_MAX = 3;
 
 /** An event that the abstract log can deliver to a node in the current state. */
@@ -41,14 +44,14 @@ export interface AbstractLog {
    */
   readonly outcomes: (log: unknown, transition: Transition) => readonly LogOutcome[];
   /**
-   * Returns the outcomes of the abstract log's own transitions. In each of them, one in-flight
-   * request reaches the log.
+   * Returns the transitions that the abstract log can take by itself. In each of them, one
+   * in-flight request reaches the log.
    */
   readonly arrivals: (log: unknown) => readonly LogOutcome[];
   readonly offers: (log: unknown, view: NodeView) => readonly LogOffer[];
   /**
-   * Returns a key for the node's position in the log. The log can deliver the same events to all
-   * nodes with equal keys.
+   * Returns a key that identifies the node's position in the log. Nodes with equal keys can receive
+   * the same log events.
    */
   readonly positionOf: (view: NodeView) => string;
 }

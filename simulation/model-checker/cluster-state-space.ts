@@ -58,7 +58,7 @@ const [CRASHES, DROPS, DUPLICATES, TIMEOUTS, STALLS, TICKS] = [
 ];
 const NO_ENVELOPES: readonly number[] = [];
 
-/** A decoded transition of the global state. */
+/** A transition of the global state, decoded from its numeric label. */
 export interface Move {
   readonly node: string;
   readonly kind: (typeof moveKinds)[number];
@@ -66,19 +66,22 @@ export interface Move {
   /** The result of the node's local transition. */
   readonly result: TransitionResult;
   /**
-   * The amount by which each clock advances in a tick. A tick involves all nodes, but the other
-   * fields describe only the first node.
+   * The amount by which each node's clock advances in a tick. Although a tick affects all nodes,
+   * the other fields of this transition describe only the first node.
    */
   readonly advances: readonly number[];
 }
 
-/** The interned id of the history variables, or of the abstract log, after a transition. */
+/**
+ * The id of the model's auxiliary state after a transition: either its history variables or its
+ * abstract log.
+ */
 interface InternedOutcome {
   readonly number: number;
   readonly violation: string | undefined;
   /**
-   * Index of the fault kind that this outcome consumes from the fault budget, or -1 if it is
-   * fault-free.
+   * The kind of fault that this outcome counts as in the fault budget, as an index, or -1 if it
+   * involves no fault.
    */
   readonly fault: number;
 }
@@ -90,7 +93,10 @@ interface CandidateMove {
   readonly kind: number;
   /** The fault budget after the transition, or -1 if the budget does not allow the transition. */
   readonly budget: number;
-  /** Index of the delivered message in the state vector, or -1. */
+  /**
+   * Index of the delivered message in the state vector, or -1 if the transition delivers no
+   * message.
+   */
   readonly position: number;
 }
 
@@ -106,8 +112,8 @@ export class StateSpace implements TransitionSystem {
   readonly #next: Int32Array;
   readonly #budget: FaultBudget;
   /**
-   * For each fault budget, a bit mask that shows whether crashes and timeouts can still occur. Both
-   * affect which in-flight messages can still have an effect.
+   * For each fault budget, a bit mask of whether crashes and timeouts can still occur. This
+   * determines which in-flight messages can be discarded as irrelevant.
    */
   readonly #faultsLeft: Int32Array;
   readonly #relevance: MessageRelevance | undefined;
@@ -216,8 +222,8 @@ export class StateSpace implements TransitionSystem {
    */
   #reduce({ locals, envelopes }: SearchStart): MessageRelevance | undefined {
     const { reachabilityStepsMax = REACHABILITY_STEPS_MAX, abstractLog } = this.model;
-    // The state-space reductions do not account for the events that an abstract log delivers to the
-    // nodes.
+    // Skip the state-space reductions if the model uses an abstract log instead of Raft, because
+    // they do not account for the events that this log delivers.
     if (abstractLog) return undefined;
     const reachability = findReachable(
       this.transitions,
@@ -253,7 +259,8 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Returns the fault budget after one more fault. A negative `fault` leaves the budget unchanged.
+   * Returns the remaining fault budget after one more fault of the given kind. A negative `fault`
+   * means no fault, and leaves the budget unchanged.
    */
   #spend(remaining: number, fault: number): number {
     return fault < 0 ? remaining : this.#budget.spend(remaining, fault);
@@ -341,8 +348,9 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Returns, for each node, whether it has a pending message or log event. In models with absolute
-   * clocks, a node that still has pending input at a tick counts as stalled.
+   * Returns, for each node, whether it has an unprocessed message or log event. In models whose
+   * clocks count up from the start of the node, a node that still has unprocessed input when time
+   * advances counts as stalled.
    */
   #findStalledNodes(state: Int32Array): readonly boolean[] {
     const { setup } = this.model;
@@ -385,8 +393,8 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Visits the successor states of a candidate transition. Returns false if the bounds prune the
-   * transition.
+   * Visits the successor states of a candidate transition. Returns false if the transition is
+   * pruned because it exceeds the model's bounds.
    */
   #tryMove(
     state: Int32Array,

@@ -39,13 +39,15 @@ import type { Write } from '../../protocol/cluster/event.ts';
 
 export type Normalise = (context: unknown, options: NormaliseOptions) => object;
 
-/** Inputs to normalisation other than the context itself. */
+/** Additional information that is needed to normalise a machine's context. */
 export interface NormaliseOptions {
   /** The number to subtract from every ticket (request number). */
   readonly ticketOffset: number;
   /** The machine's state, as a dotted path. */
   readonly state: string;
-  /** The node's clock reading, in models with absolute clocks. */
+  /**
+   * The node's current time. Used only in models whose clocks count up from the start of the node.
+   */
   readonly nowMs?: number;
 }
 
@@ -97,11 +99,14 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
       ...(replica.leader !== replica.id && { sent: 0 }),
     };
   },
-  // The `electorate` machine never compares its request numbers (`ticket`), so they can be reset.
+  // The voter management machine (`electorate`) never compares its request numbers (`ticket`), so
+  // they can be reset.
   electorate: (context) => ({ ...(context as object), ticket: 0, electedAt: 0 }),
 };
 
-/** Machines that compare the request numbers (`ticket`) of their storage writes. */
+/**
+ * The machines that match a completed storage write to its request by request number (`ticket`).
+ */
 const MACHINES_WITH_TICKETS = ['genesis', 'election', 'replica'];
 
 /** Returns the offset that can be subtracted from all request numbers (`ticket`) of a machine. */
@@ -111,8 +116,8 @@ export const computeTicketOffset = (
   writes: readonly Write[],
 ): number => {
   if (!MACHINES_WITH_TICKETS.includes(machineId)) return 0;
-  // The numbers of forwarded requests also appear in in-flight messages, so these requests must not
-  // be renumbered.
+  // Do not renumber requests that were forwarded to the leader, because in-flight messages contain
+  // their numbers too.
   if (machineId === 'replica' && (context as Replica).asked.length > 0) return 0;
   const pending = writes.filter(({ owner }) => owner === machineId);
   return (pending[0]?.ticket ?? (context as { ticket: number }).ticket + 1) - 1;

@@ -15,7 +15,7 @@ import type { Transition } from './model.ts';
 import type { NodeView, Stimulus } from './node-model.ts';
 
 const COLUMN_WIDTH_MIN = 14;
-/** Distance from the last node's column to the notes, in characters. */
+/** Distance in characters between the last node's column and the annotations to its right. */
 const NOTE_OFFSET = 4;
 const [SENDER, TO_RIGHT, TO_LEFT, LOST] = ['○', '▶', '◀', '✗'];
 const [NODE_UP, NODE_DOWN] = ['│', '┊'];
@@ -27,7 +27,7 @@ interface Row {
   readonly to: number;
   /** Text drawn on the arrow. */
   readonly label: string;
-  /** The arrowhead, or the marker on the node. */
+  /** The character to draw: an arrowhead for a message, or a marker for a local step. */
   readonly mark: string;
   readonly shaft: string;
   /** Text printed to the right of the node columns. */
@@ -62,7 +62,8 @@ const buildRows = (space: StateSpace, moves: readonly number[]): Row[] => {
     if (details.kind === 'tick') return timeRow(details.advances, isUp);
     if (details.kind === 'arrive') return plainRow('a request reaches the log', isUp);
     const transition = space.transitions.transitionOf(details.result);
-    // If an identical message was sent several times, the row refers to the most recent send.
+    // If an identical message was sent several times, the diagram attributes its delivery to the
+    // most recent send.
     const row = buildRow(space, { transition, kind: details.kind, sent });
     for (const { text } of transition.envelopes) if (details.kind !== 'drop') sent.set(text, k + 1);
     return { ...row, isUp };
@@ -92,7 +93,8 @@ interface DrawnMove {
 }
 
 /**
- * Note suffixes for duplicated and lost messages, and for alternative outcomes in the abstract log.
+ * Suffixes for a row's annotation. They mark duplicated messages, lost messages and alternative
+ * outcomes of a log request.
  */
 const outcomeTexts: Readonly<Partial<Record<Move['kind'], string>>> = {
   keep: ', duplicated',
@@ -165,15 +167,15 @@ const describeLocalStep = (
 };
 
 /**
- * Extracts the delay name from a timer id: `xstate.after.place.election.follower.leaderless` gives
- * `place`.
+ * Extracts the name of an `after` delay from an XState timer id of the form
+ * `xstate.after.DELAY.STATE_ID`.
  */
 const parseDelayName = (timer: string): string =>
   /^xstate\.after\.(\w+)\./.exec(timer)?.[1] ?? timer;
 
 /**
- * Formats the machine states that a transition changed, with the election term, as in ` →
- * candidate.writing t2`.
+ * Formats the new states of the machines that a transition changed, followed by the election term,
+ * for example ` → candidate.writing t2`.
  */
 const formatStateChanges = (space: StateSpace, { before, after }: Transition): string => {
   if (!after.local.isUp) return '';
@@ -245,8 +247,8 @@ const fieldFormatters: Readonly<Record<string, FieldFormatter>> = {
 };
 
 /**
- * Formats a message as an arrow label. For example, a granted `election.vote` in term 2 becomes
- * `vote t2 granted log 1@1`.
+ * Formats a message as an arrow label. For example, a vote granted in term 2 by a node whose log
+ * ends at index 1 in term 1 becomes `vote t2 granted log 1@1`.
  */
 const formatMessage = (message: InboundMessage): string => {
   const fields = message as unknown as Readonly<Record<string, unknown>>;

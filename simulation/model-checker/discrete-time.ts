@@ -36,10 +36,16 @@ export interface TimeModel {
   readonly timedMachines: readonly string[];
   /** The amounts by which a clock may advance in one tick. */
   readonly advances: readonly number[];
-  /** Per-node overrides of `advances`. */
+  /**
+   * The amounts by which specific nodes' clocks may advance in one tick. These replace the default
+   * amounts in `advances`.
+   */
   readonly advancesByNode?: Readonly<Record<string, readonly number[]>>;
   readonly latenessMax: number;
-  /** True if clocks are absolute, so that timestamps are not shifted on a tick. */
+  /**
+   * True if each clock counts up from the start of its node. Otherwise clocks stay at zero, and
+   * each tick shifts the stored timestamps backwards.
+   */
   readonly hasAbsoluteClocks?: true;
 }
 
@@ -66,9 +72,9 @@ export const advanceDeadlines = (
   );
 
 /**
- * Returns true if a tick delays a timer by more than `latenessMax`, which means that the node is
- * stalled. Models with absolute clocks use the timer's lateness before the tick, because their
- * ticks are longer than the gaps between most deadlines.
+ * Returns true if a tick makes a timer more than `latenessMax` late, which means that the node is
+ * stalled. In models whose clocks count from the start of the node, a tick is longer than the gap
+ * between most deadlines, so lateness is measured before the tick.
  */
 export const isLate = (
   deadlines: Deadlines,
@@ -82,8 +88,8 @@ export const isLate = (
 type ShiftTimestamps = (context: unknown, by: number) => object;
 
 /**
- * For each machine, a function that shifts the timestamps in its context when a relative clock
- * advances.
+ * For each machine, a function that moves the timestamps in its context into the past. This models
+ * elapsed time while the node's clock stays at zero.
  */
 export const shifts: Readonly<Record<string, ShiftTimestamps>> = {
   lease: (context, by) => {
@@ -113,23 +119,25 @@ export const shifts: Readonly<Record<string, ShiftTimestamps>> = {
  * `context-normal-form.ts`.
  */
 export const timedNormalForms: Readonly<Record<string, Normalise>> = {
-  // These fields can be reset. `leader` appears only in replies to clients that query a non-leader.
-  // An expired lease is equivalent to no lease. `sentAt` is read only during a lease renewal round.
-  // A new leader always restarts the wait for the previous lease to expire.
+  // The following fields of the lease machine can be reset without changing its behaviour. `leader`
+  // appears only in replies to clients that query a non-leader. An expired lease is equivalent to
+  // no lease. `sentAt` is read only during a lease renewal round. A new leader always restarts the
+  // wait for the previous lease to expire.
   lease: (context, { state }) => {
     const { blockedUntilMs, untilMs, sentAt, ...rest } = context as Lease;
     return {
       ...rest,
       leader: null,
-      // Rounding up is safe: for an integer clock, `now < t` is equivalent to `now < ceil(t)`.
+      // Rounding a deadline up is safe: for an integer clock, `now < t` is equivalent to `now <
+      // ceil(t)`.
       blockedUntilMs: state.startsWith('leading') ? Math.max(0, Math.ceil(blockedUntilMs)) : 0,
       untilMs: untilMs !== null && untilMs > 0 ? untilMs : null,
       sentAt: state === 'leading.renewing' ? sentAt : 0,
     };
   },
   electorate: (context) => ({ ...(context as object), ticket: 0 }),
-  // The error bounds of all clock samples grow at the same rate, so only the best sample needs to
-  // be retained.
+  // The error bounds of all clock synchronisation samples grow at the same rate, so only the sample
+  // with the smallest bound is retained.
   timekeeper: (context, { nowMs = 0 }) => {
     const { samples, ...rest } = context as Timekeeper;
     const bound = (sample: Sample) => boundAt(sample, nowMs, rest.timing);
@@ -137,8 +145,9 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
     return { ...rest, samples: best };
   },
   // The models never reply to proposals, so request numbers (`ticket`) can be reset. A proposal
-  // that is old enough to be retried is dropped. The offsets from a new leader's clock to earlier
-  // leaders' clocks are read only until the log records the new timescale.
+  // that is old enough to be retried is dropped. The offsets between a new leader's clock and
+  // earlier leaders' clocks are needed only until the log records that cluster time now follows the
+  // new leader's clock.
   schedule: (context, { nowMs = 0 }) => {
     const { pendingProposals, timescale, present, ...rest } = context as Schedule;
     const oldestMs = nowMs - 2 * rest.timing.retryMs;
@@ -154,9 +163,9 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
       timescale: isOpen ? { ...timescale, startedAtMs: 0, related: [] } : timescale,
     };
   },
-  // A lamp sequence whose lit intervals have ended can be dropped, because it is never compared
-  // with one that lights a lamp. The modelled lamp driver replies immediately, so no request is
-  // ever pending.
+  // The last lamp sequence sent can be removed from the state once its green and amber intervals
+  // have ended, because it is never compared with a sequence that lights a lamp. The modelled lamp
+  // driver replies immediately, so no request is ever pending.
   holder: (context, { nowMs = 0 }) => {
     const { sentTimelines, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;

@@ -13,7 +13,7 @@ export interface Envelope {
   readonly from: string;
   readonly to: string;
   readonly message: InboundMessage;
-  /** Canonical text that identifies the envelope: equal envelopes have equal texts. */
+  /** A canonical serialisation of the in-flight message, used to compare messages for equality. */
   readonly text: string;
 }
 
@@ -34,7 +34,7 @@ export class WireModel {
       );
     const { from } = sender;
     const received = this.#encodeAndDecode(message, sender);
-    // The real wire layer drops messages that a node receives from itself.
+    // A real node drops the messages that it receives from itself, so the model does too.
     const receivers = nodes.filter((node) => node !== from && (to === ALL || to === node));
     return receivers.map((receiver) => ({
       from,

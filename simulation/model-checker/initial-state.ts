@@ -13,7 +13,9 @@ export interface InitialState {
   readonly locals: readonly NodeState[];
   readonly envelopes: readonly Envelope[];
   readonly history: History;
-  /** The abstract log, or undefined if the model has none. */
+  /**
+   * The simplified log that replaces Raft replication, or undefined if the model does not use one.
+   */
   readonly log: unknown;
 }
 

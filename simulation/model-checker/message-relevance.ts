@@ -16,8 +16,9 @@ import type { NodeGraph, Reachability } from './reachable-node-states.ts';
  */
 type BitSet = Uint32Array;
 /**
- * Whether a message can still have an effect: a boolean if this is known, or otherwise the ids of
- * the replies that determine it.
+ * Whether a message can still have an effect. The value is a boolean if this is known. Otherwise it
+ * lists the ids of the replies that the message triggers, and the message matters only if one of
+ * them does.
  */
 type Relevance = readonly number[] | boolean;
 interface Table {
@@ -82,7 +83,7 @@ export class MessageRelevance {
     const { edges } = this.#graphOf(envelope);
     const replies = new Set<number>();
     const seen = new Set([local]);
-    // Iterating over a `Set` also visits the elements that are added during the loop.
+    // This loop also visits elements that are added to the `Set` during iteration.
     for (const state of seen) {
       for (const reply of this.#reachability.effectOf(state, envelope)?.envelopes ?? []) {
         replies.add(reply);

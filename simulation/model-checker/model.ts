@@ -20,7 +20,10 @@ export interface Bounds {
    * forever does not count.
    */
   readonly drops: number;
-  /** Maximum number of duplications, in which a message is delivered and also stays in flight. */
+  /**
+   * Maximum number of message duplications. A duplicated message is delivered and also stays in
+   * flight.
+   */
   readonly duplicates: number;
   /** Maximum number of timer expiries, excluding heartbeat timers. */
   readonly timeouts: number;
@@ -89,7 +92,10 @@ export interface Model {
   readonly mayCrash?: (view: NodeView) => boolean;
   /** Returns the client requests that are enabled in a node's current state. */
   readonly requests?: (view: NodeView) => readonly Emitted[];
-  /** An abstract log outside the nodes. A model with an abstract log has no history variables. */
+  /**
+   * A simplified log that replaces Raft replication in this model. A model that uses it has no
+   * history variables.
+   */
   readonly abstractLog?: AbstractLog;
   /**
    * Action properties, checked on every local transition. Each returns a description of the
@@ -123,13 +129,13 @@ export type InitStep =
    */
   | { readonly node: string; readonly begins: Emitted }
   /**
-   * Isolates this node from the main partition for the remaining initialisation steps. Isolated
-   * nodes can still reach each other.
+   * Isolates this node from the rest of the cluster for the remaining initialisation steps.
+   * Isolated nodes can still reach each other.
    */
   | { readonly cutsOff: string }
   /**
-   * Withholds all later messages of this type to this node, from any sender, so that they are still
-   * in flight in the initial state.
+   * Delays all subsequent messages of this type to this node, from any sender, so that they are
+   * still in flight when the search starts.
    */
   | { readonly delays: string; readonly to: string };
 

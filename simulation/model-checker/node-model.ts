@@ -53,17 +53,16 @@ export interface NodeState {
   readonly snapshots: readonly number[];
   readonly timers: readonly Timer[];
   readonly clockTimers: readonly string[];
-  /**
-   * The deadlines of the pending `clock.wake` timers, for those timers that have a deadline. Set
-   * only in timed models.
-   */
+  /** The deadline of each pending `clock.wake` timer that has one. Set only in timed models. */
   readonly deadlines?: Deadlines;
   /** Pending writes, which are not yet durable. */
   readonly writes: readonly Write[];
   readonly disk: Disk;
-  /** The id of the node's cluster, as known to the wire layer. */
+  /** The cluster id that the node's network layer uses. */
   readonly group: string;
-  /** The node's clock reading, in models with absolute clocks. */
+  /**
+   * The node's current time. Used only in models whose clocks count up from the start of the node.
+   */
   readonly nowMs?: number;
   /**
    * The state of the node's external components, such as lamps, which survive a crash of the node.
@@ -114,15 +113,18 @@ export interface NodeSetup {
   readonly nodes: readonly string[];
   /** Returns the input of each machine when the node starts. */
   readonly inputs: (node: string, disk: Disk) => Readonly<Record<string, unknown>>;
-  /** Returns the events that the omitted machines would emit each time the node starts. */
+  /**
+   * Returns the start-up events that the model must supply on behalf of the machines that it does
+   * not run.
+   */
   readonly startEvents: (node: string, disk: Disk) => readonly Emitted[];
   /** Returns true if the modelled network carries a message. All other messages are discarded. */
   readonly isCarried?: (send: Send, from: string) => boolean;
   /** The time model. If it is omitted, the model is untimed. */
   readonly time?: TimeModel;
   /**
-   * Marks the disk when the node crashes, so that properties can later identify what happened
-   * before the crash.
+   * Writes a marker to the modelled disk when the node crashes, so that later property checks can
+   * tell what happened before the crash.
    */
   readonly markCrash?: (disk: Disk) => Disk;
   readonly environment?: Environment;
@@ -176,8 +178,8 @@ export class NodeModel {
   }
 
   /**
-   * Applies a stimulus to a node and returns the result. Propagates any error that a machine
-   * throws.
+   * Applies one input, such as a message or a timer expiry, to a node and returns the result.
+   * Propagates any error that a machine throws.
    */
   apply(local: NodeState, stimulus: Stimulus): StepResult {
     if (stimulus.kind === 'crash') {
@@ -201,7 +203,7 @@ export class NodeModel {
     return this.setup.time?.timedMachines.includes(actorId) ?? false;
   }
 
-  /** Returns the local state after the node's clock has advanced and nothing else has happened. */
+  /** Returns the node's state after its clock has advanced, without processing any event. */
   #advance(local: NodeState, by: number): NodeState {
     const { time, environment } = this.setup;
     if (!time) return local;
@@ -225,8 +227,8 @@ export class NodeModel {
   }
 
   /**
-   * Normalises the contexts again after a tick. With absolute clocks, elapsed time can make parts
-   * of a context irrelevant.
+   * Normalises the machine contexts again after time has advanced, because elapsed time can make
+   * parts of a context irrelevant.
    */
   #normalise(local: NodeState): NodeState {
     const snapshots = local.snapshots.map((snapshot, k) =>
@@ -273,7 +275,9 @@ const sortByCanonicalText = <T>(values: readonly T[]): T[] =>
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, value]) => value);
 
-/** Processes one stimulus to completion, until the bus and all mailboxes are empty. */
+/**
+ * Processes one input to the node to completion, until the event bus and all mailboxes are empty.
+ */
 class NodeStep {
   readonly #model: NodeModel;
   readonly #node: string;
@@ -285,7 +289,10 @@ class NodeStep {
   #disk: Disk;
   #group: string;
   #environment: unknown;
-  /** The node's clock reading. It is zero unless clocks are absolute. */
+  /**
+   * The node's current time. It is always zero, except in models whose clocks count up from the
+   * start of the node.
+   */
   readonly #nowMs: number;
   readonly #sends: { send: Send; group: string }[] = [];
   readonly #events: BusEvent[] = [];
@@ -370,7 +377,7 @@ class NodeStep {
     return { local: this.#buildNormalisedState(), envelopes, events: this.#events };
   }
 
-  /** Returns the normalised local state after the stimulus. */
+  /** Returns the node's normalised state after it has processed the input. */
   #buildNormalisedState(): NodeState {
     let writes = this.#writes;
     const snapshots = this.#snapshots.map((snapshot, k) => {

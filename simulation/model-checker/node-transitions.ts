@@ -1,7 +1,7 @@
 /**
- * Computes and caches local transitions. Local states, stimuli and envelopes are interned, and each
- * pair of state and stimulus is computed only once. The cache is effective because many global
- * states share few distinct local states.
+ * Computes and caches the transitions of single nodes. Node states, inputs and messages are
+ * interned, and the result for each pair of state and input is computed only once. The cache is
+ * effective because many global states share the same node states.
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalText } from '../canonical-text.ts';
@@ -18,8 +18,8 @@ import type { Representatives } from './state-merging.ts';
 export interface LocalStep {
   readonly stimulus: number;
   /**
-   * Index of the fault kind that the step consumes from the fault budget, or -1 if it is
-   * fault-free.
+   * The kind of fault that the step counts as in the fault budget, as an index, or -1 if it
+   * involves no fault.
    */
   readonly fault: number;
 }
@@ -58,15 +58,15 @@ export class NodeTransitions {
   readonly stimuli = new Interner<Stimulus>();
   readonly envelopes = new Interner<Envelope>();
   /**
-   * Maps the id of each in-flight message to the id of the input that delivers it. `receivers` maps
-   * it to the index of the receiving node.
+   * Maps the id of each in-flight message to the id of its delivery event. `receivers` maps the
+   * message id to the index of the receiving node.
    */
   readonly deliveries: number[] = [];
   readonly receivers: number[] = [];
   readonly #model: Model;
   readonly #nodes: NodeModel;
   readonly #locals = new Interner<NodeState>();
-  /** Cached results, indexed by local state and stimulus. */
+  /** Cached transition results, indexed by node state and input. */
   readonly #results: Map<number, TransitionResult>[] = [];
   #count = 0;
   readonly #texts = new WeakMap<object, string>();
@@ -84,8 +84,8 @@ export class NodeTransitions {
   }
 
   /**
-   * Returns the canonical text of a local state. Unchanged parts keep their object identity, so
-   * their texts are cached.
+   * Serialises a node's state canonically. The text of each part is cached by object identity, so
+   * unchanged parts are not serialised again.
    */
   #textOf({
     node,
@@ -169,7 +169,8 @@ export class NodeTransitions {
 
   /**
    * Returns the amounts by which a node's clock can advance. The clock does not advance in untimed
-   * models, or on a node that is down and has no external components such as lamps.
+   * models. It also does not advance while the node is down, unless the node has external
+   * components such as lamps.
    */
   ticksOf(local: number): readonly Tick[] {
     const cached = this.#ticks[local];
@@ -234,8 +235,8 @@ export class NodeTransitions {
   }
 
   /**
-   * Returns the full transition for a cached result. The transition is recomputed rather than
-   * cached, because it is rarely needed.
+   * Recomputes the details of a transition from its cached result. The details are not cached,
+   * because they are rarely needed.
    */
   transitionOf({ local, stimulus }: Pick<TransitionResult, 'local' | 'stimulus'>): Transition {
     const before = this.view(local);

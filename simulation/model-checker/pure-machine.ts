@@ -94,8 +94,8 @@ export class PureMachine {
   }
 
   /**
-   * Returns the id of the snapshot with a normalised context, in which `ticketOffset` is subtracted
-   * from every request number.
+   * Normalises a snapshot's context and returns the id of the resulting snapshot. `ticketOffset` is
+   * subtracted from every request number.
    */
   normalise(snapshot: number, ticketOffset: number, nowMs = 0): number {
     if (!this.#normalise) return snapshot;

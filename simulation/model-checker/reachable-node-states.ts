@@ -7,7 +7,7 @@
 import { faultKinds } from './fault-budget.ts';
 import type { NodeTransitions, TransitionResult } from './node-transitions.ts';
 
-/** The fault that a transition requires, as a bit mask: none, a crash or a timeout. */
+/** The kind of fault that a transition involves, as a bit mask: none, a crash or a timeout. */
 export const [ALWAYS, BY_CRASH, BY_TIMEOUT] = [0, 1, 2];
 
 export interface Edge {

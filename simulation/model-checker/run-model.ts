@@ -35,7 +35,7 @@ export interface ModelResult {
   readonly cut: number;
   readonly cpuSeconds: number;
   readonly statesPerCpuSecond: number;
-  /** The recorded size of the state space, if the model has one. */
+  /** The expected size of the state space, if the model declares one. */
   readonly known?: StateSpaceSize;
   /** For each reachability property, whether the search satisfied it. */
   readonly sometimes: Readonly<Record<string, boolean>>;

@@ -1,9 +1,8 @@
 /**
  * Merges local states that are observationally equivalent, by partition refinement (Moore 1956)
  * over the reachable states. Two states are equivalent if the invariants cannot distinguish them
- * and every stimulus has the same effect on both: it sends the same messages, extends the history
- * in the same way, violates the same properties and leads to equivalent states.
- *
+ * and every input has the same effect on both: it sends the same messages, updates the history
+ * variables in the same way, violates the same properties and leads to equivalent states.
  * This eliminates data that no guard will read again, without the need to declare dead variables by
  * hand.
  */
@@ -44,7 +43,10 @@ export const findRepresentatives = (
 };
 
 interface Behaviour {
-  /** Interned id of the observable behaviour of this state and of its outgoing transitions. */
+  /**
+   * An id for the observable behaviour of this state and its outgoing transitions. States that
+   * behave the same have the same id.
+   */
   readonly observable: number;
   /** Indices of the successor states, one for each possible input. */
   readonly next: readonly number[];
@@ -77,7 +79,7 @@ const computeBehaviours = (
     const text = `${summaryIdOf(local)}|${stimuli.join()}|${stalls}|${effects}`;
     return {
       observable: observables.intern(text, () => text),
-      // All states outside the bounds are treated as a single state.
+      // All states that exceed the model's bounds are treated as a single state.
       next: results.map(({ next, isWithinBounds }) =>
         isWithinBounds ? (positions.get(next) as number) : -1,
       ),

@@ -96,11 +96,17 @@ export interface Outcome {
   readonly yields: number;
   /** The number of restarts caused by peers having seen a newer incarnation. */
   readonly outbids: number;
-  /** The number of shared intersections multiplied by the simulated hours. */
+  /**
+   * The simulated time in intersection-hours: the number of shared intersections multiplied by the
+   * simulated hours.
+   */
   readonly intersectionHours: number;
   /** The number of committed right-of-way grants at shared intersections. */
   readonly grants: number;
-  /** The number of committed right-of-way releases at shared intersections. */
+  /**
+   * The number of committed log entries in which a node of a shared intersection gave up its right
+   * of way.
+   */
   readonly releases: number;
   /** The number of green intervals shown at shared intersections. */
   readonly greens: number;

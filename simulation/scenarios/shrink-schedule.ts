@@ -6,8 +6,8 @@ import { shrink } from './shrink.ts';
 const SHRINK_RUNS_MAX = 300;
 
 /**
- * Returns the indices of a subset of the faults that still violates the same invariant as the first
- * violation in `failed`. Calls `onAttempt` with the number of faults before each run.
+ * Returns the indices of a subset of the faults that still reproduces the first invariant violation
+ * of the run `failed`. Calls `onAttempt` before each run, with the number of faults in that run.
  */
 export const shrinkSchedule = (
   { only, ...base }: SimulateOptions,

@@ -18,10 +18,10 @@ export const canLoseDisk = (simulation: Simulation, id: string): boolean => {
       (node) => (simulation.place(node).disk.read('group') as StoredCluster)?.group,
     ),
   );
-  // Ignore clusters that no disk refers to any more, because they have no data to lose.
+  // Ignore clusters whose id is no longer stored on any disk, because they have no data to lose.
   const clusters = [...simulation.invariants.groups].filter(([name]) => storedClusterIds.has(name));
-  // Before a cluster exists, any disk may hold the accepted Paxos ballot that decides the cluster
-  // bootstrap.
+  // Before a cluster has formed, any disk may hold the accepted Paxos proposal on which the cluster
+  // bootstrap depends.
   if (clusters.length === 0) return false;
   return clusters.every(([, { configurations }]) => {
     const isSafe = [...configurations.values()].every(({ voters }) => {

@@ -20,8 +20,8 @@ export const proposePlans = (simulation: Simulation, intervalMs: number): void =
     const running = simulation.running();
     if (running.length === 0) return;
     const proposer = rng.pick(running);
-    // Build the plan from the leader's state, so that it is adopted regardless of which node
-    // proposes it.
+    // Build the plan from the leader's replicated state, so that the plan is accepted regardless of
+    // which node proposes it.
     const state = replicaOf(simulation, leaderOf(simulation) ?? proposer)?.state;
     if (!state || state.members.length === 0) return;
     count += 1;

@@ -84,8 +84,8 @@ export interface StepArgs {
 }
 
 /**
- * Returns true if `state` is a proper descendant of `domain`. An undefined domain contains every
- * state.
+ * Returns true if `state` is a proper descendant of the state `domain`. Always returns true if
+ * `domain` is undefined.
  */
 export const isDescendant = (state: ChartState, domain: ChartState | undefined): boolean => {
   if (domain === undefined) return true;

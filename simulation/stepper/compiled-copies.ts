@@ -1,7 +1,7 @@
 /**
- * Compiled copies of the machines, for simulation, model checking and test generation. `compiled`
- * modifies its argument, and the originals must not change, because real nodes run them on XState's
- * own interpreter, possibly in the same process.
+ * Creates compiled (faster) copies of the machines for simulation, model checking and test
+ * generation. Copies are needed because `compiled` modifies its argument. Real nodes, possibly in
+ * the same process, run the originals on XState's own interpreter.
  */
 import type { AnyStateMachine } from 'xstate';
 import { concerns, type NodeMachines } from '../../machines/node.ts';
@@ -9,7 +9,7 @@ import { compiled } from './compiled-machine.ts';
 
 /** Returns a compiled copy of a machine and leaves the original unchanged. */
 export const compileCopy = <Machine extends AnyStateMachine>(machine: Machine): Machine =>
-  // Without new implementations, `provide` returns a machine of the same type.
+  // Called without new implementations, `provide` returns a copy of the machine with the same type.
   compiled(machine.provide({}) as Machine);
 
 let cache: NodeMachines | undefined;

@@ -1,8 +1,8 @@
 /**
- * The stepper: a faster `transition` for XState machines, with the same results. On every event,
- * XState computes the candidate transitions and their exit and entry sets. The stepper computes them
- * once per set of active states. Guards, actions, actors, delays and inspection are unchanged.
- *
+ * A faster implementation of `transition` for XState machines, called the stepper, with the same
+ * results. On every event, XState computes the candidate transitions and their exit and entry sets.
+ * The stepper computes them once per set of active states. Guards, actions, actors, delays and
+ * inspection are unchanged.
  * History states, final states, invoked actors and routes are not supported.
  */
 import type { AnyActorScope, EventObject } from 'xstate';
@@ -35,7 +35,8 @@ type TransitionFunction = (
  */
 const needsInterpreter = ({ status }: Snapshot, { type }: EventObject) =>
   status !== 'active' ||
-  // Checking the first character avoids three string comparisons for almost all events.
+  // Check the first character of the event type first, which avoids three string comparisons for
+  // almost all events.
   (type[0] === 'x' &&
     (type === 'xstate.stop' || type === 'xstate.init' || type.startsWith('xstate.error.actor')));
 

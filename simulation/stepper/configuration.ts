@@ -131,8 +131,8 @@ export class Configuration {
     );
     const own = this.#chart.findCandidates(state, type);
     const [only] = inner;
-    // Without parallel regions, the candidates of a state and its ancestors can be flattened into
-    // one list.
+    // If there are no parallel regions, the candidate transitions of a state and its ancestors can
+    // be flattened into one list.
     if (only && inner.length === 1) return { inner: only.inner, own: [...only.own, ...own] };
     return inner.length + own.length > 0 ? { inner, own } : null;
   }
@@ -193,7 +193,8 @@ const computeDomain = ({ source, target = [], reenter }: Transition): ChartState
 };
 
 /**
- * Computes the states that the transitions enter, and the subset whose initial transition is taken.
+ * Computes the states that the transitions enter, and which of those states take their initial
+ * transition.
  */
 const computeEntrySet = (transitions: readonly Transition[]) => {
   const entered = new Set<ChartState>();
@@ -252,7 +253,10 @@ const computeEntrySet = (transitions: readonly Transition[]) => {
   return { entered, byDefault };
 };
 
-/** The compiled data that all configurations of a machine share. */
+/**
+ * The precomputed data that is shared by all state configurations (sets of active states) of a
+ * machine.
+ */
 export class CompiledChart {
   readonly root: ChartState;
   readonly #chart: Chart;

@@ -25,7 +25,7 @@ type EnqueuedAction = Reference | Assignment | Emission;
 /** The actions enqueued by the callback that is currently running. */
 let enqueued: EnqueuedAction[] = [];
 
-/** The less frequent actions, which use XState's own action creators. */
+/** The less frequently used actions are created with XState's own action creators. */
 const actionCreators = { cancel, raise, sendParent, sendTo, spawnChild, stopChild };
 
 const enqueue = Object.assign(

@@ -1,9 +1,9 @@
 /**
- * Selects the explored transitions that become rows of the generated tests. One row is selected for
- * each statechart element. For each statechart transition, one more is selected for each distinct
- * combination of emitted events, of changed context fields and of entered states. Rows with a
- * shorter path from the initial state are preferred. Rows that start from the same snapshot and
- * pending timers form one table.
+ * Selects the explored transitions that become test cases (table rows). One case is selected for
+ * each state, transition and guard outcome. For each statechart transition, one more is selected
+ * for each distinct combination of emitted events, changed context fields and entered states. Cases
+ * with a shorter path from the initial state are preferred. Cases that start from the same snapshot
+ * and pending timers form one table.
  * Rejected alternative: testing every path up to a maximum length, which produces too many
  * redundant cases.
  */

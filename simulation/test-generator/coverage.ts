@@ -30,7 +30,10 @@ export interface Coverage {
   readonly machine: string;
   readonly covered: readonly ChartElement[];
   readonly uncovered: readonly Uncovered[];
-  /** Stale keys of `unreachable`: their element is covered or does not exist. */
+  /**
+   * Outdated entries in the `unreachable` list: statechart elements that tests now cover, or that
+   * no longer exist.
+   */
   readonly needless: readonly string[];
   /** Number of states that the search expanded. */
   readonly moments: number;

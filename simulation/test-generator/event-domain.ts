@@ -2,8 +2,8 @@
  * Generates the events that the test generator sends to a machine in each state. For every event
  * type that the machine accepts, examples are built from the schema of the message or local event.
  * Field values are relative to the machine's current context, such as its own term, the next term
- * and the previous term. Each machine also has an event domain: a list of additional test inputs,
- * field values and events that are specific to that machine.
+ * and the previous term. Each machine can also specify its own test inputs, field values and events
+ * (its event domain).
  */
 import type { AnyStateMachine } from 'xstate';
 import { facts, messages } from '../../protocol/cluster/event.ts';
@@ -46,8 +46,8 @@ export interface EventDomain {
    */
   readonly starts: Readonly<Record<string, unknown>>;
   /**
-   * Candidate values for event fields, keyed by field name (`term`) or by event type and field name
-   * (`election.lean term`).
+   * Candidate values for event fields. A key is either a field name, such as `term`, or an event
+   * type followed by a space and a field name.
    */
   readonly values?: Readonly<Record<string, Values>>;
   /**
@@ -59,8 +59,8 @@ export interface EventDomain {
   readonly leaves?: readonly string[];
   /**
    * Event sequences that lead to states far from the initial state. Each sequence is sent to a
-   * machine started with the first input, and the search continues from the resulting state. The
-   * last event of each sequence always becomes a test row.
+   * machine started with the default input, and the search continues from the resulting state. A
+   * test case is always generated for the last event of each sequence.
    */
   readonly openings?: readonly (readonly Move[])[];
   /**
@@ -112,7 +112,7 @@ const numberOf = (context: Context, key: string): number => {
   const value = context[key];
   return typeof value === 'number' ? value : 1;
 };
-/** Returns the value, its successor and, if the value is positive, its predecessor. */
+/** Returns boundary values for a number `n`: `n`, `n + 1` and, if `n` is positive, `n - 1`. */
 const withNeighbours = (value: number): number[] =>
   value > 0 ? [value, value + 1, value - 1] : [value, value + 1];
 
@@ -158,8 +158,8 @@ export const createMoveGenerator = (
   domain: EventDomain,
 ): ((runState: RunState) => readonly Move[]) => {
   const { values = {}, events = [], leaves = [], stallsMs = [] } = domain;
-  // Skip XState's internal events, which come from the clock. A domain that needs one can list it
-  // in `events`.
+  // Skip XState's internal events, which timers generate. To test one explicitly, list it in the
+  // machine's `events` option.
   const types = machine.events.filter(
     (type) => !type.startsWith('xstate.') && !type.includes('*') && !leaves.includes(type),
   );
@@ -185,8 +185,8 @@ export const createMoveGenerator = (
             }),
           ),
         ),
-        // Count each hand-written example event as a separate variation, because each one targets a
-        // specific case.
+        // Give each hand-written example event its own label, so that each is treated as a distinct
+        // test case.
         ...(typeof events === 'function' ? events(context) : events).map(
           (event, k): EventMove => ({ type: 'receive', event, varies: [`example ${k}`] }),
         ),
@@ -198,8 +198,8 @@ export const createMoveGenerator = (
 };
 
 /**
- * Returns candidate values for the fields that match a reply to its request. The non-matching value
- * simulates a reply to another machine or to an outdated request.
+ * Returns candidate values for the fields that correlate a reply with its request. One value does
+ * not match, to simulate a reply to another machine or to an outdated request.
  */
 const replyAddressValues = (name: string, type: string, field: string): Values | undefined => {
   if (type === 'clock.due' && field === 'id') return [`${name}:stranger`];

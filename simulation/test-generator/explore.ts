@@ -25,8 +25,8 @@ export interface ExploredStep {
   readonly when: Move;
   readonly after: RunState;
   /**
-   * True for the last event of a hand-written sequence in `openings`. That event always becomes a
-   * test row.
+   * True for the last event of a hand-written event sequence (`openings`). A test case is always
+   * generated for that event.
    */
   readonly isEndOfOpening?: true;
 }

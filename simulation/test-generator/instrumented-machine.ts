@@ -59,8 +59,8 @@ export class InstrumentedMachine {
   readonly machine: AnyStateMachine;
   readonly transitions: readonly TransitionElement[];
   /**
-   * The name of every guard, made of its transition and its expression. Full coverage requires both
-   * outcomes of each guard.
+   * The name of every guard, which consists of its transition's name and its expression. Full
+   * coverage requires both outcomes of each guard.
    */
   readonly guards: readonly string[];
   /** The names of all transitions. */
@@ -178,7 +178,8 @@ export class InstrumentedMachine {
       this.#effects.push({ kind: 'disarm', id: actionParams.sendId ?? String(params) });
     } else if (type === 'xstate.raise') {
       const { id, delay, event } = actionParams;
-      // An event raised without a delay has already been processed within the step.
+      // Ignore an event that was raised without a delay, because the machine has already processed
+      // it in this step.
       if (delay !== undefined) this.#effects.push({ kind: 'arm', id, delayMs: delay, event });
     } else this.#effects.push({ kind: 'act', name: type });
   }

@@ -1,7 +1,7 @@
 /**
- * Runs a machine in virtual time, as a pure function from one run state to the next. A run state
- * holds the machine's snapshot and its pending timers: `after` delays and `clock.wake` requests.
- * The passage of time is an explicit move that advances the clock to the next timer.
+ * Runs a machine in virtual time, as a pure function from one state to the next. That state
+ * consists of the machine's snapshot and its pending timers (`after` delays and `clock.wake`
+ * requests). Time advances only through an explicit input, which moves the clock to the next timer.
  */
 import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
 import { canonicalText } from '../canonical-text.ts';
@@ -10,16 +10,16 @@ import { type Effect, InstrumentedMachine, type StepResult } from './instrumente
 export type MachineEvent = EventObject & Readonly<Record<string, unknown>>;
 
 /**
- * An input to a run: the machine receives an event (`receive`), the next timer fires (`wait`), or time
- * passes without firing timers (`stall`).
+ * One input to the machine under test: an event, the firing of the next timer, or a process stall
+ * during which time passes but no timer fires.
  */
 export type Move =
   | {
       readonly type: 'receive';
       readonly event: MachineEvent;
       /**
-       * The fields in which the event differs from the default example of its type, or the index of
-       * an explicit example.
+       * The fields in which the event differs from the default example of its type or, for a
+       * hand-written example event, its index.
        */
       readonly varies?: readonly string[];
     }
@@ -154,8 +154,8 @@ export const nextTimer = ({ timers }: Pick<RunState, 'timers'>): Timer | undefin
   timers.reduce<Timer | undefined>((a, b) => (a && a.atMs <= b.atMs ? a : b), undefined);
 
 /**
- * Serialises a snapshot and its pending timers for comparison. The key ignores the absolute time,
- * and the emitted events and coverage of the last transition.
+ * Serialises a snapshot and its pending timers as a comparison key. The key excludes the absolute
+ * time, the emitted events and the coverage data.
  */
 export const serialiseRunState = ({ snapshot, nowMs, timers, throws }: RunState): string => {
   const { timing: _, ...context } = snapshot.context as Record<string, unknown>;

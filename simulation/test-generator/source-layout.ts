@@ -83,7 +83,7 @@ const fillLines = (elements: Elements, indent: number): string[] => {
     const fitsOnLine = canAppend && !text.includes('\n') && extendedLine.length <= WIDTH;
     if (fitsOnLine) lines[lines.length - 1] = extendedLine;
     else lines.push(' '.repeat(indent) + text);
-    // A multi-line element does not share its last line with the next element.
+    // After an element that spans several lines, start the next element on a new line.
     canAppend = !text.includes('\n');
   }
   return lines;

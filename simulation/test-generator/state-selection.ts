@@ -15,8 +15,8 @@ import { type RunState, serialiseRunState } from './machine-run.ts';
  */
 const NEW_SHAPES_MAX = 8;
 /**
- * Maximum number of additional contexts to expand in each state that have the same structure as a
- * context already expanded.
+ * Maximum number of extra contexts to explore in each state, beyond the first context of each
+ * distinct structure.
  */
 const SAME_SHAPE_MAX = 4;
 
@@ -63,8 +63,8 @@ const NAME_CHARS_MAX = 24;
 const TIMESTAMP_FIELD_PATTERN = /(At|Ms)$/;
 
 /**
- * Reduces a value to its shape, which keeps the structure and drops the magnitudes. A number
- * becomes its sign, a timestamp becomes past, present or future, and an array keeps only its first
+ * Reduces a value to its structure, so that similar contexts compare equal. A number is replaced by
+ * its sign, a timestamp by whether it is in the past, present or future, and an array by its first
  * elements. Short strings are kept, because they are usually identifiers.
  */
 const computeShape = (value: unknown, nowMs: number, depth = 0): string => {

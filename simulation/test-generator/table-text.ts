@@ -1,7 +1,7 @@
 /**
- * Formats outcomes as human-readable table rows, such as `open; says motor.up; paid = 0`, where
- * `says` marks an emitted event. Tests compare rows as text; only the input name at the start of a
- * row is ever parsed.
+ * Formats transition outcomes as human-readable table rows. For example, `open; says motor.up; paid
+ * = 0` means that the machine enters `open`, emits `motor.up` and sets `paid` to 0. Tests compare
+ * rows as text, and parse only the input name at the start of each row.
  */
 import { digestOf } from '../../protocol/digest.ts';
 import type { Outcome } from './outcome.ts';

@@ -1,7 +1,7 @@
 /**
  * Renders and replays the tables of generated tests. A table identifies one machine state by the
- * sequence of moves (events, timer firings and stalls) that leads to it, and lists the outcome of
- * several alternative moves from that state. A test replays the table on the machine, renders it
+ * sequence of inputs (events, timer firings and process stalls) that leads to it, and lists the
+ * outcome of each alternative next input. A test replays the table on the machine, renders it
  * again, and expects identical text.
  */
 import type { AnyStateMachine } from 'xstate';
@@ -9,7 +9,7 @@ import { type MachineEvent, MachineRun, type Move, type RunState } from './machi
 import { computeOutcome, computeStartOutcome, statesOf } from './outcome.ts';
 import { formatGivenRow, formatOutcomeRow, formatStartRow, parseMoveNames } from './table-text.ts';
 
-/** The definitions of the names that the tables of a generated test use. */
+/** The machine inputs and events that a generated test refers to by name. */
 export interface Words {
   /** The machine inputs, by name. */
   readonly starts: Readonly<Record<string, unknown>>;
@@ -21,7 +21,7 @@ export interface Words {
 export interface Situation {
   /**
    * The name of the machine input, followed by the events and timer firings that lead to the state
-   * under test, for example `a node; timekeeper.synced; wait × 2`.
+   * under test. Items are separated by semicolons, and `wait × 2` fires the next two timers.
    */
   readonly given: string;
   /**
@@ -76,8 +76,8 @@ export interface TableRow {
 }
 
 /**
- * Renders a table. `started` holds the machine's input if the table describes the initial state,
- * and is undefined otherwise.
+ * Renders the table of expected outcomes for one state. `started` holds the machine's input if that
+ * state is the initial state, and is undefined otherwise.
  */
 export const renderTable = (
   before: RunState,

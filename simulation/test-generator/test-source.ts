@@ -12,7 +12,10 @@ export interface SourceOptions {
   /** The machine's export name, and the import path of the module that exports it. */
   readonly exported: string;
   readonly from: string;
-  /** The import path of the module that exports `retold`, usually `greenwave/generate`. */
+  /**
+   * The import path of the module that exports the test replay function (`retold`), usually
+   * `greenwave/generate`.
+   */
   readonly library: string;
   /** The command that generates the file. It is quoted in the file's header comment. */
   readonly by: string;
@@ -22,8 +25,8 @@ export interface SourceOptions {
 const isFirstOfItsType = ([name, { type }]: readonly [string, MachineEvent]) => name === type;
 
 /**
- * Expresses an event as a variation of the first event of its type. Returns the event unchanged if
- * it lacks a field of that first event.
+ * Rewrites an event as the first example event of its type plus the fields that differ. Returns the
+ * event unchanged if it lacks a field of that example.
  */
 const toVariation = (event: MachineEvent, base: MachineEvent | undefined): unknown => {
   if (!base || Object.keys(base).some((key) => event[key] === undefined)) return event;

@@ -18,8 +18,8 @@ const LOST_TIME_S = 4;
 /** Fraction of a permissive green that is usable after yielding to priority traffic. */
 const PERMISSIVE_FACTOR = 0.4;
 /**
- * Number of iterations for propagating flow from road to road. The flow that remains in the
- * district afterwards is negligible.
+ * Number of iterations used to propagate flow from road to road. After this many iterations, almost
+ * all of the flow has left the district.
  */
 const PROPAGATION_ROUNDS = 60;
 

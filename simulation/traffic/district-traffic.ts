@@ -51,13 +51,13 @@ export const stampTrafficLine = (line: TrafficLine, t: number): JournalLine => (
 });
 
 /**
- * Vehicle positions are written less often in heavy traffic: the interval grows by one second for
- * every multiple of this vehicle count.
+ * Vehicle positions are written less often in heavy traffic. The interval grows by one second each
+ * time the number of vehicles grows by this amount.
  */
 const VEHICLES_PER_INTERVAL_STEP = 1000;
 /**
- * Longest gap between two calls of `advanceTo` that is simulated. A longer gap, for example after a
- * system suspend, is skipped.
+ * The longest gap between two calls to `advanceTo` for which traffic is still simulated. Longer
+ * gaps, for example after a system suspend, are skipped.
  */
 const GAP_MAX_MS = 10_000;
 

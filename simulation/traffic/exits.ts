@@ -46,8 +46,8 @@ export const createExitFinder = ({
             found && alignment(found) >= alignment(candidate) ? found : candidate,
           undefined,
         );
-    // A link that lists the signal group is preferred even if the street bends. A link without
-    // `fromGroups` must match the direction of the turn.
+    // Prefer a link whose `fromGroups` includes the signal group, even if the street bends. A link
+    // without `fromGroups` is used only if it points in the direction of the turn.
     const linksForGroup = outgoing.filter(({ link }) => link.fromGroups?.includes(group));
     const unrestrictedLinks = outgoing.filter(({ link }) => link.fromGroups === undefined);
     const match =

@@ -1,7 +1,7 @@
 /**
- * Computes the bars of a signal timing diagram (strips): the lamp states that a set of signal
- * groups showed over a period, or the states that the plan prescribes. Planned strips use the same
- * timing calculation as the nodes. All times are on the clock of the journal's timestamps.
+ * Computes the bars of a signal timing diagram. A bar shows either the actual lamp states of a set
+ * of signal groups over a period, or the states that the plan prescribes. Planned bars use the same
+ * timing calculation as the nodes. All times use the same clock as the journal's timestamps.
  */
 import {
   changeMs,
@@ -44,8 +44,8 @@ const mostPermissive = (lamps: readonly (Lamp | undefined)[]): Lamp | undefined 
   MOST_PERMISSIVE_FIRST.find((lamp) => lamps.includes(lamp));
 
 /**
- * Builds the timeline of the lamp states that were actually shown, from changes in chronological
- * order.
+ * Builds the sequence of lamp states that were actually shown, from a chronological list of lamp
+ * changes.
  */
 export const buildShownStrip = (
   changes: readonly LampChange[],
@@ -62,12 +62,12 @@ export const buildShownStrip = (
 
 export interface Timetable {
   readonly plan: Plan;
-  /** The offset of cluster time from the journal's timestamps (cluster time minus journal time). */
+  /** Cluster time minus the time used in the journal's timestamps. */
   readonly aheadMs: number;
 }
 
 /**
- * Builds the timeline of the lamp states that the plan prescribes. Returns an empty timeline if the
+ * Computes the sequence of lamp states that the plan prescribes. Returns an empty sequence if the
  * plan does not include the intersection.
  */
 export const buildPlannedStrip = (
@@ -168,7 +168,7 @@ const mergeIntervals = (intervals: readonly LampInterval[]): LampInterval[] => {
   return result;
 };
 
-/** Returns the periods of protected or permissive green in a timeline of lamp states. */
+/** Returns the periods of protected or permissive green in a sequence of lamp states. */
 export const findGreenPeriods = (strip: readonly LampInterval[]): TimeRange[] => {
   const greens = strip.filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
   return mergeIntervals(greens.map((interval) => ({ ...interval, lamp: 'green' as const }))).map(

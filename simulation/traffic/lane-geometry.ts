@@ -41,8 +41,8 @@ const DIRECTIONS: Record<string, TurnDirection> = {
 };
 
 /**
- * Returns the movements on one approach. If a signal group has several approaches, its movements
- * are assigned to them by origin street.
+ * Returns the movements on one approach. If a signal group controls several approaches, each
+ * movement is assigned to the approach of the street that it comes from.
  */
 export const findMovements = (towards: Vector, byGroup: readonly GroupMovements[]): Movement[] =>
   byGroup.flatMap(({ group, approaches }): Movement[] => {

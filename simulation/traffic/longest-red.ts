@@ -23,8 +23,8 @@ interface Wait {
   readonly signalKey: string;
   readonly sinceS: number;
   /**
-   * Number of green intervals that the signal group had shown when the road user last waited there
-   * at a red light.
+   * The signal group's count of green intervals at the time when the road user last waited at its
+   * red light.
    */
   readonly greens: number;
   readonly reds: number;
@@ -35,7 +35,7 @@ interface Signal {
   readonly group: string;
   readonly isGreen: boolean;
   readonly greens: number;
-  /** How long at least one road user has been waiting during the current red interval. */
+  /** The time during the current red interval for which at least one road user has been waiting. */
   readonly waitedS: number;
 }
 
@@ -55,8 +55,8 @@ export class RedWaitTracker {
   longestInLineAt = '';
 
   /**
-   * Records one simulation step, given the lamp states during the step and the road users near a
-   * signal after it.
+   * Records one simulation step, given the lamp states during the step and the road users who are
+   * near a signal at its end.
    */
   observe(
     roadUsers: readonly RoadUser[],

@@ -9,14 +9,14 @@ const STEP_S = STEP_MS / 1000;
 
 interface Loop {
   readonly loop: string;
-  /** Start and end of the loop, measured from the start of the road. */
+  /** The start and end positions of the loop detector, measured from the start of the road. */
   readonly fromM: number;
   readonly toM: number;
 }
 
 /**
- * The vehicles in the loop's lane after a step, and the vehicles that crossed the stop line during
- * that step.
+ * The vehicles in the loop detector's lane after a simulation step, and the vehicles that crossed
+ * the stop line during that step.
  */
 interface LaneStep {
   readonly vehicles: readonly Vehicle[];
@@ -27,7 +27,10 @@ interface LaneStep {
 }
 
 export class LoopEdges {
-  /** The vehicles on each loop, with the time at which each will clear the loop, if known. */
+  /**
+   * The vehicles on each loop detector, with the time at which each vehicle will leave the
+   * detector, if known.
+   */
   readonly #occupants = new Map<string, Map<number, number | undefined>>();
 
   /** Returns the detector's on and off edges during one step, in chronological order. */

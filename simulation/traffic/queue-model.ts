@@ -68,8 +68,8 @@ export class QueueModel {
   readonly #entrances = new Entrances();
   readonly #delays = new DelayTracker();
   /**
-   * The turn that each waiting vehicle will take on its next road. The turn is sampled only once,
-   * however long the vehicle waits for space.
+   * The turn that each waiting vehicle will take at the end of its next road. The turn is chosen
+   * only once, regardless of how long the vehicle waits to enter that road.
    */
   readonly #plannedTurns = new Map<Vehicle, TurnChoice | undefined>();
   #nowMs: number;
@@ -187,8 +187,8 @@ export class QueueModel {
   }
 
   /**
-   * Chooses the vehicle's lane on the next road, with the turn at its end. Returns undefined if no
-   * lane has space.
+   * Chooses the vehicle's lane on the next road, and the turn that it will take at the end of that
+   * lane. Returns undefined if no lane has space.
    */
   #chooseNextLane(vehicle: Vehicle, road: Road): LaneChoice | undefined {
     if (!this.#plannedTurns.has(vehicle))

@@ -30,7 +30,7 @@ const STEP_S = STEP_MS / 1000;
 export class QueueSensors {
   readonly #model: QueueModel;
   readonly #sensing: Sensing;
-  /** The simulation time at which a vehicle last left each loop. */
+  /** The simulation time at which a vehicle last left each loop detector. */
   readonly #lastDepartureMs = new Map<string, number>();
   readonly #startMs: number;
   readonly #edges = new LoopEdges();

@@ -202,8 +202,8 @@ const addLane = (
 const ZERO_VECTOR: Vector = { x: 0, y: 0 };
 
 /**
- * Adds lanes without turns to a road that leaves the district, or that ends at an intersection with
- * no signal group for it.
+ * Adds lanes that allow no turns. Used for a road that leaves the district, or that ends at an
+ * intersection where no signal group controls it.
  */
 const addPlainLanes = (road: RoadDraft, count: number, lanes: Lane[]): void => {
   for (let k = 0; k < count; k += 1) {

@@ -30,8 +30,8 @@ interface Signal {
 /** The traffic that has priority over a turn. */
 interface Priority {
   /**
-   * The conflicting movements to yield to during a permissive green, or if the district file lists
-   * no movements.
+   * The conflicting movements that a vehicle must yield to. They apply during a permissive green,
+   * and during any green if the district file lists no movements.
    */
   readonly priorityTurns: readonly Turn[];
   /** The conflicting movements to yield to while the signal is flashing or dark. */
@@ -54,7 +54,7 @@ export class StopLine {
   #nextAllWayCrossingMs = Number.NEGATIVE_INFINITY;
 
   constructor(intersection: Intersection, lanes: readonly Lane[], queueOf: (lane: Lane) => Queue) {
-    // All lamps are red until the first report.
+    // All lamps are treated as red until the first lamp state is reported.
     this.#signals = new Map(
       intersection.groups.map((group) => [
         group.id,
@@ -167,8 +167,8 @@ export class StopLine {
   }
 
   /**
-   * Returns the latest permitted crossing time in this step. A green may end at any time, but is
-   * always followed by a full amber.
+   * Returns the latest time in this simulation step at which a vehicle may cross. The green may end
+   * at any moment, but a full amber interval always follows it.
    */
   #latestCrossingMs({ lamp, sinceMs, group }: Signal, nowMs: number): number {
     const stepMs = nowMs + STEP_MS;
@@ -189,8 +189,8 @@ export class StopLine {
   }
 
   /**
-   * Returns the time at which the last priority vehicle crossed, which may be later in the current
-   * step.
+   * Returns the time at which the last vehicle with priority crossed its stop line. That time may
+   * lie later within the current simulation step.
    */
   #lastCrossingMs(turns: readonly Turn[]): number {
     return Math.max(
@@ -268,8 +268,8 @@ const computePriorities = (
 };
 
 /**
- * True if `turn` must yield to `other` as oncoming traffic. Applies to left turns and U-turns if
- * the district file lists no movements.
+ * True if `other` is oncoming traffic to which `turn` must yield. This default rule applies to left
+ * turns and U-turns when the district file lists no movements.
  */
 const isOncoming = (turn: Turn, other: Turn): boolean => {
   if (!turn.isGuessed || turn.direction === 's' || turn.direction === 'r') return false;

@@ -37,7 +37,7 @@ export interface Vehicle {
   speedMps: number;
   /** The vehicle's accumulated delay, including the time it waited to enter the district. */
   delayS: number;
-  /** Number of the last step in which the vehicle moved or entered a lane. */
+  /** The number of the last simulation step in which the vehicle moved or entered a lane. */
   step: number;
 }
 
@@ -56,8 +56,8 @@ export interface Queue {
   /** Time at which the most recent vehicle crossed the lane's stop line. */
   passedMs: number;
   /**
-   * If a vehicle crossed the stop line during this step, its position at the start of the step.
-   * Otherwise undefined.
+   * The position, at the start of this simulation step, of the vehicle that crossed the stop line
+   * during the step. Undefined if no vehicle crossed.
    */
   passedM: number | undefined;
   /** True if the first vehicle is waiting because the road ahead has no space. */

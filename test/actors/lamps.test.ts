@@ -27,7 +27,8 @@ test('a node sends no lamp commands until it has checked that no other node uses
   expect(readyMs(first)[0]).toBeGreaterThanOrEqual(listensMs);
   expect(shownMs[0]).toBeGreaterThan(listensMs);
   first.node.kill();
-  // A driver that disconnects before the duplicate id check ends is not reported as ready.
+  // If the lamp driver disconnects while the node is still checking for a duplicate of its id, the
+  // node does not report the driver as ready.
   const another = await open(true);
   await town.advance(20_000);
   expect(readyMs(another)).toEqual([]);

@@ -36,8 +36,8 @@ const roughly = (random: Random, ms: number) => {
 };
 
 /**
- * Generates the timelines of a faulty stage controller: stages in random order, phases of random
- * length and some invalid lamp states.
+ * Generates lamp sequences such as a faulty stage controller might send: stages in random order,
+ * random durations and some invalid lamp states.
  */
 const randomTimelines = (
   random: Random,
@@ -82,8 +82,8 @@ interface Tally {
   sleeps: number;
   lamps: Set<Lamp>;
   /**
-   * Times at which the driver was suspended. At a shared intersection, the driver skips amber after
-   * a suspension.
+   * Times at which the lamp driver was suspended. When it resumes at a shared intersection, it ends
+   * a green without showing amber.
    */
   slept: number[];
 }

@@ -15,7 +15,10 @@ const LAMPS: readonly Lamp[] = [
   ...(['amber', 'flashingAmber', 'flashingRed', 'dark'] as const),
 ];
 
-/** `x` marks a forbidden pair. Rows are states of group a, columns of group b, in `LAMPS` order. */
+/**
+ * `x` marks a forbidden pair of lamp states. Rows are the states of signal group `a` and columns
+ * are those of signal group `b`, both in the order of `LAMPS`.
+ */
 const TABLES: Record<string, readonly string[]> = {
   'that conflict': [
     '. . . . . . . .',

@@ -26,7 +26,10 @@ const group = (id: string, flash: 'red' | 'amber'): Group => ({
   flash,
 });
 
-/** The test intersection. Its start-up red lasts 5 s, the sum of amber and red clearance. */
+/**
+ * The test intersection. Its start-up all-red lasts 5 s, which is the sum of its amber and red
+ * clearance times.
+ */
 export const crossing = (): Intersection => ({
   id: 'crossing',
   node: 'n1',
@@ -50,7 +53,10 @@ export const crossing = (): Intersection => ({
   ],
 });
 
-/** The test intersection as a shared intersection: a second node serves east. */
+/**
+ * A variant of the test intersection that two nodes share. The second node controls the east
+ * approach.
+ */
 export const sharedCrossing = (): Intersection => {
   const { node: _, ...rest } = crossing();
   return { ...rest, nodes: { north: 'n1', south: 'n1', left: 'n1', east: 'n2' } };
@@ -67,8 +73,8 @@ export const timeline = (short: CompactTimeline): Timeline =>
   );
 
 /**
- * Builds a lamp timeline for each of `groups`. A signal group that has no entry in `shorts` stays
- * red until the longest timeline ends.
+ * Builds a timed list of lamp states for each signal group in `groups`. A signal group without an
+ * entry in `shorts` stays red until the longest list ends.
  */
 export const timelines = (
   shorts: Record<string, CompactTimeline>,
@@ -87,15 +93,15 @@ export interface DriverFixtureOptions {
   readonly intersection?: Intersection;
   readonly latch?: Latch;
   readonly clock?: VirtualClock;
-  /** Returns the time that the hardware takes for each lamp change. Default: 0. */
+  /** Returns how long the hardware takes to switch the lamps, in milliseconds. Default: 0. */
   readonly switchMs?: () => number;
   /** Factory for the driver under test. Default: the real `createDriver`. */
   readonly create?: typeof createDriver;
 }
 
 /**
- * An interval in which `lamps` are known to have been lit: from the end of one bulb change to the
- * start of the next.
+ * An interval during which `lamps` were certainly lit. It runs from the end of one switching
+ * operation to the start of the next.
  */
 export interface LitInterval {
   readonly lamps: Lamps;

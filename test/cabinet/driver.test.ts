@@ -13,7 +13,7 @@ import {
 /** A green from 6 s to 16 s, followed by amber and red clearance. */
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
-/** Signal groups that n1 serves at the shared intersection. */
+/** The signal groups that node n1 controls at the shared intersection. */
 const n1 = ['north', 'south', 'left'];
 
 describe('without commands', () => {
@@ -300,8 +300,8 @@ describe('the driver’s built-in safety checker', () => {
     const inconsistent = {
       ...rest,
       /**
-       * The first two reads, by the fixture's and the driver's safety checkers, return all
-       * conflicts. Later reads return an empty list.
+       * Returns all conflicts on the first two reads, which are made by the safety checkers of the
+       * fixture and of the lamp driver. Returns an empty list on later reads.
        */
       get conflicts() {
         reads += 1;

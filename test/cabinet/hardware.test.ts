@@ -59,7 +59,7 @@ const kinds: [string, (intersection: Intersection) => Hardware][] = [
 
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 60];
 
-/** Starts a driver on `hardware` and schedules one green for north. */
+/** Starts a lamp driver on `hardware` and schedules one green for the signal group `north`. */
 const runGreen = (hardware: Hardware) => {
   const intersection = crossing();
   const clock = new VirtualClock();
@@ -142,7 +142,7 @@ describe('during a lamp change, relays', () => {
         for (const [group, bulbs] of Object.entries(hardware.sense())) {
           const [was, next] = [from[group] ?? [], to[group] ?? []];
           for (const bulb of bulbs) expect([...was, ...next]).toContain(bulb);
-          // Green never directly follows amber.
+          // A change from amber directly to green is invalid, so it is exempt from this check.
           const isValidChange = !(
             was.includes('amber') &&
             !was.includes('red') &&

@@ -37,7 +37,9 @@ test.each([
   expect(Object.values(hardware.sense())).toEqual(groups.map(() => ['red']));
 });
 
-/** Creates hardware whose bulb read-back is altered by `change`. */
+/**
+ * Creates fake hardware that passes its sensed bulb states through `change` before reporting them.
+ */
 const faulty = (change: (shining: Bulbs) => Bulbs): Hardware => {
   const good = memoryHardware(withWalk);
   return { light: good.light, sense: () => change(good.sense()) };

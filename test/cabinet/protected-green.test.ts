@@ -1,6 +1,6 @@
 /**
  * Tests how the lamp driver handles a protected turn that becomes permissive when oncoming traffic
- * gets green. Nodes of earlier releases send such sequences without an amber in between.
+ * gets green. Nodes from earlier software releases request this change without an amber in between.
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -8,8 +8,8 @@ import type { Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { type CompactTimeline, crossing, setUpDriver, timelines } from './crossing.ts';
 
 /**
- * North and the protected left turn are green from 6 s to 16 s. Then south also turns green, and
- * the left turn yields to it.
+ * The north approach and the protected left turn are green from 6 s to 16 s. Then the south
+ * approach also turns green, and the left turn must yield to it.
  */
 const turn = (untilS: number): Record<string, CompactTimeline> => ({
   north: ['red', 6, 'green', untilS, 'amber', untilS + 3, 'red', untilS + 8],
@@ -131,7 +131,8 @@ test('a node that is unaware of the inserted amber still serves every group over
   expect(refusals.filter((one) => one !== undefined)).toEqual([]);
   for (const group of ['north', 'south', 'left', 'east']) {
     expect(history(group)).not.toContain('flashing');
-    // If every stage is barely longer than its minimum, a green may occasionally be skipped.
+    // The expected number of greens is conservative: when every stage is barely longer than its
+    // minimum green, a green may occasionally be skipped.
     expect(history(group).match(/green(Permissive)? /g)?.length).toBeGreaterThan(12);
   }
 });

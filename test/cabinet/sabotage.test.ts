@@ -16,8 +16,8 @@ import { type CompactTimeline, setUpDriver } from './crossing.ts';
 import { litIntervals, shortest } from './lit-intervals.ts';
 
 /**
- * Number of timer and bulb operations for which every combination of slow and fast is tried. Later
- * operations repeat the same pattern.
+ * Each timer and bulb operation is either slow or fast. The test tries every combination for this
+ * many operations, and repeats the pattern for later operations.
  */
 const CHOICES = 9;
 const SLOW_MS = 240;
@@ -25,8 +25,8 @@ const SLOW_MS = 240;
 type Create = typeof Drivers.createDriver;
 
 /**
- * Runs one combination of slow and fast operations. Returns the first safety violation, or
- * undefined if there is none.
+ * Runs the lamp driver with one combination of slow and fast timer and bulb operations. Returns the
+ * first safety violation, or undefined if there is none.
  */
 const findViolation = (create: Create, choices: number): string | undefined => {
   let made = 0;

@@ -225,7 +225,7 @@ test('a host suspension disconnects all clients and discards their pending lines
   const before = connectClient(address);
   before.send(enter);
   await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
-  // The line stays in the socket buffer, because the driver has not read it yet.
+  // This command is still unread in the socket buffer when the lamp driver detects the suspension.
   before.send(sequence(['east']));
   cabinet.handleSuspension(60_000);
   await vi.waitFor(() => expect(before.socket.closed).toBe(true));

@@ -79,8 +79,9 @@ test('at a shared intersection, a green that was lit late still ends with its ri
 });
 
 /**
- * Creates a clock that counts calls of `now` during lamp changes. On a real host, `now` may detect
- * a suspension and change the lamps, while `read` has no side effects.
+ * Creates a clock that counts the calls to `now` made during lamp changes. On a real host, `now`
+ * may detect that the host was suspended and change the lamps in response, whereas `read` has no
+ * side effects.
  */
 const createCountingClock = () => {
   const clock = Object.assign(new VirtualClock(), { isChanging: false, checks: 0 });

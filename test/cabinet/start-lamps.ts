@@ -70,8 +70,8 @@ export const startLamps = ({
 const BATCH = 100;
 
 /**
- * Makes the lamp driver print `lines` lines of output by sending that many registrations for an
- * unknown node. Resolves when the driver has responded to all of them.
+ * Makes the lamp driver print the given number of lines, by sending one registration request for an
+ * unknown node per line. Resolves when the driver has responded to all requests.
  */
 export const send = (path: string, lines: number, node = 'x'.repeat(64)): Promise<void> =>
   vi.waitFor(

@@ -11,7 +11,10 @@ import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 const host = ({ grainMs = 10, aheadMs = 5_000 } = {}) => {
   const clock = new VirtualClock();
   let sleptMs = aheadMs;
-  /** Delay between the two clock readings of a check. */
+  /**
+   * Simulated stall between reading the monotonic clock and reading the uptime during a suspension
+   * check.
+   */
   let heldMs = 0;
   const reported: number[] = [];
   const uptimeMs = () => {

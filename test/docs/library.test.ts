@@ -15,7 +15,10 @@ const projectSources = readdirSync(join(ROOT, 'examples/project'))
   .map((file) => readFileSync(join(ROOT, 'examples/project', file), 'utf8'));
 const testedSources = [...libraryExamples.map(({ source }) => source), ...projectSources];
 
-/** Excludes compiled-machines.md, whose example is covered by the stepper's tests. */
+/**
+ * Excludes compiled-machines.md, whose example is covered by the tests in
+ * `test/simulation/stepper`.
+ */
 const pages = readdirSync(join(ROOT, 'docs'))
   .filter((file) => file.endsWith('.md') && file !== 'compiled-machines.md')
   .map((file) => `docs/${file}`);

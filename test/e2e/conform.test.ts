@@ -34,7 +34,7 @@ const relaxedTiming = {
   electionTimeoutMs: 8_000,
   rightHorizonMs: 49_000,
 };
-/** A timeout that is long enough for a busy host. */
+/** A timeout that is long enough even on a heavily loaded test host. */
 const WAIT_MS = 100_000;
 
 /** Returns an unused TCP port. */

@@ -23,8 +23,8 @@ const commandsOf = (page: string): string[] =>
   );
 const nameOf = (commandLine: string): string => commandLine.split(' ')[0] ?? '';
 /**
- * The distinct commands, with `preempt` after `priority`, because `priority` has no effect during a
- * preemption.
+ * The documented commands without duplicates. They are sorted so that `priority` runs before
+ * `preempt`, because a priority call has no effect during a preemption.
  */
 const commands = [...new Set(['README.md', 'docs/traffic-control.md'].flatMap(commandsOf))].sort(
   (one, other) => nameOf(other).localeCompare(nameOf(one)),

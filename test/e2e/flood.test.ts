@@ -19,8 +19,8 @@ const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());
 
 /**
- * Packets or connections per second. The connection rate is the most that the flooder can reach on
- * one core.
+ * Flood rates, in packets or connections per second. The connection rate is the highest that the
+ * flooding process can reach on one core.
  */
 const RATES = { datagrams: 20_000, connections: 500 };
 const SECONDS = 10;
@@ -102,8 +102,8 @@ describe.skipIf(process.platform !== 'linux').each([
     expect(tcpPorts).toHaveLength(3);
   }, 60_000);
 
-  // Retry once, because a host pause of half a second makes a node unresponsive even without a
-  // flood. A failure that the flood causes will recur.
+  // Retry once, because a half-second stall of the test host makes a node unresponsive even without
+  // a flood. A failure caused by the flood would occur again.
   test.each(['datagrams', 'connections'] as const)(
     'suspect no peer, hold no election, and change all lamps on time while flooded with %s',
     { retry: 1, timeout: 120_000 },

@@ -32,7 +32,7 @@ const computeIntervalStats = ({ lines, by, peers }: Beats) =>
 
 /**
  * Prints the heartbeat intervals, and asserts that they are as regular as those of the undisturbed
- * control group `others` in the same period. A busy host delays both groups equally.
+ * nodes (`others`) in the same period. A busy host delays both sets of nodes equally.
  */
 export const expectBeats = (beats: Beats, others: Beats): void => {
   const [figures, usual] = [computeIntervalStats(beats), computeIntervalStats(others)];

@@ -1,8 +1,8 @@
 /**
- * Tests that blocked output does not delay lamp changes. For ten minutes, a lamp driver's output is
- * in turn paused, closed and full. A second driver with unobstructed output receives the same
- * commands at the same time and serves as the baseline, because a busy host delays both equally.
- * Set HELD_OUTPUT_S for a shorter run.
+ * Tests that blocked log output does not delay lamp changes. Over ten minutes, a lamp driver's
+ * output is first paused, then closed, then full. A second driver with working output receives the
+ * same commands at the same time. It serves as the baseline, because a busy host delays both
+ * drivers equally. Set HELD_OUTPUT_S for a shorter run.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { SOON, send, startLamps } from '../cabinet/start-lamps.ts';
 
 const SECONDS = Number(process.env['HELD_OUTPUT_S'] ?? 600);
-/** Duration of each kind of output fault. */
+/** How long each fault of the lamp driver's output (paused, closed or full) lasts. */
 const TURN_MS = 15_000;
 /** The lamp states of one cycle, with their start offsets in milliseconds. */
 const CYCLE = [
@@ -98,7 +98,7 @@ const connectAsNode = async (path: string) => {
   return { seen, command };
 };
 
-/** Returns a lamp timeline of repeated signal cycles that starts at `fromMs`. */
+/** Returns a timed list of lamp states for several signal cycles, starting at `fromMs`. */
 const cyclesFrom = (fromMs: number): Timeline => {
   const steps: Timeline = [{ lamp: 'red', untilMs: fromMs }];
   for (let startMs = fromMs; steps.length < 3 * CYCLES; startMs += CYCLE_MS) {
@@ -109,7 +109,9 @@ const cyclesFrom = (fromMs: number): Timeline => {
   return steps;
 };
 
-/** Returns the lateness of each lamp change that was scheduled between `fromMs` and `untilMs`. */
+/**
+ * Returns how late each lamp change was, for the changes scheduled between `fromMs` and `untilMs`.
+ */
 const latenessOf = (seen: readonly ObservedLamp[], fromMs: number, untilMs: number): number[] => {
   const late: number[] = [];
   for (let startMs = fromMs; startMs < untilMs; startMs += CYCLE_MS) {

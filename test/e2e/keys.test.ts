@@ -110,7 +110,7 @@ describe('an unauthorised peer', () => {
     last.signal('SIGKILL');
     const others = nodes().filter((node) => node !== last);
     for (const node of others) await node.fact('membership.left', ({ peer }) => peer === 'n3');
-    // Restart n2, so that one node has no record of the original messages.
+    // Restart n2, so that one node has never seen the messages that are about to be replayed.
     const previousN2 = run.nodes.get('n2') as Process;
     previousN2.signal('SIGTERM');
     await previousN2.ended();
@@ -212,7 +212,7 @@ test('keys are rotated while the nodes are running, and no node leaves the clust
   }
 }, 60_000);
 
-/** Returns a secret in each encoding in which it could leak. */
+/** Returns a secret in every encoding in which it could appear in the output. */
 const encodingsOf = (secret: string): Buffer[] => {
   const bytes = Buffer.from(secret, 'base64url');
   const base64 = bytes.toString('base64').replace(/=+$/, '');
@@ -262,7 +262,7 @@ test('a key appears only in its key file, and not in any journal, error, store, 
     secrets.flatMap(encodingsOf).some((encoding) => content.includes(encoding)),
   );
   expect(found.map(([location]) => location)).toEqual([]);
-  // Confirm that the search detects a planted secret.
+  // Confirm that the search for leaked secrets finds one that was inserted on purpose.
   const [secret = ''] = secrets;
   const planted = Buffer.concat([Buffer.from('x'), Buffer.from(secret, 'base64url')]);
   expect(encodingsOf(secret).some((encoding) => planted.includes(encoding))).toBe(true);

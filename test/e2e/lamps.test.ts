@@ -70,7 +70,7 @@ test('a latch cannot be cleared while the fault is present, but can be cleared a
     refused: `the fault is still present: ${REASON}`,
   });
   set('north/green', false);
-  // Retry, because a bulb fault stays active for one full flash period after it was last detected.
+  // Retry, because a bulb fault stays active for one full flash cycle after it was last detected.
   const cleared = await vi.waitFor(async () => {
     const attempt = clear();
     expect(await attempt.ended()).toBe(0);
@@ -149,7 +149,8 @@ test('a node with --lamps own waits for its intersection’s driver instead of s
   const { file, drive } = start();
   const node = sandbox.start('node', file, 'n1', '--lamps', 'own', '--json');
   await node.fact('lamps.lost');
-  // This driver would fail to start if the node had started its own driver on the same socket.
+  // Starting a lamp driver here proves that the node did not start one itself, because the socket
+  // would then be in use.
   const driver = drive();
   await node.fact('lamps.ready');
   expect(driver.code).toBeUndefined();

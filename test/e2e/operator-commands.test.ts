@@ -69,8 +69,8 @@ describe('greenwave preempt', () => {
     const { code, json } = await greenwave('preempt', '--route', stops, run.file, '--json');
     expect(code).toBe(0);
     const { calls } = json();
-    // Each link is 300 m long and is travelled at 14 m/s. A preemption call starts before the
-    // vehicle arrives, by twice the sum of minimum green, amber and red clearance.
+    // Each link is 300 m long, and the vehicle travels at 14 m/s. Each preemption call starts
+    // before the vehicle arrives, with a lead time of 2 × (minimum green + amber + red clearance).
     expect(calls.map((call: { arrivalS: number }) => Math.round(call.arrivalS))).toEqual([
       0, 21, 43,
     ]);

@@ -67,7 +67,7 @@ test('unread output is bounded and delays no timer, and the number of dropped li
     )
     .toBe('last');
   const missing = received.find(({ message }) => message.includes('were dropped'));
-  // The first lines triggered by SIGUSR2 may also have been dropped.
+  // The dropped lines may include the first few that the process printed in response to SIGUSR2.
   const printed = received.at(-1)?.t ?? 0;
   expect(missing?.message).toBe(
     `${printed - (received.length - 1)} lines of this journal were dropped: the reader was too slow`,

@@ -32,7 +32,7 @@ export const processesWith = (text: string): string[] =>
     try {
       return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(text);
     } catch {
-      return false; // The process has just exited.
+      return false; // The process exited after /proc was listed.
     }
   });
 
@@ -121,8 +121,8 @@ export class Process {
   }
 
   /**
-   * Waits for the first local event (`fact`) of the given type, at or after line `from`, that
-   * satisfies the predicate.
+   * Waits for the first local event of the given type that satisfies the predicate. The search
+   * starts at journal line `from`.
    */
   fact<K extends Fact['type']>(
     type: K,
@@ -172,7 +172,7 @@ export class Sandbox {
   }
 
   launch(args: readonly string[], options: LaunchOptions = {}): Process {
-    // Event logs, latches and crash reports are stored under XDG_STATE_HOME by default.
+    // By default, event logs, latched faults and crash reports are stored under XDG_STATE_HOME.
     const env = { XDG_STATE_HOME: this.path('state'), ...options.env };
     const process = new Process(args, this.folder, { ...options, env });
     this.#processes.push(process);
@@ -202,7 +202,8 @@ export class Sandbox {
         await process.ended(20_000).catch(() => process.signal('SIGKILL'));
       }),
     );
-    // Retry, because an I/O process may still be flushing the output of its parent.
+    // Retry the deletion, because a helper process for I/O may still be writing its parent's output
+    // to disk.
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -1,7 +1,8 @@
 /**
  * Preload module for `node --import` that makes a process fail with an uncaught error, as a bug
- * would. The URL query selects the kind of error (`how`: `throw` or `reject`), the time (`afterMs`
- * after the text `at` is printed), and the process (one that has the argument `in`).
+ * would. It takes its options from the URL query. `how` is `throw` or `reject`. The error occurs
+ * `afterMs` after the process prints the text `at`. Only a process whose command line contains the
+ * argument `in` fails.
  */
 import { Socket } from 'node:net';
 

@@ -23,7 +23,7 @@ import { discoveryPort, type Process, Sandbox } from './processes.ts';
 const program = join(ROOT, 'dist/bin/greenwave.js');
 const filter = fileURLToPath(new URL('./system-call-filter.py', import.meta.url));
 
-/** Parses the settings of a unit file. Each key occurs only once. */
+/** Parses the settings of a systemd unit file, assuming that each key occurs only once. */
 const unit = (name: string): ReadonlyMap<string, string> => {
   const text = readFileSync(join(ROOT, `systemd/greenwave-${name}@.service`), 'utf8');
   return new Map(
@@ -96,14 +96,14 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
     });
     afterEach(() => sandbox.clear());
 
-    /** Runs a unit's `ExecStart` command with this test's directories. */
+    /** Runs the `ExecStart` command of a systemd unit, substituting this test's directories. */
     const launch = (
       settings: ReadonlyMap<string, string>,
       values: Record<string, string>,
       ...more: readonly string[]
     ) => {
       const allowed = splitSetting(settings, 'SystemCallFilter');
-      // If the unit has no filter, allow every system call.
+      // If the systemd unit has no system call filter, allow every system call.
       const calls = (allowed.length > 0 ? allowed : [...groups.keys()]).flatMap(callsIn);
       const families = splitSetting(settings, 'RestrictAddressFamilies').join();
       const [, ...args] = splitSetting(settings, 'ExecStart').map((token) =>
@@ -199,8 +199,8 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
           ' greenwave clear x1 /etc/greenwave',
           ` "$0" "$1" clear crossing ${sandbox.folder}`,
         );
-      // Retry, because the lamp driver refuses to clear the fault for one flash period after the
-      // repair.
+      // Retry, because the lamp driver refuses to clear a fault until one flash cycle has passed
+      // since the repair.
       await vi.waitFor(() => {
         const args = ['-c', command, process.execPath, program];
         const output = execFileSync('sh', args, { cwd: sandbox.folder, encoding: 'utf8' });

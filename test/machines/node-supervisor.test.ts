@@ -30,8 +30,7 @@ const input: NodeInput = {
 };
 
 /**
- * A stub effect actor that does nothing, except throw when it receives an event crafted to make it
- * fail.
+ * A stub I/O actor that ignores all events, except for one special test event that makes it throw.
  */
 const stubEffect = fromCallback<BusEvent>(({ receive }) => {
   receive((event) => {

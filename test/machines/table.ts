@@ -20,19 +20,25 @@ export interface Row<M extends AnyStateMachine> {
   readonly context?: object;
 }
 
-/** Runs one step, and returns the events that the machine emits. */
+/** Sends one event or advances time, and returns the events that the machine emits. */
 export const runStep = <M extends AnyStateMachine>(
   runner: MachineRunner<M>,
   step: Step<M>,
 ): Emitted[] => (typeof step === 'number' ? runner.pass(step) : runner.send(step));
 
-/** Runs several steps, and returns the events that the machine emits in the last step. */
+/**
+ * Applies several inputs (events or time advances), and returns the events that the machine emits
+ * in response to the last one.
+ */
 export const runSteps = <M extends AnyStateMachine>(
   runner: MachineRunner<M>,
   steps: readonly Step<M>[],
 ): Emitted[] => steps.reduce<Emitted[]>((_, step) => runStep(runner, step), []);
 
-/** Defines one test per row. `start` returns the machine in its state before the `given` steps. */
+/**
+ * Defines one test per table row. `start` creates the machine, to which the row's setup steps
+ * (`given`) are then applied.
+ */
 export const prove = <M extends AnyStateMachine>(
   start: () => MachineRunner<M>,
   rows: readonly Row<M>[],

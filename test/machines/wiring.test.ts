@@ -42,7 +42,8 @@ const rewire = (
 
 /** Runs one action or guard of a machine with an empty context and an event without a payload. */
 const run = (original: AnyStateMachine, { kind, name, eventType }: Use): void => {
-  // XState selects no transition for `xstate.init`, and no `assertEvent` call accepts that event.
+  // Use an unknown event in place of `xstate.init`, for which XState selects no transition. No
+  // `assertEvent` call accepts either event.
   const type = [ANY_EVENT, 'xstate.init'].includes(eventType) ? UNKNOWN_EVENT : eventType;
   const wired = kind === 'guards' ? { guard: name, actions: [] } : { actions: name };
   const machine = rewire(original, { on: { [type]: wired } });

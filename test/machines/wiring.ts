@@ -1,7 +1,7 @@
 /** Analyses a statechart to find the event types with which each named action and guard can run. */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 
-/** The event type of an eventless transition, which can follow any event. */
+/** Placeholder event type for eventless transitions, which can run after any event. */
 export const ANY_EVENT = '*';
 
 export interface Use {
@@ -30,7 +30,8 @@ const namesIn = (reference: unknown): string[] => {
 };
 
 /**
- * Returns the descendants that are entered with a state for the given targets (SCXML, appendix D).
+ * Returns the descendant states that are entered along with a state, given the targets of the
+ * transition (SCXML, appendix D).
  */
 const enteredBelow = (node: AnyStateNode, targets: readonly AnyStateNode[]): AnyStateNode[] => {
   if (node.type === 'history') throw new Error(`${node.id}: history states are not supported`);
@@ -52,7 +53,7 @@ const statesChangedBy = ({ source, target = [], reenter }: AnyTransitionDefiniti
   const isInternal = !reenter && target.every((one) => [one, ...ancestorsOf(one)].includes(source));
   const { root } = source.machine;
   const domain = isInternal ? source : (ancestorsOf(source).find(contains) ?? root);
-  // In a compound state, only the child that contains the source can be active.
+  // In a compound state, only the child that contains the transition's source state can be active.
   const active = [source, ...ancestorsOf(source)];
   const mayBeActive = (node: AnyStateNode) =>
     [node, ...ancestorsOf(node)].every(

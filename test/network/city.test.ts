@@ -102,7 +102,10 @@ describe.skipIf(isSkipped(title, missingForHosts) || !hasNats(title))(title, () 
     await expectAllEventsAtCentre(names());
   }, 300_000);
 
-  /** Throttles the control centre to 3 % of its running time for the given number of seconds. */
+  /**
+   * Throttles the control centre for the given number of seconds, so that its process runs only 3 %
+   * of the time.
+   */
   const throttleCentre = async (seconds: number) => {
     for (let second = 0; second < seconds; second += 1) {
       city.centre?.signal('SIGSTOP');

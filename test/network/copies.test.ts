@@ -1,7 +1,7 @@
 /**
  * Simulates a process supervisor that considers a suspended node dead and starts a second instance
- * of it. Whenever the first instance resumes, one of the two must exit, and the other must control
- * the lamps.
+ * of it. No matter when the first instance resumes, one of the two must exit and the other must
+ * control the lamps.
  */
 import { setTimeout as pass } from 'node:timers/promises';
 import { expect } from 'vitest';
@@ -14,10 +14,10 @@ const isAccepted = (line: JournalLine): boolean =>
   line.kind === 'fact' && line.event.type === 'lamps.accepted';
 
 /**
- * Waits until the lamp driver accepts a command from the surviving instance, because the current
- * green may have been commanded by the other instance. Returns immediately if the intersection is
- * not shared, because its node gets no acknowledgement to wait for and sends at most a few greens
- * in advance.
+ * Waits until the lamp driver accepts a command from the surviving instance of the node, because
+ * the current green may have been commanded by the instance that exited. Returns immediately if the
+ * intersection is not shared. In that case the node receives no acknowledgements, and commands at
+ * most a few greens in advance.
  */
 const waitForLampControl = async (cluster: HostCluster, node: string): Promise<void> => {
   if (!cluster.kind.isShared) return;

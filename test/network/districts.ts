@@ -14,10 +14,11 @@ export interface DistrictVariant {
   readonly name: string;
   readonly district: DistrictFile;
   readonly nodes: readonly string[];
-  /** True if a green requires a granted right of way. */
+  /** True if a node may show green only after the leader has granted it the right of way. */
   readonly isShared: boolean;
   /**
-   * Returns the nodes whose lamps must keep cycling when the network is partitioned into `sides`.
+   * Returns the nodes whose signals must keep cycling during a network partition. `sides` lists the
+   * nodes in each partition.
    */
   readonly nodesInService: (sides: readonly (readonly string[])[]) => string[];
 }
@@ -53,7 +54,10 @@ const approach = (id: string) => ({
   redClearanceS: 0.5,
 });
 
-/** A five-way intersection with two stages: north, south and the fifth road, then east and west. */
+/**
+ * A five-leg intersection with two stages. The first serves north, south and the fifth leg, and the
+ * second serves east and west.
+ */
 const fiveRoads: Intersection = {
   id: 'five-roads',
   nodes: { N: 'n1', S: 'n2', E: 'n3', W: 'n4', F: 'n5' },
@@ -79,8 +83,8 @@ const fiveRoads: Intersection = {
 
 const contract = {
   discovery: { port: PORT },
-  // Use the lowest values that the cluster configuration allows, because a node that has lost its
-  // disk must wait for `rightHorizonMs` before it shows a green.
+  // Use the lowest timing values that the cluster configuration allows. This shortens the tests,
+  // because a node that has lost its disk must wait for `rightHorizonMs` before it shows a green.
   timing: { electionTimeoutMs: 2500, rightHorizonMs: 16_000 },
 };
 

@@ -12,7 +12,7 @@ import { scenarios } from './scenarios.ts';
  * leader's messages to become stale.
  */
 const STOPPED_MS = 10_000;
-/** Duration of the network degradation per round. */
+/** How long the network stays degraded in each test round. */
 const SLOW_MS = 5_000;
 
 scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
@@ -58,8 +58,8 @@ scenarios('network faults', ['shared', 'own'], ({ scenario, rounds }) => {
     await testbed.expectRecovery('leader suspended', others, sinceMs);
     await pass(STOPPED_MS - (machineMs() - sinceMs));
     pipe.release();
-    // The lamp driver completes a previously accepted sequence, and the lamp safety checks apply to
-    // it as usual.
+    // The lamp driver finishes the lamp sequence that it accepted earlier. The usual safety checks
+    // apply to that sequence.
     const refusal = () =>
       cluster
         .driverLines(leader)

@@ -59,7 +59,7 @@ export class HeldPipe {
     const ends = [node, driver];
     for (const end of ends) {
       this.#sockets.add(end);
-      end.on('error', () => {}); // A `close` event always follows and does the cleanup.
+      end.on('error', () => {}); // Ignore socket errors, because a `close` event always follows and its handler cleans up.
       end.on('close', () => {
         this.#sockets.delete(end);
         this.#flushCallbacks.delete(flush);

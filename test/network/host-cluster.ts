@@ -25,7 +25,10 @@ const wallClock = fileURLToPath(new URL('./wall-clock.mjs', import.meta.url));
  * soon as its condition is met.
  */
 const WAIT_MS_MAX = 90_000;
-/** Kinds of committed command that the independent lamp checker (`recorder.py`) needs as input. */
+/**
+ * The kinds of committed log commands that the independent lamp checker (`recorder.py`) needs as
+ * input.
+ */
 const RECORDED_COMMANDS = ['timescale.open', 'right.grant', 'right.release'];
 /** Name of the host that runs no node and is used to observe the cluster. */
 const OBSERVER = 'observer';
@@ -125,7 +128,8 @@ export class HostCluster {
     this.#resetWallClock(node);
     const copy = this.start(node);
     /**
-     * Makes the surviving instance the host's current node. Call it after one instance has exited.
+     * After one of the two instances has exited, registers the remaining instance as the node of
+     * this host.
      */
     const adoptSurvivor = () => {
       if (copy.code !== undefined) Object.assign(host, before);
@@ -173,7 +177,8 @@ export class HostCluster {
     for (const node of this.nodes) {
       const host = this.#host(node);
       host.driver.signal('SIGKILL');
-      // Record the driver's lamps as off from the current time, even if its exit is detected later.
+      // Record the lamps as dark from the time of the kill, because the lamp driver's exit may be
+      // detected later.
       this.#recordDriver(host, machineMs());
     }
     await this.end(this.nodes);
@@ -190,8 +195,8 @@ export class HostCluster {
   }
 
   /**
-   * Deletes the node's data directory and sets its wall clock back, so that its host retains no
-   * trace of earlier incarnations.
+   * Deletes the node's data directory and sets its wall clock back, so that neither can be used to
+   * derive a higher incarnation number.
    */
   loseDisk(node: string): void {
     rmSync(this.dataOf(node), { recursive: true, force: true });
@@ -199,8 +204,8 @@ export class HostCluster {
   }
 
   /**
-   * Deletes all data directories and removes `expect` from the district file, so that restarted
-   * nodes bootstrap a cluster with whichever peers they discover.
+   * Deletes all data directories and removes the `expect` setting from the district file. Restarted
+   * nodes then bootstrap a cluster with whichever peers they discover.
    */
   loseEverything(): void {
     for (const node of this.nodes) this.loseDisk(node);
@@ -227,8 +232,8 @@ export class HostCluster {
   }
 
   /**
-   * Restores a host's initial wall clock offset. Without stored state, only the wall clock
-   * distinguishes a node's incarnations.
+   * Restores a host's initial wall clock offset. A node without stored state derives its
+   * incarnation number from the wall clock alone.
    */
   #resetWallClock(node: string): void {
     this.setWallClock(node, wallAheadOf(this.nodes.indexOf(node)));
@@ -242,7 +247,7 @@ export class HostCluster {
     return this.#host(node).process?.lines ?? [];
   }
 
-  /** Waits until the driver of each node has lit a green after `sinceMs`. */
+  /** Waits until the lamp driver of each node has shown a green after `sinceMs`. */
   waitForGreen(nodes: readonly string[], sinceMs: number): Promise<void> {
     const isGreen = (node: string) => this.#host(node).greenMs > sinceMs;
     return this.until(

@@ -1,7 +1,7 @@
 /**
- * Collects the input for `recorder.py`: which lamp driver wrote which file, and which nodes' lamps
- * must keep cycling. `recorder.py` is an independent lamp checker that shares no code with the
- * system under test.
+ * Collects the input for `recorder.py`, an independent lamp checker that shares no code with the
+ * system under test. The input lists the journal file of each lamp driver, and the nodes whose
+ * signals must keep cycling.
  */
 import { execFile } from 'node:child_process';
 import { appendFileSync, existsSync, writeFileSync } from 'node:fs';
@@ -20,11 +20,11 @@ export interface RecorderResult {
   readonly lines: number;
   /** Number of greens per signal group, keyed by `INTERSECTION/GROUP`. */
   readonly greens: Readonly<Record<string, number>>;
-  /** Number of granted greens that were compared with the recorded lamp states. */
+  /** Number of greens granted by the leader that were checked against the recorded lamp states. */
   readonly agreed: number;
   /**
-   * Number of signal groups whose node was killed, in total and broken down by the colour shown at
-   * the time of the kill.
+   * Number of signal groups whose node was killed: the total, and how many showed green or amber at
+   * that time.
    */
   readonly deaths: { readonly all: number; readonly green: number; readonly amber: number };
   readonly conflicts: readonly Finding[];
@@ -65,7 +65,7 @@ export interface RecordFile {
   readonly agreed?: readonly string[];
 }
 
-/** Journal lines older than this are assumed to have been written to their files. */
+/** Maximum assumed delay until a journal line has been written to its file. */
 const SETTLED_MS = 1000;
 
 /**
@@ -110,12 +110,14 @@ export class LampRecord {
     appendFileSync(this.#agreed, `${JSON.stringify({ group, command, heardMs: machineMs() })}\n`);
   }
 
-  /** Records that a node is being killed at the current time. */
+  /** Records the current time as the time at which a node was killed. */
   addDeath(node: string): void {
     this.#deaths.push({ node, atMs: machineMs() });
   }
 
-  /** Requires the lamps of exactly these nodes to keep cycling from now on. */
+  /**
+   * Declares that, from now on, the signals of these nodes (and of no others) must keep cycling.
+   */
   expectLampsOf(nodes: readonly string[]): void {
     const nowMs = machineMs();
     for (const [node, fromMs] of this.#since) {

@@ -14,8 +14,9 @@ export class NodeState {
   group = '';
   isEnrolled = false;
   /**
-   * The node's right-of-way state: `settling` (waiting after joining a cluster), `entering`
-   * (registering) or `following` (using its grants).
+   * The node's state at a shared intersection: `settling` (waiting after joining a cluster),
+   * `entering` (registering in the replicated state) or `following` (showing the greens granted by
+   * the leader).
    */
   mode = '';
   /** Event counts since the process started. */

@@ -26,7 +26,10 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Writes the journal file of a lamp driver. Signal groups that a change omits are red. */
+/**
+ * Writes the journal file of a lamp driver. A signal group that is not listed in a lamp change is
+ * red.
+ */
 const writeDriverJournal = (
   node: string,
   intersection: string,
@@ -315,8 +318,8 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
 
   describe('at a shared intersection', () => {
     /**
-     * Offset between the leader's clock and the lamp record: a right of way that starts at 500 ms
-     * is lit from 1000 ms.
+     * Offset of the recorded lamp times from the leader's clock. A green that is granted for 500 ms
+     * on the leader's clock is recorded at 1000 ms.
      */
     const AHEAD_MS = 500;
     const TAIL_MS = 1750;
@@ -339,7 +342,9 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       return [file];
     };
     const LATE_MS = 1300;
-    /** Delays the recorded receive time of every command, except those of term 1. */
+    /**
+     * Delays the recorded time of receipt of every log command, except for the commands of term 1.
+     */
     const delayReceipt = (command: { term?: number }) =>
       command.term === 1 ? {} : { heardMs: AHEAD_MS + LATE_MS };
     const all = ['n1', 'n3', 'n5'].map((node) => ({ node, fromMs: 0, untilMs: 30_000 }));

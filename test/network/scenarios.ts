@@ -1,6 +1,6 @@
 /**
- * Runs fault scenarios on a testbed, once for each district variant that both the test file and the
- * Vitest configuration select.
+ * Runs fault scenarios on a testbed. Each scenario runs once per district variant, provided that
+ * both the test file and the Vitest configuration select that variant.
  */
 import { afterAll, beforeAll, describe, inject, test } from 'vitest';
 import { districtVariants } from './districts.ts';

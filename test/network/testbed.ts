@@ -140,9 +140,9 @@ export class Testbed {
   }
 
   /**
-   * Waits until every node has shown a green, then requires all lamps to keep cycling. Only greens
-   * of a node's current incarnation count. A node that has lost its disk must wait before it can
-   * use rights of way, and the grants of its previous incarnation expire during that wait.
+   * Waits until every node has shown a green since its last restart, and from then on requires all
+   * signals to keep cycling. A node that has lost its disk must wait before it shows green, and the
+   * rights of way granted before its restart expire during that wait.
    */
   async waitForGreens(): Promise<void> {
     const { cluster } = this;

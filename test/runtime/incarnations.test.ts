@@ -25,7 +25,10 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
  */
 const FUTURE_INCARNATION = Date.now() + 3_600_000;
 
-/** Starts a node whose lamp driver has already seen the incarnation that `known` returns. */
+/**
+ * Starts a node whose lamp driver has already seen an incarnation of that node. `known` returns the
+ * number of that incarnation.
+ */
 const startNode = async (data: string | undefined, known: () => number) => {
   const town = new TestDistrict(1);
   const stores: Store[] = [];
@@ -78,8 +81,8 @@ test('a node with a store keeps the store and persists the higher incarnation', 
   await end();
   expect(reports).toEqual([]);
   const third = await createStoreOpener(folder, expect.fail)();
-  // The wall clock is an hour behind, so the second incarnation number can only be derived from the
-  // store.
+  // The wall clock has been set back by an hour, so the node can get a higher incarnation number
+  // only from its store.
   expect(third.incarnation).toBeGreaterThan(second.incarnation);
   await third.close();
 });
@@ -110,7 +113,7 @@ test('a failure to start the next incarnation is reported', async () => {
   const taken = await createStoreOpener(folder, expect.fail)();
   const reports: unknown[] = [];
   const town = new TestDistrict(1);
-  // Simulate another process that locks the store between two incarnations.
+  // Simulate another process that locks the store while the node is restarting.
   runIncarnations(
     { ...taken, close: async () => {} },
     {

@@ -1,6 +1,6 @@
 /**
- * Tests a node's connection to its lamp driver: the error bound of the driver's clock, incarnation
- * fencing and rejections.
+ * Tests a node's connection to its lamp driver: the error bound of the node's estimate of the
+ * driver's clock, fencing by incarnation number, and rejected commands.
  */
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -13,11 +13,14 @@ import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';
 
 interface SandboxOptions {
   /**
-   * An incarnation of the node that the lamp driver has already seen, and whether that incarnation
-   * has left.
+   * An incarnation number of the node that the lamp driver has already seen, and whether that
+   * incarnation has since deregistered from the driver.
    */
   readonly former?: { readonly incarnation: number; readonly hasLeft?: boolean };
-  /** Amount by which the node's clock advances on each read, until the first event is reported. */
+  /**
+   * Simulates a slow node: until the client reports its first event, each clock read advances the
+   * node's clock by this amount.
+   */
   readonly slowMs?: number;
 }
 

@@ -14,9 +14,15 @@ import {
 } from '../../tools/mutation/subjects.ts';
 import { listSurvivors, survivors } from '../../tools/mutation/survivors.ts';
 
-/** The generated tests run against every nth mutant. */
+/**
+ * Sampling interval for mutation testing: the generated tests run against only one in this many
+ * mutants.
+ */
 const MUTANT_SAMPLE_INTERVAL = 25;
-/** The hand-written tests run against every nth mutant in the list of surviving mutants. */
+/**
+ * Sampling interval for the list of surviving mutants: the hand-written tests run against only one
+ * in this many.
+ */
 const SURVIVOR_SAMPLE_INTERVAL = 12;
 
 describe.each(SUBJECTS)('the %s machine', (machine) => {

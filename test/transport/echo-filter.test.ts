@@ -7,7 +7,9 @@ import { bytesOf } from './recording-handlers.ts';
 import { seeded } from './seeded-random.ts';
 import { VirtualTime } from './virtual-time.ts';
 
-/** Creates two nodes. Only `own` has the echo filter. */
+/**
+ * Creates two nodes. Only the node `own` filters out the looped-back copies of its own datagrams.
+ */
 const twoNodes = async (faults: Partial<Faults> = {}) => {
   const time = new VirtualTime();
   const inOrder = { latencyMsMin: 1, latencyMsMax: 1, ...faults };

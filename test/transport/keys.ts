@@ -5,7 +5,10 @@ import { Keyring, type KeySet, SECRET_BYTES } from '../../transport/keyring.ts';
 /** Returns a secret that consists of one repeated byte. */
 export const secret = (byte: number): Uint8Array => new Uint8Array(SECRET_BYTES).fill(byte);
 
-/** Returns a key set that authenticates with `secret(sealing)` and also accepts `others`. */
+/**
+ * Returns a key set that authenticates outgoing messages with `secret(sealing)`, and also accepts
+ * incoming messages with the keys in `others`.
+ */
 export const keySet = (sealing: number, ...others: number[]): KeySet => ({
   district: [
     { secret: secret(sealing), isSealing: true },

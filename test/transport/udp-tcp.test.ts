@@ -181,10 +181,11 @@ test('a killed peer is immediately reported as reset, then as refused', async ()
   const { recorder, port } = await open();
   const { child, address } = await listeningProcess();
   port.sendOne(address, bytesOf('hello'));
-  await once(child.stdout, 'data'); // The process has received the frame.
+  await once(child.stdout, 'data'); // The child process has now received the frame.
   child.kill('SIGKILL');
   await recorder.untilLost(address, 'reset');
-  // While the kernel cleans up after the process, it may accept and reset another connection.
+  // Retry, because the kernel may still accept and then reset a connection while it cleans up the
+  // killed process.
   for (let losses = 1; recorder.losses.at(-1)?.why === 'reset'; losses += 1) {
     port.sendOne(address, bytesOf('still there?'));
     await recorder.until('one more loss', () => recorder.losses.length > losses);

@@ -46,7 +46,9 @@ describe('the graph of a statechart', () => {
     const { nodes, edges } = buildChartGraph(chartNamed('election'), { showsDetails: true });
     const face = nodes.get('leader');
     const lines = face?.kind === 'state' ? face.lines.map(({ text }) => text) : [];
-    expect(lines.join(' ').replace(/ +/g, ' ')).toContain('entry / becomeLeader, scheduleQuorumCheck');
+    expect(lines.join(' ').replace(/ +/g, ' ')).toContain(
+      'entry / becomeLeader, scheduleQuorumCheck',
+    );
     expect(lines).toContain('replica.drained / transferLeadership');
     const inward = edges.get('/#any > follower.following')?.lines.map(({ text }) => text);
     expect(inward?.slice(0, 3)).toEqual([

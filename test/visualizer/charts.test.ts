@@ -85,7 +85,8 @@ describe('a statechart', () => {
       ['both.right', 'atomic', ''],
       ['last', 'final', ''],
     ]);
-    // The entry actions omit the timer, because the transition already shows its delay.
+    // The chart does not list the timer among the entry actions, because the delayed transition
+    // already shows it.
     expect(chart.root.states[0]?.entry).toEqual(['greet']);
   });
 

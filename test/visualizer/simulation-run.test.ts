@@ -66,7 +66,7 @@ test('the context of a machine can be read while its node runs', async () => {
   expect(run.contextOf('nobody', 'election')).toBeUndefined();
 });
 
-/** One action of each kind. */
+/** One example of each kind of user action that the simulation supports. */
 const ACTIONS: { [K in ActionKind]: Action } = {
   kill: { kind: 'kill', node: 'n1' },
   restart: { kind: 'restart', node: 'n1' },

@@ -248,7 +248,7 @@ test('lamp durations in the diagram are not distorted by a correction of the hos
     line(20_000, 70_000, 'amber'),
     line(22_800, 73_000, 'red'),
     line(40_000, 90_200, 'green'),
-    // The host was restarted.
+    // The host's monotonic clock jumps back here, as it does after a reboot.
     line(90_000, 10_000, 'red'),
   ];
   const span = { fromMs: 0, toMs: 100_000 };
@@ -270,8 +270,8 @@ test('lamp durations in the diagram are not distorted by a correction of the hos
 
 describe('the bundled arterial district', () => {
   /**
-   * A time at which the plan from the district file has been active for a while and has not yet
-   * been replaced.
+   * A time at which the plan from the district file has been active for a while, and no other plan
+   * has replaced it yet.
    */
   const FILE_PLAN_ACTIVE_MS = 330_000;
   let scene: TimeSpaceScene;

@@ -24,10 +24,10 @@ const ROUNDS = 600;
 /** Number of initial rounds that warm up the JIT compiler and are not recorded. */
 const WARM_UP_ROUNDS = 150;
 
-/** Maximum cost of a rejected datagram, as a multiple of the cost of an accepted one. */
+/** Maximum time to reject a datagram, as a multiple of the time to accept one. */
 const RATIO_MAX = 2;
 /**
- * Maximum cost of rejecting invalid or deeply nested JSON, as a multiple of the cost of an accepted
+ * Maximum time to reject invalid or deeply nested JSON, as a multiple of the time to accept a
  * datagram.
  */
 const UNPARSABLE_RATIO_MAX = 6;
@@ -36,7 +36,7 @@ export interface AdmissionCost {
   readonly description: string;
   readonly isRejected: boolean;
   readonly hasKeys: boolean;
-  /** Maximum cost of a rejection, as a multiple of the cost of an accepted datagram. */
+  /** Maximum time to reject a datagram, as a multiple of the time to accept one. */
   readonly ratioMax: number;
   /** Mean time per datagram in each round, in microseconds. */
   readonly values: readonly number[];
@@ -71,8 +71,8 @@ let counter = 0;
 const encodeAck = (payload: object = {}): Uint8Array => {
   counter += 1;
   const sender = { id: 'n2', group: 'g', incarnation: 1, counter, timestamp: 1 };
-  // The test datagram is an acknowledgement, because acknowledgements are exempt from rate
-  // limiting: other nodes wait for them.
+  // Use a replication acknowledgement as the test datagram. Acknowledgements are exempt from rate
+  // limiting, because other nodes wait for them.
   const ack: Message = { type: 'replica.ack', term: 1, store: 's2', index: 0 };
   return encode({ ...ack, ...payload } as Message, sender);
 };
@@ -103,7 +103,11 @@ interface DatagramKind extends Omit<AdmissionCost, 'values' | 'ratioMax'> {
 const kinds: readonly DatagramKind[] = [
   { description: 'accepted', isRejected: false, hasKeys: false, generate: () => encodeAck() },
   { description: 'invalid JSON', ...unparsable, generate: () => encodeAck().fill(0x41, 3, 9) },
-  { description: 'invalid JSON at the end', ...unparsable, generate: () => corruptByte(-2, 0x41) },
+  {
+    description: 'JSON with a syntax error at the end',
+    ...unparsable,
+    generate: () => corruptByte(-2, 0x41),
+  },
   { description: 'invalid UTF-8', ...unparsable, generate: () => corruptByte(12, 0xff) },
   {
     description: 'nested too deeply',
@@ -192,8 +196,8 @@ export const measureAdmissionCosts = (rounds = ROUNDS): AdmissionCost[] => {
   const admissions = kinds.map(({ hasKeys }) => createAdmission(hasKeys));
   for (let round = 0; round < WARM_UP_ROUNDS + rounds; round += 1) {
     for (let position = 0; position < kinds.length; position += 1) {
-      // Rotates the order in each round, so that periodic garbage collection does not always affect
-      // the same kind of datagram.
+      // Rotates the measurement order in each round, so that periodic garbage collection does not
+      // always affect the same kind of datagram.
       const k = (position + round * 7) % kinds.length;
       const { generate } = kinds[k] as DatagramKind;
       const admission = admissions[k] as Admission;

@@ -50,7 +50,10 @@ export type BenchReport =
     }
   | { readonly kind: 'loaded'; readonly seconds: number; readonly latenciesMs: number[] }
   | { readonly kind: 'bytes'; readonly id: string; readonly bytesSent: number }
-  /** CPU time and number of bus events since the process started. */
+  /**
+   * The CPU time used and the number of events dispatched on the event bus since the process
+   * started.
+   */
   | {
       readonly kind: 'cost';
       readonly id: string;
@@ -106,17 +109,20 @@ const node = createNode({
 });
 if (inspector) node.watch(inspector.observe);
 
-/** Proposal time of each uncommitted command of this node, by plan id. */
+/** The time at which this node proposed each of its uncommitted commands, keyed by plan id. */
 const pendingSinceMs = new Map<string, number>();
 let onLoadCommit: (() => void) | undefined;
 let loadCount = 0;
 const latenciesMs: number[] = [];
-/** The term and the plan's number of intersections in the last reported commit. */
+/**
+ * Identifies the last reported commit by its term and by the number of intersections in its plan.
+ */
 let lastReportKey = '';
 
 /**
- * Reports a commit only if the term or the number of intersections in the plan has changed.
- * Reporting every commit would add overhead that the other benchmarked systems do not have.
+ * Reports a commit only if the term or the number of intersections in the committed plan has
+ * changed. Reporting every commit would add overhead that the other benchmarked systems do not
+ * have.
  */
 const reportCommit = (term: number, planned: number) => {
   const reportKey = `${term} ${planned}`;

@@ -31,7 +31,10 @@ export interface ClusterOptions {
   readonly revision: Revision;
 }
 
-/** CPU time and number of bus events of a node since it started. */
+/**
+ * The CPU time that a node has used and the number of events that it has dispatched since it
+ * started.
+ */
 export interface NodeCost {
   readonly cpuMicros: number;
   readonly events: number;

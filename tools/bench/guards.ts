@@ -10,8 +10,8 @@ export interface Guard {
   readonly label: string;
   readonly unit: string;
   /**
-   * `maxRatio` and `minRatio` limit the current value divided by the baseline. `maxIncrease` limits
-   * the current value minus the baseline.
+   * Regression limits. `maxRatio` and `minRatio` apply to the ratio of the current value to the
+   * baseline value. `maxIncrease` applies to their difference.
    */
   readonly kind: 'maxRatio' | 'minRatio' | 'maxIncrease';
   readonly limit: number;

@@ -10,11 +10,11 @@ import { Keyring, SECRET_BYTES } from '../../transport/keyring.ts';
 const HOUR_MS = 3_600_000;
 const MIB = 1024 * 1024;
 const NODES = 6;
-/** Interval between proposed plans. */
+/** Interval at which the soak test proposes a new signal plan. */
 const PLAN_INTERVAL_MS = 5_000;
 /**
- * Number of initial hours that are excluded because logs, histories and compiled code are still
- * growing to their steady-state size.
+ * Warm-up period in hours. It is excluded from the measurement, because logs, histories and
+ * compiled code are still growing to their steady-state size.
  */
 const WARM_UP_HOURS = 2;
 /** Maximum heap growth per month that is not considered a leak. */

@@ -1,15 +1,15 @@
 /**
  * Generates the district for the lamp latency benchmark, with single-node intersections and
- * intersections shared by three nodes. Green times and cluster timeouts are short. This reduces the
- * start-up delay, and the wait for an unresponsive node's right of way (its time-limited grant of
- * green) to expire.
+ * intersections shared by three nodes. Green times and cluster timeouts are short, which reduces
+ * the start-up delay. It also shortens the wait until an unresponsive node's permission to show
+ * green expires.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { lan, type Timing } from '../../protocol/district/timing.ts';
 
 /**
- * Cluster timing parameters that tolerate the process pauses caused by running all nodes on one
- * host. The other timeouts are as short as this tolerance allows.
+ * Cluster timing parameters for running all nodes on one host. They tolerate the resulting process
+ * pauses, and all timeouts are otherwise as short as possible.
  */
 export const fastTiming: Timing = {
   ...lan(),

@@ -1,8 +1,8 @@
 /**
  * Measures the time from an operator's command to the lamp change, with real processes and sockets
  * on 127.0.0.1. Single-node and shared intersections run side by side, and each command is issued
- * at a different point in the cycle. The measured times are the same that `greenwave plan` and
- * `greenwave preempt` print.
+ * at a different point in the signal cycle. `greenwave plan` and `greenwave preempt` print the same
+ * times.
  */
 
 import { setTimeout as wait } from 'node:timers/promises';
@@ -28,8 +28,8 @@ const START_TIMEOUT_MS = 180_000;
 const RESTART_TIMEOUT_MS = 120_000;
 const PREEMPTION_DURATION_S = 60;
 /**
- * Increment of the pause between commands, so that each command arrives at a different point in the
- * cycle.
+ * The pause between operator commands grows by this amount each time, so that each command arrives
+ * at a different point in the signal cycle.
  */
 const PAUSE_INCREMENT_MS = 370;
 const PAUSE_MS = 1_000;
@@ -55,7 +55,8 @@ export const measureLampLatency = async ({
   const processes = new LampProcesses(createLampDistrict(size));
   try {
     const district = readDistrict(processes.file);
-    // Waits for the lamp drivers first, because a node that finds no driver starts its own.
+    // Wait for the lamp drivers before starting the nodes, because a node that finds no driver
+    // starts its own.
     const areDriversReady = () =>
       district.intersections.every(({ id }) => processes.hasLampState(id));
     await processes.waitUntil(() => 'the lamp drivers', areDriversReady, START_TIMEOUT_MS);
@@ -138,8 +139,8 @@ class LatencyRounds {
   }
 
   /**
-   * At every shared intersection, kills a node that holds the right of way, then requests a
-   * preemption for a conflicting signal group.
+   * At every shared intersection, kills a node that is currently permitted to show green, then
+   * requests a preemption for a conflicting signal group.
    */
   private async callWithKilledHolder(): Promise<LatencySample[]> {
     const { processes } = this.#environment;
@@ -207,7 +208,7 @@ class LatencyRounds {
 const TITLES = {
   plan: 'plans',
   call: 'preemptions',
-  callWithKilledHolder: 'preemptions with a killed holder',
+  callWithKilledHolder: 'preemptions with a conflicting node killed',
 } as const;
 
 const createPlan = ({ intersections }: District, index: number): Plan => ({

@@ -6,11 +6,11 @@
  */
 
 export const LATENCY_KINDS = [
-  'plan to last lamp, single-node intersection',
-  'plan to last lamp, shared intersection',
+  'time until all lamps follow a plan, single-node intersection',
+  'time until all lamps follow a plan, shared intersection',
   'preemption to green, single-node intersection',
-  'preemption to green, shared intersection, all holders reachable',
-  'preemption to green, shared intersection, one holder killed',
+  'preemption to green, shared intersection, all nodes reachable',
+  'preemption to green, shared intersection, conflicting node killed',
 ] as const;
 export type LatencyKind = (typeof LATENCY_KINDS)[number];
 
@@ -50,8 +50,9 @@ interface CallResult {
 }
 
 /**
- * Returns one sample per preemption call. In runs that kill nodes, a call at a shared intersection
- * counts only if it timed out or had to wait for a killed node's right of way to expire.
+ * Returns one latency sample per preemption call. In runs that kill nodes, a call at a shared
+ * intersection counts only if it timed out or had to wait for a killed node's time-limited
+ * permission to show green to expire.
  */
 export const callSamples = (
   calls: readonly CallResult[],
@@ -73,8 +74,8 @@ export const selectLatencies = (samples: readonly LatencySample[], kind: Latency
 };
 
 /**
- * Chooses whether to kill the node of signal group `a` or `b`. Prefers the signal group that is
- * green, unless `isProtected` excludes it.
+ * Chooses whether to kill the node that controls signal group `a` or the one that controls `b`.
+ * Prefers the signal group that is green, unless `isProtected` returns true for it.
  */
 export const chooseVictim = (
   lamps: Readonly<Record<string, string>>,

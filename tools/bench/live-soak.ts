@@ -2,10 +2,9 @@
  * Measures the memory of the web UI and of `greenwave up` while a live district with real processes
  * and traffic is streamed to the browser for several minutes. Each tab of the web UI is opened in
  * turn.
- *
  * The web UI retains journal lines up to a fixed limit. A small district does not reach that limit
- * during the test, so this test measures the memory per line. `page-soak.ts` verifies that memory
- * is bounded, using the stream volume of 200 nodes.
+ * during the test, so this test measures the memory per journal line. `page-soak.ts` verifies that
+ * memory is bounded, by streaming as much data as 200 nodes produce.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -26,7 +26,10 @@ const VIEW_COUNT = 5;
 /** Relative increase in memory that is tolerated as noise. */
 const MEMORY_TOLERANCE = 0.15;
 const NODES = 25;
-/** Duration of the recorded journal, and the time within it from which each replay loop starts. */
+/**
+ * Duration of the recorded journal, and the position in the recording at which each repetition
+ * starts.
+ */
 const RECORDED_MS = 30_000;
 const LOOP_START_MS = 10_000;
 /**
@@ -148,7 +151,8 @@ const recordJournal = async (district: District): Promise<JournalLine[]> => {
 };
 
 /**
- * Streams the whole recording once, then loops over the part that follows the cluster bootstrap.
+ * Streams the whole recording once, then repeats it in a loop without the initial cluster
+ * bootstrap.
  */
 const createReplayLoop = (recording: readonly JournalLine[], stream: PageStream) => {
   const repeatedPart = recording.filter(({ t }) => t >= LOOP_START_MS);
@@ -177,7 +181,10 @@ const createReplayLoop = (recording: readonly JournalLine[], stream: PageStream)
   };
 };
 
-/** Appends the round number to message ids, so that they stay unique when the recording repeats. */
+/**
+ * Appends the repetition number to message ids, so that they stay unique when the recording is
+ * replayed in a loop.
+ */
 const withRoundIds = (line: JournalLine, round: number): JournalLine => ({
   ...line,
   ...('id' in line && { id: `${line.id}${round}` }),
@@ -211,8 +218,8 @@ const readOwnHeapMb = (): number => {
 };
 
 /**
- * True if the peak memory in the last third of the samples exceeds the peak in the middle third by
- * more than the tolerance.
+ * True if memory usage is still growing. Compares the peak of the last third of the samples with
+ * the peak of the middle third, allowing for noise.
  */
 export const hasGrown = (samples: readonly Pick<MemorySample, 'pageMb'>[]): boolean => {
   const third = Math.max(1, Math.floor(samples.length / 3));

@@ -63,7 +63,7 @@ const buildRevision = (revision: string): string => {
     execFileSync(program, args, { cwd, stdio: ['ignore', process.stderr.fd, 'inherit'] });
   run(ROOT, 'git', 'archive', '--output', archive, revision);
   run(directory, 'tar', '-xf', archive);
-  // The package's `prepare` script runs the build.
+  // No separate build step is needed, because the package's `prepare` script runs the build.
   run(directory, 'npm', 'ci', '--include=dev', '--no-audit', '--no-fund');
   return directory;
 };

@@ -7,7 +7,8 @@ import { simulate } from '../../simulation/scenarios/run-seed.ts';
 import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.ts';
 
 /**
- * Maximum number of recorded transitions per machine, and the number of rounds that replay them.
+ * Maximum number of transitions recorded per machine, and the number of times that they are
+ * replayed.
  */
 const STEPS_MAX = 2_000;
 const ROUNDS = 20;

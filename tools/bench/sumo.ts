@@ -54,11 +54,11 @@ const createSensingRun = (sensing: Sensing) => async (): Promise<void> => {
 
 const modes: readonly (readonly [string, () => Promise<void>])[] = [
   ['SUMO alone', runSumoAlone],
-  ['stepped, no sensors', runStepped],
+  ['stepped over TraCI, no sensors', runStepped],
   ...SENSING.map((sensing) => [`sensing: ${sensing}`, createSensingRun(sensing)] as const),
 ];
 const rates = modes.map((): number[] => []);
-/** CPU time of this process for each mode and run, in milliseconds per step. */
+/** CPU time of this process per SUMO step, in milliseconds, for each benchmark mode and run. */
 const costs = modes.map((): number[] => []);
 for (let run = 1; run <= runs; run++) {
   process.stderr.write(`run ${run} of ${runs} …\n`);

@@ -30,13 +30,18 @@ const TOPICS = [
   'Orders',
   'Coordination',
 ];
-/** The documentation topic of each event type prefix that is not the name of a machine. */
+/**
+ * Maps event type prefixes to documentation topics, for the prefixes that are not machine names.
+ */
 const EFFECT_TOPICS: Readonly<Record<string, string>> = {
   lamps: 'Signal control',
   sensors: 'Vehicle detection',
 };
 
-/** Returns the topic of a machine, or of an event type based on its prefix. */
+/**
+ * Returns the documentation topic of a machine or an event type. An event type's topic is
+ * determined by its prefix.
+ */
 const topicOf = (name: string): string => {
   const [owner = ''] = name.split('.');
   if (!Object.hasOwn(concerns, owner)) return EFFECT_TOPICS[owner] ?? 'Node';
@@ -61,8 +66,8 @@ export const groupByTopic = <T extends readonly [string, unknown]>(
 };
 
 /**
- * Returns a function that looks up the first paragraph of an entry's doc comment in the exported
- * object `name`.
+ * Returns a function that looks up the doc comment of a property of the exported object `name`. The
+ * function returns the comment's first paragraph.
  */
 const createDescriptionLookup = (file: string, name: string): ((key: string) => string) => {
   const source = readFileSync(`${ROOT}${file}`, 'utf8');

@@ -15,8 +15,8 @@ export class Coverage {
   }
 
   /**
-   * Returns the Greenwave code blocks that have been covered for the first time since the last
-   * query.
+   * Returns the blocks of Greenwave code that have been executed for the first time since the
+   * previous call.
    */
   takeNewBlocks(): string[] {
     const newBlocks = [...this.takeExecutedBlocks()].filter(
@@ -27,7 +27,8 @@ export class Coverage {
   }
 
   /**
-   * Returns the Greenwave code blocks that have run since the last query, and resets the counters.
+   * Returns the blocks of Greenwave code that have been executed since the previous call, and
+   * resets the coverage counters.
    */
   takeExecutedBlocks(): Set<string> {
     const executed = new Set<string>();

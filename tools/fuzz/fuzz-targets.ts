@@ -1,6 +1,7 @@
 /**
- * Fuzz targets for every parser of untrusted bytes or text. A target accepts arbitrary bytes, and
- * throws only if the parser has a bug: it throws an unexpected error or returns an invalid result.
+ * Fuzz targets for every parser of untrusted bytes or text. A target accepts arbitrary bytes. It
+ * throws only if the parser has a bug, that is, if the parser throws an unexpected error or returns
+ * an invalid result.
  */
 
 import { readSumoConfig } from '../../integrations/sumo/config.ts';

@@ -114,8 +114,8 @@ const runProcess = async (path: string, journal: string): Promise<void> => {
 };
 
 /**
- * Parses the results of a batch. If the last started mutant has no result, it hung or crashed, and
- * the later mutants in the batch are still untested.
+ * Parses the results of a batch of mutants. If the last mutant that was started has no result, it
+ * hung or crashed, and the remaining mutants in the batch were not tested.
  */
 const parseResults = (journal: string, batch: readonly Mutation[]) => {
   const lines = journal

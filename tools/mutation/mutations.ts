@@ -59,7 +59,7 @@ const isAssertionAndOneStatement = (block: Node): boolean => {
   return isNode(call) && calleeOf(call) === 'assertEvent' && rest.length === 1;
 };
 
-/** True if the last AST node of a path is the function of a named or inline guard. */
+/** True if the last AST node in `path` is a function that implements a named or inline guard. */
 const isGuardFunction = (path: readonly Node[]): boolean =>
   path.at(-1)?.type === 'ArrowFunctionExpression' &&
   (propertyName(path.at(-2)) === 'guard' ||
@@ -153,8 +153,9 @@ export class Mutations {
       return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
-    // The replacement state depends only on the number of earlier transition-target mutants, so
-    // editing a guard or an action does not rename these mutants.
+    // Choose the replacement target state from the number of target mutants generated so far. The
+    // choice is part of the mutant's name, which therefore stays stable when a guard or an action
+    // is edited.
     const count = this.#mutations.filter(({ kind }) => kind === 'target').length;
     const other = others[count % others.length];
     if (other === undefined) return;
@@ -177,8 +178,8 @@ export class Mutations {
   }
 
   /**
-   * Generates mutants that omit an assigned field, or the second operand of an addition or
-   * subtraction in its value.
+   * Generates mutants for a context assignment. Each omits either one assigned field, or the second
+   * operand of an addition or subtraction in the field's value.
    */
   #mutateAssignment(node: Node, ancestors: readonly Node[]): void {
     if (!ancestors.some((one) => calleeOf(one) === 'assign') && !isNextState(ancestors)) return;
@@ -232,8 +233,8 @@ export class Mutations {
 }
 
 /**
- * True if the AST node is the value of a `next: { … }` property, which holds the machine's complete
- * context after a log operation.
+ * True if the AST node is the value of a `next: { … }` property. Such a property holds the
+ * machine's complete context after an operation on the replicated log.
  */
 const isNextState = (ancestors: readonly Node[]): boolean =>
   propertyName(ancestors.at(-1)) === 'next';

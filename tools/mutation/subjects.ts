@@ -54,8 +54,8 @@ export type Subject = keyof typeof HAND_WRITTEN_TESTS;
 export const SUBJECTS = Object.keys(HAND_WRITTEN_TESTS) as readonly Subject[];
 
 /**
- * Returns the test files of a suite, grouped into rounds. Each round tests only the survivors of
- * the previous round.
+ * Returns the test files of a suite, grouped into rounds. Each round tests only the mutants that
+ * survived the previous round.
  */
 export const roundsOf = (suite: TestSuite, machine: Subject): readonly (readonly string[])[] =>
   suite === 'generated' ? [[`test/generated/${machine}.test.ts`]] : HAND_WRITTEN_TESTS[machine];

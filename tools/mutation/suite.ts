@@ -14,8 +14,8 @@ export interface MutantJob {
   /** Paths of the test files. */
   readonly tests: readonly string[];
   /**
-   * Path of the result file. Each line has a status and a mutant id: `begun 7` (started), `killed
-   * 7` or `lives 7` (survived).
+   * Path of the result file. Each line contains a status and a mutant id, such as `killed 7`. The
+   * statuses are `begun` (the tests started), `killed` and `lives` (the mutant survived).
    */
   readonly journal: string;
 }

@@ -27,7 +27,7 @@ export interface Box {
   readonly height: number;
 }
 
-/** Returns a district's frame in canvas pixels. */
+/** Returns the rectangle that encloses a district on the canvas, in pixels. */
 export const computeBox = (
   map: DistrictMap,
   [dx, dy]: DistrictOffset,
@@ -43,11 +43,12 @@ export const computeBox = (
  */
 const LABELLED_STREET_PX_MIN = 60;
 /**
- * Dots below this radius are drawn as squares, with streets one pixel wide. Without a GPU, drawing
- * thousands of circles and wide lines takes longer than one frame.
+ * If intersection dots are smaller than this radius, they are drawn as squares and streets are one
+ * pixel wide. Without a GPU, drawing thousands of circles and wide lines takes longer than one
+ * frame.
  */
 const ROUND_DOT_PX_MIN = 2.5;
-/** Position of the district's name within its frame. */
+/** Position of the district's name within the district's rectangle, in pixels. */
 const LABEL_PX = 16;
 const LABEL_X = 8;
 
@@ -165,7 +166,8 @@ const drawStreets = (
 /** Returns the colours of the intersections that are not in normal operation. */
 const mapAbnormalColours = (summary: Summary, paint: Paint): ReadonlyMap<string, string> => {
   const colours = { urgent: paint.bad, trouble: paint.warn, well: paint.accent };
-  // Reverse the order so that the most severe status is inserted last and takes precedence.
+  // Reverse the list, so that an intersection's most severe status is inserted into the map last
+  // and overwrites the others.
   return new Map(
     findAbnormalGroups(summary)
       .reverse()
@@ -176,8 +178,8 @@ const mapAbnormalColours = (summary: Summary, paint: Paint): ReadonlyMap<string,
 };
 
 /**
- * Draws the district's name. If there is space, also draws its plan or the age of its last status
- * report.
+ * Draws the district's name. If there is space, also draws the active signal plan or the age of the
+ * district's last status report.
  */
 const drawLabel = (
   context: CanvasRenderingContext2D,

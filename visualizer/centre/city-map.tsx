@@ -29,7 +29,7 @@ export const CityMap = ({ model }: { model: CityModel }) => {
       <div class="map-legend" aria-hidden="true">
         <ul>
           <li class="lamp green">● normal operation</li>
-          <li class="warn">● operator override, or no node</li>
+          <li class="warn">● operator override, or no running node</li>
           <li class="bad">● flashing red after a fault</li>
           <li>● unknown: district is unresponsive</li>
         </ul>

@@ -49,7 +49,7 @@ export class CityModel {
   /** The latest received state, which is displayed at the next refresh. */
   #latest = new Map<string, DistrictUpdate>();
 
-  /** The offset of each district on the map. */
+  /** The position of each district on the city map, as a coordinate offset. */
   readonly offsets = computed(() =>
     layOutDistricts(this.#maps.value, this.#configuredOffsets.value),
   );

@@ -47,7 +47,8 @@ export interface DiagramOptions {
 /** Maximum number of approaches drawn for a district without a corridor. */
 const APPROACHES_MAX = 8;
 /**
- * Extra distance allowed for the width of a junction, because a link's length may not include it.
+ * Distance added to a link's length to allow for the width of the junction, which the length may
+ * not include.
  */
 const JUNCTION_WIDTH_M = 20;
 
@@ -157,7 +158,10 @@ export const buildTrajectories = (
 interface DistanceMapping {
   readonly lineM: number;
   readonly sign: 1 | -1;
-  /** Maximum distance from the stop line. Vehicles beyond it are on another street. */
+  /**
+   * Maximum distance upstream of the stop line at which a vehicle is drawn. Vehicles that are
+   * further away are on another street.
+   */
   readonly distanceM: number;
   /**
    * Scale factor from street distance to diagram distance. Both directions share one distance axis,

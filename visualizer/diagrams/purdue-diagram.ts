@@ -20,8 +20,8 @@ import {
 } from './svg.ts';
 
 /**
- * The greens and arrivals of one approach. Times are in milliseconds since the start of the
- * scenario.
+ * The green intervals and vehicle arrival times of one approach, in milliseconds since the start of
+ * the scenario.
  */
 export interface Approach {
   readonly name: string;
@@ -93,7 +93,7 @@ const renderPanel = (
   const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
   const y = createScale([0, highestS], [plot.bottom, plot.top]);
   const inCycle = ({ startMs }: Cycle, ms: number) => y((ms - startMs) / 1000);
-  // Draw step lines, in which each value is constant for the duration of its cycle.
+  // Draw the start and end of green as step lines, because each value is constant within a cycle.
   const steps = (ms: (cycle: Cycle) => number) =>
     toPathData(
       cycles.flatMap((cycle) => {
@@ -158,7 +158,7 @@ const formatStatistics = (
   const cycleS = sum(cycles.map(lengthS)) / Math.max(1, cycles.length);
   const greenS = sum(greens.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
   return [
-    `arrivals on green ${percent.toFixed(0)} % of ${arrivals.length}`,
+    `${percent.toFixed(0)} % of ${arrivals.length} arrivals on green`,
     `mean cycle ${cycleS.toFixed(0)} s`,
     `mean green ${(greenS / Math.max(1, greens.length)).toFixed(0)} s`,
   ].join(' · ');

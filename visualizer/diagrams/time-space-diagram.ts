@@ -54,7 +54,7 @@ const WIDTH_PX = 1500;
 const PLOT: Omit<Plot, 'bottom'> = { left: 150, right: WIDTH_PX - 150, top: 84 };
 const HEIGHT_PX_MIN = 420;
 const HEIGHT_PX_MAX = 900;
-/** Minimum plot height in pixels, per metre of corridor and per intersection. */
+/** Minimum plot height, in pixels per metre of corridor and in pixels per intersection. */
 const PX_PER_M = 0.6;
 const PX_PER_STOP = 60;
 const BAR_PX = 6;
@@ -165,7 +165,7 @@ const renderLegend = (ways: readonly DirectionData[], plot: Plot): string[] => {
   const entries = [
     ...ways.map(({ way }, index) => ({
       mark: (x: number) => line([x, y], [x + 26, y - 8], directionClassOf(index)),
-      text: `vehicle ${way.name} (limit ${Math.round(way.speedMps * 3.6)} km/h)`,
+      text: `${way.name} vehicle (speed limit ${Math.round(way.speedMps * 3.6)} km/h)`,
     })),
     ...lamps.map(([lamp, text]) => ({
       mark: (x: number) => {

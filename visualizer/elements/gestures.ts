@@ -23,7 +23,10 @@ const MAX_CLICK_TRAVEL_PX = 5;
 const MIN_LINE_LENGTH_PX = 20;
 /** The mouse wheel delta that changes the zoom level by a factor of e (about 2.72). */
 const WHEEL_DELTA_SCALE = 400;
-/** Lower bound on the finger distance in a pinch, because smaller distances are unreliable. */
+/**
+ * Minimum distance between two fingers that is used for pinch zoom, because smaller distances are
+ * unreliable.
+ */
 const MIN_PINCH_DISTANCE_PX = 20;
 
 export class Gestures {
@@ -55,7 +58,7 @@ export class Gestures {
     });
     on('keydown', (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) return;
-      // Shift+arrow keys are global shortcuts, handled in `shell/keys.ts`.
+      // Shift + arrow keys are global shortcuts, handled in `shell/keyboard-shortcuts.ts`.
       if (event.shiftKey && event.key.startsWith('Arrow')) return;
       const handler = handlers.keys[event.key];
       if (!handler) return;

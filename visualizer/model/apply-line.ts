@@ -79,7 +79,7 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
   }
 };
 
-/** A node that writes a journal line must be running, so it gets this status. */
+/** The status of a node that has written a journal line, and must therefore be running. */
 const running = { standing: 'up' } as const;
 
 /**
@@ -114,7 +114,7 @@ const updateRate = (
 ): Rate => {
   const elapsedMs = line.t - sinceMs;
   if (elapsedMs < RATE_WINDOW_MS) return { sinceMs, bytes: bytes + line.bytes, perSecond };
-  // The first measurement window is incomplete, so no rate is computed from it.
+  // Compute no byte rate from the first measurement window, because that window is incomplete.
   const rate = sinceMs === 0 ? perSecond : (bytes * 1000) / elapsedMs;
   return { sinceMs: line.t, bytes: line.bytes, perSecond: rate };
 };
@@ -187,8 +187,8 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
     case 'replica.restored': {
       const { index, state } = event;
       updateNode(district, line, () => ({ commit: index, plan: state.plan?.id }));
-      // Ignore restored state that is older than the log entries that other nodes have already
-      // reported.
+      // Ignore a plan from a restored snapshot if other nodes have already reported newer log
+      // entries.
       const isNew = index >= (district.log.at(-1)?.index ?? 0);
       if (state.plan && isNew && district.plan?.plan.id !== state.plan.id) {
         district.plan = { plan: state.plan, sinceMs: t };
@@ -238,7 +238,10 @@ const applyOrderCommand = (orders: readonly Order[], command: Command): readonly
   return command.kind === 'order.end' ? (endOrders(state, command).orders ?? []) : orders;
 };
 
-/** Applies an observer's report about a node whose own journal is not available. */
+/**
+ * Updates a node from the report of a passive observer such as `greenwave watch`. Used if the
+ * node's own journal is not available.
+ */
 const applyObservation = (
   district: DistrictView,
   { kind: _, by: __, t: ___, ...seen }: LineOf<'seen'>,

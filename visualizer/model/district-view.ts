@@ -72,11 +72,14 @@ export interface NodeView {
   /** Injected drift of the host clock, in microseconds per second. */
   readonly driftPpm: number;
   /**
-   * Offset of cluster time from the journal's timestamps, as estimated by the node, in
+   * The node's estimate of cluster time (the leader's clock) minus the journal timestamp, in
    * milliseconds.
    */
   readonly groupAheadMs: number | undefined;
-  /** The failure detector's suspicion level φ for the node, as reported by an observer. */
+  /**
+   * The failure detector's suspicion level φ for the node, as reported by a passive observer such
+   * as `greenwave watch`.
+   */
   readonly phi: number | undefined;
   readonly view: ReadonlyMap<string, PeerView>;
   /** Current state of each machine, keyed by machine name. */
@@ -98,12 +101,12 @@ export interface LogEntry {
   readonly index: number;
   readonly term: number;
   readonly command: Command;
-  /** Time at which the first node reported the commit. */
+  /** Time at which a node first reported this log entry as committed. */
   readonly atMs: number;
 }
 
 export type NoteKind = 'election' | 'view' | 'process' | 'fault' | 'plan' | 'trouble';
-/** A notable event, listed so that users can review the history. */
+/** A notable event, such as an election or a fault, for the web UI's event list. */
 export interface Note {
   readonly t: number;
   readonly kind: NoteKind;
@@ -153,7 +156,10 @@ export interface DistrictView {
 
 const initialRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };
 
-/** Creates the initial state of a node for which only the intersection is known. */
+/**
+ * Creates the initial state of a node from the intersection that it controls. Nothing else is known
+ * about the node yet.
+ */
 export const createNodeView = (node: string, intersection: string | undefined): NodeView => ({
   node,
   intersection,
@@ -209,7 +215,7 @@ export const addStreets = (
   const added = intersections.filter(({ id }) => !known.has(id));
   if (added.length === 0) return;
   for (const intersection of added) {
-    // The intersection's lamp states may already have been reported.
+    // Keep any lamp states that were reported before the intersection's definition arrived.
     const existing = district.intersections.get(intersection.id);
     const dark = { lamps: undefined, sinceMs: district.t };
     district.intersections.set(intersection.id, existing ?? dark);

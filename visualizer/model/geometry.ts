@@ -21,7 +21,9 @@ export { direction, type Vector } from '../../simulation/traffic/approaches.ts';
 export interface Head {
   readonly group: string;
   readonly kind: Group['kind'];
-  /** Unit vector from the intersection centre towards the approach that this head controls. */
+  /**
+   * Unit vector from the intersection centre towards the approach that this signal head controls.
+   */
   readonly towards: Vector;
   /** Zero-based lane index, counted from the middle of the street to the kerb. */
   readonly lane: number;
@@ -31,7 +33,8 @@ export interface Head {
    */
   readonly hasUnknownApproach: boolean;
   /**
-   * Directions of the head's arrow: any combination of `s` (straight), `l` (left) and `r` (right).
+   * Directions of the signal head's arrow: any combination of `s` (straight), `l` (left) and `r`
+   * (right).
    */
   readonly turns: string;
 }
@@ -83,7 +86,7 @@ const layOutHeads = (entries: readonly GroupApproaches[]): Head[] => {
     approaches.map((towards) => ({ group, towards, hasUnknownApproach: false })),
   );
   const unassigned = entries.filter(({ approaches }) => approaches.length === 0);
-  // Signal groups without a known approach are drawn between the streets.
+  // Signal groups without a known approach are drawn at the corners of the intersection.
   const atCorners = unassigned.map(({ group }, k) => {
     const angle = Math.PI / 4 + (2 * Math.PI * k) / Math.max(4, unassigned.length);
     return { group, towards: { x: Math.sin(angle), y: Math.cos(angle) }, hasUnknownApproach: true };

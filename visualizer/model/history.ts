@@ -1,9 +1,8 @@
 /**
- * A seekable journal history. It is stored in segments, each of which starts with a copy of the
- * district state (a keyframe). Seeking therefore replays at most one segment instead of the whole
- * journal. The oldest segments are dropped when a limit is exceeded, so that the web UI can stay
- * open for days.
- *
+ * A seekable history of the journal. It is stored in segments, each of which starts with a copy of
+ * the district state (a keyframe). Seeking therefore replays at most one segment instead of the
+ * whole journal. The oldest segments are dropped when a limit is exceeded, so that the web UI can
+ * stay open for days.
  * Lines from different processes arrive slightly out of order. A line takes effect at its own
  * timestamp or at that of the previous line, whichever is later. A state that has been displayed
  * therefore never changes retroactively.
@@ -25,7 +24,7 @@ interface Segment {
   /** The district state before the segment's first line. */
   readonly keyframe: DistrictView;
   readonly lines: JournalLine[];
-  /** Effective timestamp of each line. The values never decrease. */
+  /** The time at which each journal line takes effect. The values never decrease. */
   readonly times: number[];
 }
 

@@ -21,8 +21,9 @@ export class IncrementalReader {
   #span: Span = { fromMs: 0, toMs: 0 };
 
   /**
-   * Returns the new lines in the window. The reader resets if the history or any element of
-   * `dependencies` has changed, or if the window has jumped in time.
+   * Returns the journal lines that are new in the time window. The reader starts from scratch if
+   * the history object or any element of `dependencies` has changed, or if the window has jumped to
+   * another time.
    */
   read(history: History, dependencies: readonly unknown[], requested: Span): ReadResult {
     // Clamp the window to the end of the journal, because later lines have not arrived yet.

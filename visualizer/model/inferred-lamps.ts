@@ -1,9 +1,9 @@
 /**
  * Determines the lamp states of an intersection. If no lamp driver's journal is available, as with
- * `greenwave watch`, they are inferred from the stage that the node reports: the signal groups of
- * that stage are green and all others are red. Amber and red clearance intervals cannot be
- * inferred. During a flash override the lamps follow the district file's flash settings, and during
- * a dark override they are all dark.
+ * `greenwave watch`, the states are inferred from the stage that the node reports. The signal
+ * groups of that stage are shown as green and all others as red. Amber and red clearance intervals
+ * cannot be inferred. During a flash override, the lamps follow the flash settings in the district
+ * file. During a dark override, all lamps are off.
  */
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';

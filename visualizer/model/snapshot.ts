@@ -1,7 +1,7 @@
 /**
- * A journal snapshot: the district state as JSON, which replaces the oldest journal lines, followed
- * by the remaining lines. The server sends a snapshot to clients that connect late, and a saved
- * journal starts with one. The field names are therefore part of a file format.
+ * A journal snapshot. It consists of the district state as JSON, which replaces the oldest journal
+ * lines, and the remaining lines. The server sends a snapshot to clients that connect late, and a
+ * saved journal starts with one. The field names are therefore part of a file format.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
@@ -47,7 +47,7 @@ export const createSnapshot = (district: DistrictView): JournalSnapshot => {
   return { name, streets, picture: serialised };
 };
 
-/** Restores the district state from before the snapshot's first line. */
+/** Restores the district state as it was before the first journal line in the snapshot. */
 export const restoreView = ({ name, streets, picture }: JournalSnapshot): DistrictView => {
   if (!picture) return createEmptyView(name, streets);
   const nodes = picture.nodes.map((node): [string, NodeView] => [

@@ -2,7 +2,6 @@
  * The traffic state at one point in time, as recorded in the journal. Vehicles are interpolated
  * between their last two reported positions. They are therefore drawn one second late, but never at
  * a position that they have not reached.
- *
  * Rejected alternative: extrapolating from speeds in the journal. Vehicles would overshoot the end
  * of a queue and then jump back.
  */
@@ -11,7 +10,10 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RoadRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
 import { VALUES_PER_VEHICLE } from '../../protocol/journal/traffic-lines.ts';
 
-/** Vehicle positions at one point in time, as a flat array with three numbers per vehicle. */
+/**
+ * Vehicle positions at one point in time, as a flat array with three numbers per vehicle: id, lane
+ * and position.
+ */
 export interface Sample {
   readonly t: number;
   readonly vehicles: readonly number[];
@@ -29,8 +31,8 @@ export interface TrafficView {
 }
 
 /**
- * Fraction of a road's length that forms its entry section, in which each vehicle's previous lane
- * is remembered.
+ * Fraction of a road's length that counts as its entry section. While a vehicle is in this section,
+ * the model stores the lane from which it came.
  */
 export const ENTRY_SECTION_RATIO = 1 / 3;
 

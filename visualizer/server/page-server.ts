@@ -131,8 +131,8 @@ export const isWebUiEnabled = ({
   page && (json !== true || pagePort !== undefined);
 
 /**
- * Serves the web UI, if enabled, and prints its URL. If the server cannot start, the run continues
- * without it, unless a port was specified.
+ * Serves the web UI, if enabled, and prints its URL. If the server cannot start, the command
+ * continues without the web UI, unless the user specified a port.
  */
 export const startWebUi = async (
   stream: Stream,

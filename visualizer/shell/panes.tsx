@@ -38,8 +38,8 @@ export const Panes = ({ model }: { model: ViewModel }) => {
   const { value: ids } = openIds;
   const container = useRef<HTMLDivElement>(null);
   const openKey = ids.join(' ');
-  // Scroll the selected tab into view, because not all tabs fit on a phone. The effect reads
-  // `openKey` so that the Biome linter accepts it as a dependency.
+  // Scroll the selected tab into view, because not all tabs fit on a phone screen. The effect reads
+  // `openKey` only so that the linter (Biome) accepts it in the dependency list.
   useEffect(() => {
     if (openKey === '') return;
     for (const tab of container.current?.querySelectorAll('[aria-selected=true]') ?? [])

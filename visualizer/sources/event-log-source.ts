@@ -67,7 +67,10 @@ const readEvents = async (source: LogSource): Promise<LogEvent[]> => {
   }).then(({ found }) => found);
 };
 
-/** Decompresses a file if necessary. Controllers use zlib, while users typically use gzip. */
+/**
+ * Decompresses a log file if necessary. Signal controllers compress with zlib, while users
+ * typically compress with gzip.
+ */
 const decompress = async (file: File): Promise<ArrayBuffer> => {
   const [first = 0, second = 0] = new Uint8Array(await file.slice(0, 2).arrayBuffer());
   const isZlib = first === 0x78 && (first * 256 + second) % 31 === 0;

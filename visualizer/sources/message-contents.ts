@@ -5,7 +5,10 @@
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
-/** Maximum number of cached messages: a few minutes' worth for a generated district. */
+/**
+ * Maximum number of cached messages, enough for a few minutes of simulation of a generated
+ * district.
+ */
 const MESSAGES_MAX = 20_000;
 
 export class MessageContentsCache {

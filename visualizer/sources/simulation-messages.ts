@@ -6,8 +6,9 @@ import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { DistrictName } from './districts.ts';
 
 /**
- * An action and the time at which it was performed. A run is fully determined by these actions, the
- * seed and the district. The field names are part of the shared link format.
+ * A user action and the virtual time at which it was performed. These actions, the seed and the
+ * district fully determine a simulation run. The field names are part of the format of shareable
+ * links.
  */
 export interface PastAction {
   readonly atMs: number;
@@ -27,23 +28,31 @@ export interface SimulationSpec {
 
 export type WorkerRequest =
   | { readonly kind: 'begin'; readonly plan: SimulationSpec }
-  /** Advances virtual time by `ms` milliseconds. The worker responds with a `ran` message. */
+  /** Advances virtual time by `ms` milliseconds. The worker then sends a response of type `ran`. */
   | { readonly kind: 'run'; readonly ms: number }
   | { readonly kind: 'act'; readonly ticket: number; readonly action: Action }
-  /** Requests the context of a machine. The worker responds with a `looked` message. */
+  /**
+   * Requests the context of a state machine. The worker returns it in a response of type `looked`.
+   */
   | {
       readonly kind: 'look';
       readonly ticket: number;
       readonly node: string;
       readonly machine: string;
     }
-  /** Requests the signal forecast of a node. The worker responds with a `looked` message. */
+  /**
+   * Requests a node's forecast of its signal changes. The worker returns it in a response of type
+   * `looked`.
+   */
   | { readonly kind: 'forecast'; readonly ticket: number; readonly node: string }
-  /** Requests the contents of one cluster message. The worker responds with a `looked` message. */
+  /**
+   * Requests the contents of one cluster message. The worker returns them in a response of type
+   * `looked`.
+   */
   | { readonly kind: 'read'; readonly ticket: number; readonly key: string }
   /**
-   * Requests the contents of all cached cluster messages. The worker responds with a `looked`
-   * message.
+   * Requests the contents of all cached cluster messages. The worker returns them in a response of
+   * type `looked`.
    */
   | { readonly kind: 'readAll'; readonly ticket: number };
 

@@ -26,7 +26,10 @@ type MachineName = Parameters<ReturnType<Simulation['place']>['stateOf']>[0];
 
 /** Offset and drift limits of the simulated host clocks, typical of good crystal oscillators. */
 const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };
-/** Start time and step size of the traffic model. No signal is green before the start time. */
+/**
+ * Virtual time at which the traffic model starts, and its step size. No signal turns green before
+ * the model starts.
+ */
 const TRAFFIC_START_MS = 5000;
 const TRAFFIC_STEP_MS = 1000;
 /**
@@ -35,8 +38,8 @@ const TRAFFIC_STEP_MS = 1000;
  */
 const WARM_UP_S = 40;
 /**
- * Maximum number of intersections that use actuated control. It replans every second, which is too
- * slow in a browser for larger districts.
+ * Maximum district size, in intersections, for which the simulation uses actuated control. Actuated
+ * control replans every second, which is too slow in a browser for larger districts.
  */
 const ACTUATED_INTERSECTIONS_MAX = 50;
 

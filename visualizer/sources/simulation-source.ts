@@ -20,7 +20,7 @@ import type {
 import type { SimulationClock, Source, SourceListener } from './source.ts';
 
 /**
- * Maximum real time that one animation frame may add to the simulation. If frames take longer, the
+ * Maximum elapsed real time that is simulated per animation frame. If frames take longer, the
  * simulation runs slower than the selected speed.
  */
 const FRAME_MS_MAX = 100;

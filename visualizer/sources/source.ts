@@ -40,7 +40,7 @@ export interface SimulationClock {
 export interface LoggedPhase {
   /** Times at which the signal group's detectors registered vehicle arrivals. */
   readonly arrivals: readonly number[];
-  /** Termination reasons of the signal group's greens. */
+  /** The reason why each green of the signal group ended, such as gap-out or max-out. */
   readonly ends: readonly GreenEnd[];
 }
 export type LoggedPhases = ReadonlyMap<string, ReadonlyMap<string, LoggedPhase>>;
@@ -65,11 +65,13 @@ export interface Source {
    * because journals omit contexts to save space.
    */
   contextOf?(node: string, machine: string): Promise<unknown>;
-  /** Returns the signal forecast of a node. Available only for an in-browser simulation. */
+  /**
+   * Returns a node's forecast of its signal changes. Available only for an in-browser simulation.
+   */
   forecastOf?(node: string): Promise<readonly GroupForecast[] | null>;
   /**
-   * Returns the contents of a message by sender and message id, for sources that store contents
-   * outside the journal.
+   * Returns the contents of a message, given its sender and message id. Provided by data sources
+   * that store message contents outside the journal.
    */
   contentsOf?(key: string): Promise<object | undefined>;
   /**

@@ -74,13 +74,17 @@ export class ViewModel implements SourceListener {
   }
 
   /**
-   * The displayed playback frame. Updated on every animation frame in which something has changed.
+   * The district state at the displayed time. It is updated on every animation frame in which
+   * something has changed.
    */
   get frame(): ReadonlySignal<PlaybackFrame | undefined> {
     return this.#playbackFrame;
   }
 
-  /** The displayed playback frame, throttled to a few updates per second for tables and text. */
+  /**
+   * The district state at the displayed time, throttled to a few updates per second for tables and
+   * text.
+   */
   get throttledFrame(): ReadonlySignal<PlaybackFrame | undefined> {
     return this.#throttledFrame;
   }
@@ -204,8 +208,8 @@ export class ViewModel implements SourceListener {
 }
 
 /**
- * True if single-step playback stops at this journal line. It skips routine lines: messages,
- * traffic, clock synchronisation and leases.
+ * True if single-step playback stops at this journal line. Playback skips routine lines about
+ * messages, traffic, clock synchronisation and leases.
  */
 const isStepTarget = (line: JournalLine): boolean => {
   if (/^(said|heard|roads|traffic)$/.test(line.kind)) return false;

@@ -24,8 +24,8 @@ interface FolderOptions {
 }
 
 /**
- * Returns the event log directory. By default it is a sibling of the crash report directory, which
- * is in the writable state directory of a service.
+ * Returns the event log directory. By default it is next to the crash report directory, so that it
+ * is inside the writable state directory when Greenwave runs as a service.
  */
 export const eventLogFolder = (district: District, { eventLog, crashes }: FolderOptions): string =>
   eventLog ?? join(dirname(crashes ?? crashFolder(district)), 'event-log');

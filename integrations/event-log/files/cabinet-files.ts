@@ -51,8 +51,8 @@ export const openCabinetRecords = async (
   );
   const parts: OpenFile[][] = [];
   for (const name of [...writers].sort()) {
-    // Open the current file first: a concurrent rotation then duplicates records instead of losing
-    // them.
+    // Open the current log file before the rotated one. If a rotation happens in between, records
+    // are duplicated rather than lost.
     const existing = [name, `${name}${ROTATED_SUFFIX}`].filter((part) => files.includes(part));
     const opened: OpenFile[] = [];
     for (const part of existing) {
@@ -105,8 +105,8 @@ async function* readWriterRecords(
 }
 
 /**
- * Yields the records of one file that have not been read yet. `counters` holds the last record
- * sequence number for each run of the writing process.
+ * Yields the unread records of one file. `counters` holds the last sequence number read from each
+ * instance of the writing process.
  */
 async function* readFileRecords(
   { path, file }: OpenFile,
@@ -144,7 +144,8 @@ const findStartOffset = async (file: FileHandle, sinceMs: number): Promise<numbe
     const middle = Math.floor((start + end) / 2);
     const { bytesRead } = await file.read(buffer, 0, SAMPLE_BYTES, middle);
     const [, tick] = /\n(\d+) /.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
-    // Records are only approximately in chronological order, so the comparison has a margin.
+    // Allow a margin when comparing timestamps, because the records are only approximately in
+    // chronological order.
     const isEarlier = tick !== undefined && Number(tick) * TICK_MS < sinceMs - OUT_OF_ORDER_MS_MAX;
     if (isEarlier) start = middle;
     else end = middle;

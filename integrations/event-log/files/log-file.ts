@@ -15,8 +15,8 @@ const DECOMPRESSED_BYTES_MAX = 1024 ** 3;
 export type LogOpener = (note: (text: string) => void) => Promise<LogSource>;
 
 /**
- * Returns a function that opens the log at `path`. This function and the returned one both throw
- * `LogError` and file system errors.
+ * Returns a function that opens the log at `path`. Both this call and each call of the returned
+ * function may throw `LogError` or a file system error.
  */
 export const createLogOpener = async (path: string): Promise<LogOpener> => {
   const stats = await stat(path);

@@ -6,8 +6,8 @@ import { withReadErrors } from './read-errors.ts';
 /** One event in the high-resolution log of a signal controller. */
 export interface ControllerEvent {
   /**
-   * The local time at the intersection, in milliseconds since 1970 as if it were UTC. Read it with
-   * the UTC methods of `Date`.
+   * The local time at the intersection: a Unix timestamp in milliseconds plus the UTC offset. Read
+   * it with the UTC methods of `Date`.
    */
   readonly timestampMs: number;
   /** The id of the controller. */

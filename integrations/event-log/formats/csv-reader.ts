@@ -58,7 +58,7 @@ export class CsvReader<Column extends string> {
     return end === 0 ? [] : this.#parseLines(text.slice(0, end));
   }
 
-  /** Ends the input, and returns the last line if it is unterminated. */
+  /** Signals the end of the input. Returns the last line if it has no trailing line break. */
   end(): CsvLine[] {
     const lines = this.#parseLines(this.#buffer);
     this.#buffer = '';

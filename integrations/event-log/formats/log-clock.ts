@@ -25,7 +25,8 @@ export class DateOrderError extends Error {
 
 export class TimestampParser {
   /**
-   * The first ambiguous date whose order was guessed. Cleared when a later date confirms the guess.
+   * The first date for which the order of day and month had to be guessed. Cleared when a later
+   * date confirms the guess.
    */
   guess: string | undefined;
   #order: DateOrder | undefined;

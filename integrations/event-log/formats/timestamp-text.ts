@@ -45,7 +45,8 @@ export const parseTimestamp = (text: string, order?: DateOrder): number | undefi
 };
 
 /**
- * Returns the date order if the date is unambiguous. For example, `13/05/2024` must be day-first.
+ * Returns whether a date is day-first or month-first, if only one order is valid. For example,
+ * `13/05/2024` must be day-first.
  */
 export const detectDateOrder = (text: string): DateOrder | undefined => {
   const [, first, , second] = YEAR_LAST.exec(text.trim()) ?? [];

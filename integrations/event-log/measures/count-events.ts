@@ -23,7 +23,10 @@ interface AggregatorOptions extends AggregationSettings {
 }
 
 export interface Gaps {
-  /** Number of time bins that have some events, but too few to be considered free of gaps. */
+  /**
+   * Number of time bins that contain events, but so few that the log is assumed to have a gap
+   * there.
+   */
   readonly incomplete: number;
   readonly complete: number;
 }

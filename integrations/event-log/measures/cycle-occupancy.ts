@@ -1,9 +1,8 @@
 /**
  * Computes the stop line occupancy of each cycle of a phase, during green and during the first five
- * seconds of red.
- * A detector's state is known only when its next event arrives, because a missing on or off event
- * may have to be imputed before that event. Changes are therefore processed only up to the last
- * event of the least recently active detector, and later changes are buffered.
+ * seconds of red. Logs may lack detector on or off events, and a missing event is only noticed when
+ * the next one arrives. Changes are therefore buffered until every detector has logged a later
+ * event.
  */
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
@@ -12,7 +11,10 @@ import { type Edge, imputeEdges, toEdge } from './detector-edges.ts';
 import type { Aggregator, Cabinet } from './measure.ts';
 
 const RED_WINDOW_MS = 5_000;
-/** Pseudo event code for the end of the red occupancy window. Sorts after green, yellow and red. */
+/**
+ * Synthetic event code that marks the end of the first five seconds of red. It sorts after the
+ * codes for green, yellow and red.
+ */
 const RED_WINDOW_END = 11;
 
 export interface CycleOccupancy {
@@ -41,7 +43,10 @@ export const trackCycleOccupancy = (
     const detector = channels.get(channel);
     if (detector) cycles.addChannel(detector);
   }
-  /** The end of the last bin. A red occupancy window that extends beyond it is discarded. */
+  /**
+   * The end of the last time bin. A cycle is discarded if its first five seconds of red extend
+   * beyond this time.
+   */
   const end = binOf(to, binMs) + binMs;
   return {
     add: ({ at, code, parameter }: LogEvent) => {
@@ -115,8 +120,9 @@ class PhaseCycles {
   }
 
   countUntilSettled(now: number): void {
-    // If a detector's first event is an off event, an on event is imputed 1 ms earlier. The state
-    // of a detector without events is therefore final only up to `now - 1`.
+    // If a detector's first event is an off event, an on event is inserted 1 ms before it. For a
+    // detector with no events so far, the state is therefore certain only until 1 ms before the
+    // current time.
     const settled = this.#channels.map(({ last }) => last?.at ?? now - 1);
     this.#countUntil(Math.min(now - 1, ...settled));
   }

@@ -1,5 +1,6 @@
 /**
- * Imputes missing detector events, so that on and off events alternate. All real logs miss some.
+ * Inserts missing detector events, so that on and off events alternate. Real logs always lack some
+ * of these events.
  */
 import { DETECTOR_OFF, DETECTOR_ON } from '../event-codes.ts';
 
@@ -9,8 +10,8 @@ export interface Edge {
 }
 
 /**
- * Two on events within this time are treated as closely following vehicles, with no gap between
- * them.
+ * If two consecutive detector-on events are within this time, the vehicles are assumed to have
+ * followed each other without a gap.
  */
 const GAP_MS_MAX = 2_000;
 

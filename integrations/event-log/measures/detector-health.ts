@@ -11,7 +11,7 @@ import { median, SlidingMedian } from './median.ts';
 
 const DAY_MS = 86_400_000;
 const WEEK_MS = 7 * DAY_MS;
-/** Minimum amount of data that the one-week rolling window must contain. */
+/** Minimum time span of detector counts that the one-week rolling window must contain. */
 const WINDOW_DATA_MS_MIN = 5 * DAY_MS;
 /** Minimum number of days required to estimate the typical count for a time of day. */
 const DAYS_MIN = 7;
@@ -68,7 +68,8 @@ export const detectorHealth: Measure = {
 };
 
 /**
- * Computes the prediction and residual of each count. The first week serves only as the baseline.
+ * Computes the expected value and the residual of each detector count. Counts from the first week
+ * are used only as the baseline.
  */
 const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[] => {
   const window = new SlidingMedian();

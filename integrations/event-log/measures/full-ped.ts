@@ -7,12 +7,15 @@ import { OVERLAP_WALK, PEDESTRIAN_DETECTOR_ON, WALK } from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 
-/** An actuation within this time of the previous actuation is not counted as unique. */
+/** Push-button actuations are counted as unique only if they are more than this time apart. */
 const UNIQUE_ACTUATION_GAP_MS = 15_000;
 const HOUR_MS = 3_600_000;
 /** Estimates the hourly pedestrian volume from the number of unique actuations in that hour. */
 const estimateHourlyVolume = (pushes: number): number => 0.7167 * pushes + 0.0599 * pushes ** 2;
-/** The model's intercept: pedestrians per hour who cross without pressing the button. */
+/**
+ * The intercept of the regression model: the number of pedestrians per hour who cross without
+ * pressing the button.
+ */
 const BASE_HOURLY_VOLUME = 1.1063;
 
 export const fullPed: Measure = {

@@ -44,8 +44,8 @@ export class GapFinder {
   }
 
   /**
-   * For each bin that has events, keyed by start time: true if every period of the bin has enough
-   * events.
+   * Maps the start time of each non-empty time bin to whether the log is complete there, meaning
+   * that every sub-period has the minimum number of events.
    */
   bins(): Map<number, boolean> {
     const counts = new Map<number, number>();

@@ -8,8 +8,8 @@ export interface IntervalKind {
   readonly begin: number;
   readonly end: readonly number[];
   /**
-   * Codes that end the interval but mark it invalid, because they imply that its end event is
-   * missing.
+   * Event codes that imply that the interval's end event is missing from the log. They end the
+   * interval and mark it as invalid.
    */
   readonly abort: readonly number[];
   /** If true, an interval without its end event is discarded instead of marked invalid. */
@@ -31,8 +31,8 @@ const fault = (name: string, begin: number): IntervalKind => {
 };
 
 /**
- * A transit signal priority (TSP) adjustment: an early or extended green, which ends at the next
- * adjustment or at check-out.
+ * A transit signal priority (TSP) adjustment: an early or extended green. The interval ends at the
+ * next adjustment, or when the transit vehicle checks out.
  */
 const adjustment = (begin: number): IntervalKind => {
   return { name: 'TSP Adjustment', begin, end: [113, 114, 115], abort: [] };

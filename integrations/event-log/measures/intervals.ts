@@ -19,14 +19,14 @@ export interface Interval {
   readonly isValid: boolean;
 }
 
-/** Consumes events like an `Aggregator`, and emits each interval when it ends. */
+/** Consumes log events in order, and emits each interval when it ends. */
 export interface IntervalFinder {
   readonly add: (event: LogEvent) => void;
   readonly end?: () => void;
 }
 type FinderFactory = (emit: (interval: Interval) => void) => IntervalFinder;
 
-/** The duration given to an event that has no end. */
+/** The duration shown in the timeline for an instantaneous event. */
 const INSTANT_MS = 60_000;
 
 const kindsByCode = new Map<number, IntervalKind[]>();
@@ -36,7 +36,7 @@ for (const kind of INTERVAL_KINDS) {
   }
 }
 
-/** Finds intervals that have a start code and an end code. */
+/** Finds the intervals that are delimited by a start event and an end event. */
 export const findPairs: FinderFactory = (emit) => {
   const begins = new Map(INTERVAL_KINDS.map((kind) => [kind, new Map<number, number>()]));
   return {
@@ -61,7 +61,10 @@ export const findPairs: FinderFactory = (emit) => {
  */
 export const findPedestrianDelays: FinderFactory = (emit) => {
   const pushes = new Map<number, number>();
-  /** Phases that currently show walk. An actuation during walk causes no delay. */
+  /**
+   * The phases whose pedestrian signal currently shows walk. A button press during walk has no
+   * pedestrian delay.
+   */
   const walks = new Set<number>();
   return {
     add: ({ at, code, parameter }) => {
@@ -87,7 +90,9 @@ const INSTANTS: Readonly<Record<number, string>> = {
   184: 'Power Restored',
 };
 
-/** The power failure and power restored codes, whose parameter has no meaning. */
+/**
+ * The event codes for power failure and power restored. The parameter of these events is unused.
+ */
 const POWER_CODES: readonly number[] = [182, 184];
 
 const findInstants: FinderFactory = (emit) => ({
@@ -120,7 +125,10 @@ const findSwitches: FinderFactory = (emit) => {
   };
 };
 
-/** Controller-wide states by event code. A state lasts until the next event with the same code. */
+/**
+ * Maps event codes to controller-wide states, such as flashing. Each state lasts until the next
+ * event with the same code.
+ */
 const STATES: Readonly<Record<number, (parameter: number) => readonly string[]>> = {
   150: (parameter) =>
     ({ 2: ['Transition Longway'], 3: ['Transition Shortway'], 4: ['Transition Dwell'] })[
@@ -168,7 +176,8 @@ const findStates: FinderFactory = (emit) => {
       const { at, code, parameter } = event;
       if (!STATES[code] || (code === TRANSITION && parameter > TRANSITION_STATE_MAX)) return;
       const last = open.get(code);
-      // Among simultaneous events, keep the first, which has the lowest parameter.
+      // If several events with this code have the same timestamp, keep only the first, which has
+      // the lowest parameter.
       if (last?.at === at) return;
       if (last) close(last, at);
       open.set(code, event);

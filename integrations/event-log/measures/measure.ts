@@ -5,7 +5,7 @@
 import type { Detector, Purpose } from '../detectors.ts';
 import type { LogEvent } from '../log-event.ts';
 
-/** A table cell. A `Date` holds the local time at the intersection as if it were UTC. */
+/** A table cell. For a `Date`, the UTC fields hold the local time at the intersection. */
 export type Value = string | number | boolean | Date | null;
 export type Row = Readonly<Record<string, Value>>;
 
@@ -25,7 +25,7 @@ export type MeasureName =
   | 'detector_health'
   | 'timeline';
 
-/** Describes the table of a performance measure. */
+/** The definition of a performance measure's result table. */
 export interface MeasureInfo {
   readonly name: MeasureName;
   /** A short description of the measure. */
@@ -40,9 +40,12 @@ export interface Cabinet {
   readonly detectors: readonly Detector[];
   /** The time of the last event in any log. */
   readonly to: number;
-  /** The bin length. */
+  /** The length of each time bin. */
   readonly binMs: number;
-  /** Returns the sorted start times of the bins without gaps. Valid only after the last event. */
+  /**
+   * Returns the sorted start times of the time bins in which the log has no gaps. Call this only
+   * after all events have been added.
+   */
   readonly completeBins: () => readonly number[];
 }
 

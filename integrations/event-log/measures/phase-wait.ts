@@ -9,7 +9,7 @@ import { findPairs, type Interval } from './intervals.ts';
 import type { Measure } from './measure.ts';
 import { DURATION_MS_MIN } from './timeline.ts';
 
-/** The time that coordination needs to recover after a preemption. */
+/** The time that a signal needs to return to coordinated operation after a preemption. */
 const RECOVERY_MS = 120_000;
 /** The cycle length assumed for a signal in free operation, which has no fixed cycle. */
 const FREE_CYCLE_S = 140;
@@ -26,8 +26,8 @@ export const phaseWait: Measure = {
     const preemptions: Interval[] = [];
     const openPreemptions = new Set<number>();
     /**
-     * Phase waits that are buffered until all active preemptions have ended, because a preemption
-     * may exclude them from the measure.
+     * Measured wait times that are buffered until all active preemptions have ended. Waits that a
+     * preemption affected are then discarded.
      */
     let pendingWaits: Interval[] = [];
 

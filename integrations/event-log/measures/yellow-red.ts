@@ -9,7 +9,10 @@ import type { Measure } from './measure.ts';
 
 /** The delay between a vehicle crossing the stop line and its detection. */
 const LATENCY_MS = 1_500;
-/** Actuations earlier than this offset from the start of red occurred on green and are ignored. */
+/**
+ * Time threshold, relative to the start of red. Earlier actuations occurred on green and are
+ * ignored.
+ */
 const OFFSET_S_MIN = -8;
 
 /** The signal changes and actuations of a phase, from one start of green to the next. */

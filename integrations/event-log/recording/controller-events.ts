@@ -26,11 +26,11 @@ import { createTerminationEvents } from './termination-events.ts';
 export interface RecordingContext {
   readonly intersection: Intersection;
   readonly numbers: IntersectionNumbers;
-  /** Returns the pattern number for a plan id from the replicated log. */
+  /** Returns the coordination pattern number to log for a plan id. */
   readonly planNumber: (id: string) => number;
 }
 
-/** Produces one category of log events. */
+/** Generates the log events of one category, such as calls or plan changes. */
 export interface LogEventSource {
   /** Handles a local event that occurred at `at`. The returned log events may be backdated. */
   readonly handle: (fact: Fact, at: number) => CabinetEvent[];
@@ -83,7 +83,7 @@ const restrictToNode = (
   };
 };
 
-/** The parameter value that identifies each Greenwave alarm in the event log. */
+/** Maps each Greenwave alarm to the event parameter that identifies it in the event log. */
 const ALARMS = { lampDriver: 1, leader: 2 } as const;
 
 /** Logs alarm events when the node loses or regains its lamp driver or the cluster leader. */

@@ -32,7 +32,8 @@ export const createDetectorChannels = ({
         const own = (reading.place === 'stopLine' ? stopLines : advances).get(
           reading.lanes[0] ?? '',
         );
-        // A lane may have more loops than the district file has channels for it.
+        // Use a free channel if the district file defines no channel for this loop, or if another
+        // loop already has that channel.
         const channel = own === undefined || taken.has(own) ? freeChannel() : own;
         if (channel > NUMBER_MAX) continue;
         taken.add(channel);

@@ -29,7 +29,8 @@ export const createDetectorEvents = ({
   numbers,
 }: RecordingContext): LogEventSource => {
   const channels = createDetectorChannels(numbers);
-  // Every node of a shared intersection receives all readings, so keep only this node's loops.
+  // Keep only this node's loops. When several nodes control one intersection, each of them receives
+  // the readings of all loops.
   const isOwn = (reading: Reading) =>
     reading.kind === 'loop' && intersection.groups.some(({ id }) => id === reading.groups[0]);
   const event = (loop: string, code: number, at: number) => {
@@ -38,8 +39,8 @@ export const createDetectorEvents = ({
   };
   const occupied = new Set<string>();
   /**
-   * Tracks loop occupancy, and returns true if the edge changes it. A loop is either on or off,
-   * regardless of the number of vehicles on it.
+   * Tracks the occupancy of a loop, and returns true if this on or off event changes it. A loop is
+   * either on or off, regardless of the number of vehicles on it.
    */
   const isChange = ({ loop, isOn }: DetectorEdge): boolean => {
     if (!isOn) return occupied.delete(loop);

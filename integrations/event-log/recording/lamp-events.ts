@@ -41,7 +41,7 @@ export const createLampEvents = (
 ): LampEvents => {
   let previous: Lamps = {};
   let wasFlashing: boolean | undefined;
-  /** The end time of each running red clearance, keyed by phase. */
+  /** The end time of each red clearance interval in progress, keyed by phase. */
   const clearances = new Map<number, number>();
 
   const collectDue = (now: number): CabinetEvent[] =>
@@ -56,8 +56,8 @@ export const createLampEvents = (
   const groupEvents = (group: Group, to: Lamp, at: number): CabinetEvent[] => {
     const phase = numbers.groups.get(group.id);
     const from = previous[group.id];
-    // The first lamp state is not logged as a change, because a log may start in the middle of a
-    // green.
+    // Do not log the first observed lamp state as a change, because recording may start in the
+    // middle of a green.
     if (phase === undefined || from === undefined || from === to) return [];
     const isWalk = group.kind === 'pedestrian';
     const codes = isWalk ? walkCodes(from, to) : phaseCodes(from, to);

@@ -4,14 +4,14 @@
  */
 
 /**
- * UTC offsets change only on quarter-hour boundaries, so an offset is cached that long. In
- * milliseconds.
+ * How long a UTC offset is cached, in milliseconds. Time zones change their offsets only on
+ * quarter-hour boundaries.
  */
 const QUARTER_MS = 15 * 60_000;
 
 /**
- * Returns a function that converts milliseconds since the Unix epoch to local time, in milliseconds
- * since 1970 as if it were UTC. The default time zone is the host's.
+ * Returns a function that converts a Unix timestamp in milliseconds to local time by adding the
+ * time zone's UTC offset. The default time zone is the host's.
  */
 export const createLocalTimeConverter = (timeZone?: string): ((at: number) => number) => {
   const format = new Intl.DateTimeFormat('en', {

@@ -8,7 +8,7 @@ import type { CabinetRecord } from './records.ts';
 
 /** Maximum time by which an event may be written out of order. In milliseconds. */
 export const LATE_MS_MAX = 20_000;
-/** The time range that is merged in one step. In milliseconds. */
+/** The length of the time window that is merged in each batch, in milliseconds. */
 const SLICE_MS = 5 * 60_000;
 
 type Records = AsyncIterator<CabinetRecord>;

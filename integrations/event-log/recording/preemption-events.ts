@@ -40,14 +40,15 @@ export const createPreemptionEvents = ({
   intersection,
   numbers,
 }: RecordingContext): LogEventSource => {
-  /** The active calls, keyed by the node's call id. */
+  /** The active preemption and priority calls, keyed by call id. */
   const calls = new Map<string, Call>();
   const logged = new Set<string>();
   const numberOf = (group: string): number => numbers.preemptions.get(group) ?? 0;
   const isKnown = (group: string): boolean => numbers.preemptions.has(group);
 
   /**
-   * True if no logged call has the same signal group and kind. Overlapping calls are logged as one.
+   * True if no other call of the same kind is already logged for this signal group. Overlapping
+   * calls are logged as a single call.
    */
   const isAlone = ({ group, kind }: Call): boolean =>
     ![...logged].some((id) => calls.get(id)?.group === group && calls.get(id)?.kind === kind);

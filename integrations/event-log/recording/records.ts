@@ -18,9 +18,9 @@ const CHECKSUM_CHARS = 8;
 const EVENT = /^(\d{1,9}):(\d{1,5}):(\d{1,5})$/;
 
 export interface CabinetRecord {
-  /** Identifies the run of the process that wrote the record. */
+  /** Identifies the process instance that wrote the record. It changes on every restart. */
   readonly run: string;
-  /** The sequence number of the record, starting at 1 in each run. */
+  /** The sequence number of the record. It starts again at 1 when the writing process restarts. */
   readonly counter: number;
   readonly events: readonly CabinetEvent[];
 }

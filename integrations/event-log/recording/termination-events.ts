@@ -15,8 +15,8 @@ export const createTerminationEvents = ({
     const phase = numbers.groups.get(id);
     return kind === 'pedestrian' || phase === undefined ? [] : [{ id, phase }];
   });
-  // At a shared intersection (one that several nodes control), each grant of green has a fixed end
-  // time, so every termination is a force-off.
+  // At an intersection that several nodes control, each green has an end time that is fixed in
+  // advance, so every termination is logged as a force-off.
   const isForced = isShared(intersection);
   let previous: Lamps = {};
   let ended: { readonly at: number; readonly parameter: number }[] = [];

@@ -21,7 +21,10 @@ import { centreStreams, streamsOf, subjectsOf, toSubjectToken } from '../subject
 import type { CityState, DistrictUpdate } from './city-state.ts';
 
 const RETRY_DELAY_MS = 2_000;
-/** Districts discovered within this interval are added to the stream sources in one update. */
+/**
+ * Batching delay: districts that are discovered within this time are added as JetStream sources in
+ * a single stream update.
+ */
 const SOURCE_UPDATE_DELAY_MS = 500;
 const REQUEST_TIMEOUT_MS = 10_000;
 /** Retention period of events and logs. */
@@ -76,7 +79,7 @@ export class CityReader {
     this.#client = jetstream(options.connection, { timeout: REQUEST_TIMEOUT_MS });
   }
 
-  /** Starts reading. Retries without a timeout, and resolves once the server has responded. */
+  /** Starts reading. Retries indefinitely, and resolves once the NATS server has responded. */
   async open(): Promise<void> {
     void this.#monitorConnection();
     await this.#retry(async () => {
@@ -102,7 +105,8 @@ export class CityReader {
     const { events, logs } = subjectsOf('*');
     const { past, last } = centreStreams;
     const all = DeliverPolicy.All;
-    // If the stream has data from a previous run, only the last chunk of each log is needed.
+    // If the stream already held data when this process started, read only the last chunk of each
+    // event log.
     const latest = this.#pastSeq === 0 ? all : DeliverPolicy.LastPerSubject;
     void this.#consume({ stream: last, subjects: 'greenwave.>', from: all, batch: BATCH_SIZE });
     void this.#consume({ stream: past, subjects: events, from: all, batch: BATCH_SIZE });
@@ -114,7 +118,10 @@ export class CityReader {
     clearTimeout(this.#sourceUpdateTimer);
   }
 
-  /** Loads the source districts that a previous run configured on the centre's streams. */
+  /**
+   * Loads the list of districts that were already configured as JetStream sources before this
+   * process started.
+   */
   async #readSources(manager: JetStreamManager): Promise<void> {
     this.#pastSeq = (await getStreamInfo(manager, centreStreams.past))?.state.last_seq ?? 0;
     const info = await getStreamInfo(manager, centreStreams.last);

@@ -19,8 +19,8 @@ export const DISTRICTS_MAX = 1_000;
 export interface DistrictUpdate {
   readonly name: string;
   /**
-   * Time at which the district's status summary was last known to be current, on the control
-   * centre's clock.
+   * The last time at which the district's status summary was known to be up to date, measured on
+   * the control centre's clock.
    */
   readonly seenMs?: number;
   readonly summary?: Summary;
@@ -31,7 +31,10 @@ export interface DistrictUpdate {
 export interface Delivery {
   readonly subject: string;
   readonly data: Uint8Array;
-  /** The district stream that the message was sourced from. Undefined if it arrived directly. */
+  /**
+   * The district's JetStream stream from which the message was copied. Undefined if the message
+   * arrived through a core NATS subscription.
+   */
   readonly origin?: string | undefined;
   /** Current time on the control centre's clock. */
   readonly nowMs: number;
@@ -46,7 +49,7 @@ interface District {
   summary?: Summary;
   map?: DistrictMap;
   happenings: readonly TimelineEvent[];
-  /** End time of the received event log, by intersection. */
+  /** For each intersection, the time up to which its event log has been received. */
   readonly logEnds: Map<string, number>;
 }
 
@@ -103,7 +106,8 @@ const applyMessage = (
     case 'summary': {
       const { message: summary } = received;
       const isDirect = origin === undefined;
-      // The stream also delivers summaries that already arrived directly; skip those.
+      // Skip a status summary that arrives through JetStream if it has already been received
+      // through the direct subscription.
       if (!isDirect && district.summary && summary.atMs <= district.summary.atMs) return undefined;
       const seenMs = isDirect ? nowMs : Math.min(summary.atMs, nowMs);
       Object.assign(district, { summary, seenMs });
@@ -142,7 +146,7 @@ const detectLogGap = (
   { intersection, fromMs, untilMs, lostMs = 0 }: LogChunk,
 ): TimelineEvent | undefined => {
   const endMs = logEnds.get(intersection) ?? fromMs - lostMs;
-  // This limit is exceeded only if a sender uses bogus intersection ids.
+  // Limit the number of tracked intersections, in case a sender uses bogus intersection ids.
   if (logEnds.size >= INTERSECTIONS_MAX && !logEnds.has(intersection)) return undefined;
   logEnds.set(intersection, Math.max(endMs, untilMs));
   if (fromMs <= endMs) return undefined;

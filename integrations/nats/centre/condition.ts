@@ -6,14 +6,20 @@ import { isUrgent, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Summary } from '../messages.ts';
 import type { DistrictUpdate } from './city-state.ts';
 
-/** A district that sends no summary for this long (three summary intervals) is unresponsive. */
+/**
+ * A district is considered unresponsive if it sends no status summary for this long, which is three
+ * publishing intervals.
+ */
 export const UNRESPONSIVE_AFTER_MS = 35_000;
 
 /** District conditions, from worst to best. */
 export const CONDITIONS = ['urgent', 'trouble', 'silent', 'well'] as const;
 export type Condition = (typeof CONDITIONS)[number];
 
-/** The abnormal states of an intersection, keyed by the summary field that lists them. */
+/**
+ * The abnormal states of an intersection, keyed by the field of the district's status summary that
+ * lists the intersections in that state.
+ */
 const ABNORMAL_STATES = {
   latched: { text: 'flashing red after a fault', condition: 'urgent' },
   unserved: { text: 'without a node', condition: 'trouble' },

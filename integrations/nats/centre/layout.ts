@@ -73,7 +73,8 @@ export const layOutDistricts = (
     return offsets;
   }
   const rest = unpositioned.map((map) => ({ name: map.district, frame: computeFrame(map) }));
-  // Lay out the rows downwards, below all districts that have a configured offset.
+  // Place the rows of districts from top to bottom, below all districts that have a configured
+  // position.
   const area = rest.reduce((sum, { frame }) => sum + widthOf(frame) * heightOf(frame), 0);
   const widest = Math.max(...rest.map(({ frame }) => widthOf(frame)));
   const width = Math.max(widest, Math.sqrt(area * ASPECT_RATIO));
@@ -115,8 +116,9 @@ const enclose = (all: readonly Rectangle[]): Rectangle => ({
 });
 
 /**
- * True if the rectangles are consistent with a shared origin. The first `fixedCount` rectangles
- * have configured offsets and may overlap each other.
+ * True if the positions of the districts' bounding boxes suggest that the districts share a
+ * coordinate origin. The first `fixedCount` boxes have configured positions and may overlap each
+ * other.
  */
 const shareOrigin = (all: readonly Rectangle[], fixedCount: number): boolean => {
   if (all.length === 0) return true;

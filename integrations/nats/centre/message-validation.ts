@@ -28,7 +28,10 @@ const NAME_CHARS_MAX = 60;
 interface Delivery {
   readonly subject: string;
   readonly data: Uint8Array;
-  /** The stream that the message was sourced from. Undefined if it arrived directly. */
+  /**
+   * The district's JetStream stream from which the message was copied. Undefined if the message
+   * arrived through a core NATS subscription.
+   */
   readonly origin?: string | undefined;
 }
 

@@ -28,7 +28,10 @@ export interface CentreOptions extends NatsOptions, CentreOutputs {
   readonly stopped: Promise<void>;
 }
 
-/** Waits for the server without a timeout, then reads from it until `stopped` resolves. */
+/**
+ * Waits indefinitely for the NATS server, then reads the districts' messages until `stopped`
+ * resolves.
+ */
 export const runCentre = async ({
   state,
   stream,

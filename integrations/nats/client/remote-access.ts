@@ -78,8 +78,8 @@ export const fetchRemoteNodeStatus = async (
 };
 
 /**
- * Converts a relayed event to the form that an observer receives, without the header fields that
- * only journals need.
+ * Converts an event relayed by the gateway to the format that a local observer receives. Header
+ * fields that are only used in journals are omitted.
  */
 const toObserverEvent = (relayed: RelayedEvent): (Emitted | InboundMessage) & { at: number } => {
   const agoMs = 'agoMs' in relayed ? relayed.agoMs : 0;
@@ -257,8 +257,8 @@ class RemoteAccess implements DistrictClient {
   }
 
   /**
-   * No-op: the gateway polls the nodes for as long as a client is subscribed to the district's
-   * events.
+   * Does nothing, because the gateway already polls the nodes while any client is subscribed to the
+   * district's events.
    */
   survey(): void {}
 

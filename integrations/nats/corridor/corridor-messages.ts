@@ -1,9 +1,9 @@
 /**
- * The messages that the districts of a corridor exchange. Each district publishes its own section
- * of the corridor (its part) and the latest plan that it has seen. A plan therefore survives the
- * failure of its proposer, and a starting gateway can obtain the plan from any other gateway.
- * In every district, offsets are relative to the Unix epoch. A plan therefore needs no time
- * reference of its own, and two proposers with the same inputs propose the same plan.
+ * The messages that districts exchange to coordinate their signals along a corridor. Each district
+ * publishes its own section of the corridor (`part`) and the latest plan that it has seen. A plan
+ * therefore survives the failure of the district that proposed it, and a gateway that starts can
+ * obtain the plan from any other gateway. All offsets are relative to the Unix epoch, so a plan
+ * needs no time reference of its own, and two districts with the same inputs propose the same plan.
  */
 import {
   borderSchema,
@@ -25,14 +25,17 @@ const name = Type.String({ minLength: 1, maxLength: 64 });
 const { cycleS, intersections } = planSchema.properties;
 
 /**
- * A district's section of a corridor: all of the district's inputs to the computation of the
- * corridor's offsets.
+ * A district's section of a corridor: the data that the district contributes for computing the
+ * corridor's signal offsets.
  */
 const partSchema = Type.Object({
   /** The cycle length that the district would choose on its own. */
   cycleS,
   intersections: Type.Array(intersectionSchema, { maxItems: STOPS_MAX }),
-  /** The splits of the district's corridor intersections at the district's own cycle length. */
+  /**
+   * The splits of the district's intersections on the corridor, for the cycle length that the
+   * district would choose on its own.
+   */
   planned: intersections,
   /** The streets between the district's corridor intersections. */
   links: Type.Array(linkSchema, { maxItems: 4 * STOPS_MAX }),
@@ -52,7 +55,10 @@ const corridorPlanSchema = Type.Object({
   districts: Type.Array(
     Type.Object({
       district: name,
-      /** Digest of the district's corridor section from which the plan was computed. */
+      /**
+       * Hash of the input that this district contributed to the corridor plan: its section of the
+       * corridor.
+       */
       digest,
       /** Offsets and splits of the district's intersections. */
       intersections,

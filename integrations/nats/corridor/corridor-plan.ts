@@ -1,9 +1,8 @@
 /**
- * Computes the plan of a corridor from the sections that its districts publish, in the same way as
- * a leader computes the plan of one district. The streets are joined at the borders, after which
- * district boundaries are irrelevant.
- * All districts use the longest of their cycle lengths, because the busiest intersection needs it.
- * Each district keeps the proportions of its own splits.
+ * Computes the signal plan of a corridor that spans several districts, with the same algorithm that
+ * a leader uses for one district. The streets that the districts publish are first joined into one
+ * network. All districts use the longest of their cycle lengths, because the busiest intersection
+ * needs it. Each district's splits are scaled to that cycle length.
  */
 import { findCorridors } from '../../../machines/coordination/corridors.ts';
 import { computeStageWindows } from '../../../machines/coordination/green-windows.ts';

@@ -40,8 +40,8 @@ import {
 import { isAccurateEnough } from './time-reference.ts';
 
 /**
- * Interval between a district's messages, and the timeout after which a district is considered
- * unreachable.
+ * The interval at which a district publishes its corridor message, and the timeout after which
+ * other districts consider it unreachable.
  */
 const PUBLISH_INTERVAL_MS = 60_000;
 const PEER_TIMEOUT_MS = 150_000;
@@ -49,13 +49,16 @@ const PEER_TIMEOUT_MS = 150_000;
 const PLAN_VALIDITY_MS = 1_800_000;
 const RENEW_BEFORE_EXPIRY_MS = 1_200_000;
 /**
- * A new plan is proposed only after the corridor sections of all districts have been unchanged for
- * this long, so that a brief node restart does not trigger replanning.
+ * Debounce time for replanning: the streets and timings that the districts publish must be
+ * unchanged for this long before a new plan is proposed. A brief node restart therefore causes no
+ * replanning.
  */
 const SETTLE_MS = 120_000;
 /** Maximum tolerated clock skew between districts. */
 const CLOCK_SKEW_MS_MAX = 1_000;
-/** Offset corrections up to this size are too small to be committed to the replicated log. */
+/**
+ * The offsets in the replicated log are updated only if they would change by more than this amount.
+ */
 const TOLERANCE_S = 0.2;
 
 export interface CorridorInput {
@@ -75,16 +78,16 @@ interface Context extends CorridorInput {
   readonly own: Plan | null;
   readonly part: CorridorPart | null;
   /**
-   * Cache key for `own` and `part`, which are slow to compute in a large district and rarely
-   * change.
+   * Cache key for the district's standalone plan (`own`) and its section of the corridor (`part`).
+   * Both are slow to compute in a large district and rarely change.
    */
   readonly basis: readonly unknown[];
   /**
-   * Digest of the known corridor sections of all districts, and the time at which the digest last
-   * changed.
+   * A hash of the streets and timings that all districts have published, and the time at which that
+   * hash last changed.
    */
   readonly known: { readonly digest: string; readonly sinceMs: number } | null;
-  /** Digest and time of the last published message. */
+  /** The hash and send time of the last message that this gateway published. */
   readonly lastPublished: { readonly digest: string; readonly atMs: number } | null;
 }
 
@@ -114,8 +117,8 @@ const reachablePeers = ({ peerMessages }: Context, atMs: number): string[] =>
   );
 
 /**
- * Returns all other districts ever seen in the corridor, including unreachable ones, which may
- * return.
+ * Returns all other districts that have ever joined the corridor. Unreachable districts are
+ * included, because they may reconnect.
  */
 const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
   const named = [
@@ -125,7 +128,10 @@ const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
   return [...new Set(named)].filter((one) => one !== filed.name).sort();
 };
 
-/** Returns the inputs from which the district's own plan and its corridor section are computed. */
+/**
+ * Returns the inputs for computing the district's standalone signal plan and its section of the
+ * corridor.
+ */
 const buildCacheKey = (context: Context, { state, minute }: CorridorTick): readonly unknown[] => {
   const { members, timetable } = state;
   const isTimed = timetable !== undefined || context.filed.plans.some(({ hours }) => hours);
@@ -164,7 +170,10 @@ const pickNewerPlan = (
   return received.number === current.number && received.by < current.by ? received : current;
 };
 
-/** True if the plan was computed from the current corridor sections of all reachable districts. */
+/**
+ * True if the plan is up to date with the streets and timings that all reachable districts have
+ * published.
+ */
 const matchesCurrentParts = (plan: CorridorPlan, context: Context, atMs: number): boolean => {
   const reachable = new Set([...reachablePeers(context, atMs), context.filed.name]);
   return collectParts(context)

@@ -1,14 +1,13 @@
 /**
- * Converts between a district's plan and a corridor's plan. Computes the part that the district
- * publishes, and derives the plan for the district's intersections from the corridor plan.
- *
+ * Converts between a district's signal plan and the plan of a corridor that spans several
+ * districts. Computes the description of the district's section of the corridor, and derives the
+ * plan for the district's intersections from the corridor plan.
  * A district's offsets are relative to its cluster time, which has an arbitrary origin and drifts.
  * A corridor's offsets are relative to Unix time. The plan that is committed to the log is
  * therefore the corridor plan shifted by the difference between the two clocks, so nodes need
  * neither wall-clock time nor any knowledge of the corridor.
- *
- * Rejected alternative: a plan field for the shift. Nodes of earlier releases would reject that
- * field, and with it the log.
+ * Rejected alternative: storing the clock difference in a new field of the plan. Nodes of earlier
+ * releases would reject log entries with that field.
  */
 import { findCorridors } from '../../../machines/coordination/corridors.ts';
 import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts';
@@ -21,7 +20,7 @@ import type { Border, Link } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-messages.ts';
 
-/** The fields of the district file that corridor planning needs. */
+/** The fields of the district file that are needed to coordinate signals with other districts. */
 export interface DistrictConfig {
   readonly name: string;
   readonly links: readonly Link[];
@@ -39,7 +38,10 @@ export interface PlanningInputs {
   readonly days: Days;
 }
 
-/** Computes the plan that the district would choose without a corridor or traffic measurements. */
+/**
+ * Computes the default signal plan of the district, ignoring coordination with other districts and
+ * measured traffic.
+ */
 export const computeOwnPlan = (
   { plans }: DistrictConfig,
   { state, minute, days }: PlanningInputs,
@@ -56,8 +58,8 @@ export const computeOwnPlan = (
   });
 
 /**
- * Returns the intersections along the busiest street that ends at `id`, or only `id` if there is no
- * such street.
+ * Returns the intersections along the busiest street that starts or ends at intersection `id`.
+ * Returns only `id` if there is no such street.
  */
 const findStreetEndingAt = (
   id: string,
@@ -66,8 +68,8 @@ const findStreetEndingAt = (
   corridors.find(({ stops }) => stops[0] === id || stops.at(-1) === id)?.stops ?? [id];
 
 /**
- * Computes the district's section of the corridor: the streets that lead to the districts in
- * `others`, with all inputs that their offsets depend on.
+ * Computes the district's section of the corridor. The section contains the streets that lead to
+ * the districts in `others`, and the data needed to compute offsets along those streets.
  */
 export const computeCorridorPart = (
   filed: DistrictConfig,
@@ -114,9 +116,9 @@ const indexNeighbours = (links: readonly Link[]): ReadonlyMap<string, readonly s
 };
 
 /**
- * Derives a district's plan from the corridor plan. An intersection outside the corridor keeps its
- * offset relative to the corridor intersection from which a breadth-first search reaches it.
- * `aheadMs` is cluster time minus Unix time.
+ * Derives a district's plan from the corridor plan. Each intersection outside the corridor is
+ * shifted together with the nearest corridor intersection (found by breadth-first search), so their
+ * relative offset is preserved. `aheadMs` is cluster time minus Unix time.
  */
 export const deriveDistrictPlan = (
   id: string,
@@ -131,7 +133,10 @@ export const deriveDistrictPlan = (
   );
   const rescaled = applyPlanChanges(own, { cycleS, offsets: [], splits: [] }, served).intersections;
   const ownOffsets = new Map(rescaled.map((one) => [one.id, one.offsetS]));
-  /** Shift of each intersection's offset relative to the district's own plan. */
+  /**
+   * For each intersection, the difference between its new offset and its offset in the plan that
+   * the district would use without the corridor.
+   */
   const shiftsS = new Map(
     [...corridorTimings].map(([one, { offsetS }]) => [one, offsetS - (ownOffsets.get(one) ?? 0)]),
   );

@@ -4,16 +4,16 @@
  */
 
 /**
- * Maximum clock error. Two districts can differ by twice this value, which narrows a green band by
- * the same amount.
+ * Maximum clock error allowed for coordination across districts. The clocks of two districts can
+ * then differ by twice this value, and the green band narrows by that difference.
  */
 export const BOUND_MS_MAX = 250;
 
 /** Field indices in the output of `chronyc -c tracking`. */
 const [REFERENCE, SYSTEM_TIME, ROOT_DELAY, ROOT_DISPERSION, LEAP_STATUS] = [0, 4, 10, 11, 13];
 /**
- * Reference id of a chronyd that follows its own clock (the `local` directive). The error of such a
- * clock is unbounded.
+ * The reference id that chronyd reports when it uses the local clock as its source (the `local`
+ * directive). The clock error is then unbounded.
  */
 const LOCAL_REFERENCE_ID = '7F7F0101';
 
@@ -30,6 +30,8 @@ export const parseChronyBound = (output: string): number | null => {
   return Number.isFinite(errorS) && fields.length > LEAP_STATUS ? errorS * 1000 : null;
 };
 
-/** True if a clock with this error bound is accurate enough for a corridor. */
+/**
+ * True if a clock with this error bound is accurate enough to coordinate signals across districts.
+ */
 export const isAccurateEnough = (boundMs: number | null): boundMs is number =>
   boundMs !== null && boundMs <= BOUND_MS_MAX;

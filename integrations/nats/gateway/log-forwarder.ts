@@ -8,14 +8,14 @@ import type { ReportHeader } from '../district-report.ts';
 import { CHUNK_ROWS_MAX, decodeJson, type LogChunk, messageChecks } from '../messages.ts';
 import type { StreamEngine } from './stream-engine.ts';
 
-/** Maximum age of the events in the first chunk. */
+/** When forwarding starts for the first time, events older than this are not sent. */
 const BACKFILL_MS_MAX = 24 * 3_600_000;
 /**
- * If a log has no events for longer than this, the forwarder checks whether the cabinet has deleted
- * events.
+ * If an event log has a gap longer than this, the forwarder checks whether events were deleted from
+ * the local log.
  */
 const QUIET_MS_MAX = 3_600_000;
-/** The interval between two rounds of forwarding. */
+/** The interval at which new log events are forwarded. */
 const FORWARD_INTERVAL_MS = 60_000;
 
 interface LoggedEvent {
@@ -53,7 +53,7 @@ const forwardLog = async (
     const previous = bytes && decodeJson(bytes, messageChecks.log);
     const header = createHeader();
     const sinceMs = previous?.untilMs ?? header.atMs - BACKFILL_MS_MAX;
-    // Stop `lateMsMax` before the current time, because more recent events may not have been
+    // Forward only events older than `lateMsMax`, because more recent events may not have been
     // written yet.
     const range = { fromMs: sinceMs, untilMs: header.atMs - logs.lateMsMax };
     const { events, untilMs } = await readChunk(logs, intersection, range);
@@ -62,8 +62,8 @@ const forwardLog = async (
     const isAfterQuietPeriod = previous !== undefined && first.at > sinceMs + QUIET_MS_MAX;
     const retainedSinceMs = isAfterQuietPeriod ? await logs.retainedSince(intersection) : 0;
     const lostMs = Math.max(0, retainedSinceMs - sinceMs);
-    // Start the chunk after any period without data: the time before the first event, or a period
-    // whose events the cabinet has deleted.
+    // Start the chunk where data is available again, skipping the time before the first event and
+    // any period whose events were deleted from the local log.
     const fromMs = previous ? sinceMs + lostMs : first.at;
     return {
       ...header,

@@ -30,16 +30,16 @@ import { subjectsOf, toSubjectToken } from '../subjects.ts';
 const LONG_POLL_TIMEOUT_MS = 1_000;
 const LONG_POLLS_MAX = 200;
 /**
- * The interval at which the gateway renews its subscription to the nodes' status changes while a
- * client is connected, and the duration of each subscription.
+ * While a client is connected, the gateway subscribes to the nodes' status changes. These values
+ * set the renewal interval and the duration of the subscription.
  */
 const SURVEY_INTERVAL_MS = 1_000;
 const SURVEY_DURATION_MS = 5_000;
 /** Time to wait for the nodes to report their status. */
 const NODE_STATUS_WAIT_MS = 500;
 /**
- * A gateway that cannot accept operator commands delays its response by this long, so that a
- * gateway that can accept them responds first.
+ * If a gateway cannot accept operator commands, it delays its response by this time. A second
+ * gateway that can accept them then responds first.
  */
 const OBJECTION_DELAY_MS = 500;
 
@@ -55,8 +55,8 @@ const UNSIGNED_ORDERS_WARNING =
   'WARNING: anyone who can reach the NATS server can send unsigned commands (--unsigned-orders)';
 
 /**
- * Validates the fields that all queries and operator commands share, including those of future
- * versions.
+ * Validates the fields that are common to all queries and operator commands, so that it also
+ * accepts requests from future versions.
  */
 const envelopeCheck = schemaCheck(
   Type.Object({ id: tokenSchema, gateway: Type.Optional(tokenSchema) }),
@@ -66,7 +66,7 @@ const checks = { question: schemaCheck(querySchema), order: schemaCheck(signedOr
 interface OperatorServiceOptions {
   readonly district: string;
   readonly connection: NatsConnection;
-  /** The name of this gateway, unique for each run. */
+  /** The name of this gateway, which is unique to each start of the process. */
   readonly gateway: string;
   readonly keys: Keyring | undefined;
   /** True if unsigned operator commands are accepted when the district has no operator key. */
@@ -102,7 +102,10 @@ export class OperatorService {
     this.#authoriser = new OrderAuthoriser({ district, keys, acceptsUnsignedOrders, nonce });
   }
 
-  /** Receives every event on the observer's bus, starting before the district is discovered. */
+  /**
+   * Handles each event on the event bus of the gateway's observer. Events may arrive before the
+   * district has been discovered.
+   */
   record = (event: { readonly type: string }): void => {
     if (!this.#events.record(event as BusEvent)) return;
     for (const wake of this.#waiting) wake();
@@ -166,8 +169,8 @@ export class OperatorService {
       }
       case 'state': {
         const latest = this.#events.latestMessages(['phases.tell', 'node.alarms'], realClock.now());
-        // These lamp statuses predate the client's commands, so mark them as query results, not as
-        // change notifications.
+        // These lamp statuses were recorded before any command from this client. Mark them as query
+        // results, so that the client does not mistake them for changes.
         const events = latest.map((event) =>
           event.type === 'phases.tell' ? { ...event, moment: 'asked' as const } : event,
         );

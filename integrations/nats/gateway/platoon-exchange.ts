@@ -24,7 +24,8 @@ export const exchangePlatoons = ({ district, node, connection }: ExchangeOptions
   const ownSubjects = subjectsOf(toSubjectToken(district.name));
   let isClosed = false;
   node.watch((emitted) => {
-    // The `watch` callback receives bus events too, including messages from other nodes.
+    // The cast is safe because the `watch` callback also receives the events on the event bus,
+    // including messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'arrivals.forecast' || isClosed || connection.isClosed()) return;
     for (const { district: to, message } of forecasts.exportForecast(event, Date.now())) {

@@ -18,8 +18,8 @@ import { exchangePlatoons } from './platoon-exchange.ts';
 import { StreamEngine } from './stream-engine.ts';
 
 /**
- * The interval at which the gateway renews its subscription to the nodes' alarms, and the duration
- * of each subscription.
+ * The gateway subscribes to the nodes' alarms for a limited time. These values set the renewal
+ * interval and the duration of the subscription.
  */
 const SURVEY_INTERVAL_MS = 10_000;
 const SURVEY_DURATION_MS = 30_000;
@@ -38,15 +38,18 @@ export interface GatewayRunOptions
    * The name of the corridor in which the district coordinates its signals with other districts.
    */
   readonly corridor?: string;
-  /** The largest error of this host's clock, in milliseconds. */
+  /** The error bound of this host's wall clock, in milliseconds. */
   readonly clockBound?: number;
   /** Receives log messages for operators. */
   readonly report: (text: string) => void;
-  /** The gateway leaves the district when this promise resolves. */
+  /** When this promise resolves, the gateway disconnects from the district. */
   readonly stopped: Promise<void>;
 }
 
-/** Waits for the server and the district without a timeout, then runs until `stopped` resolves. */
+/**
+ * Waits indefinitely for the NATS server and the district to become available, then runs the
+ * gateway until `stopped` resolves.
+ */
 export const runGateway = async (
   district: District,
   { retainedBytesMax, acceptsUnsignedOrders, logs, report, stopped, ...options }: GatewayRunOptions,

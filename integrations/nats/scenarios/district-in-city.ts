@@ -22,9 +22,12 @@ import { SimulatedGateway } from './simulated-gateway.ts';
 /** Intervals between plan proposals and between operator overrides, in virtual time. */
 const PLAN_INTERVAL_MS = 20_000;
 const ORDER_INTERVAL_MS = 20_000;
-/** Virtual time after the last fault within which the control centre must have all events. */
+/** Deadline for the control centre to receive all events, in virtual time after the last fault. */
 const SETTLE_MS = 240_000;
-/** Maximum virtual time by which a node may learn of a commit later than the first node. */
+/**
+ * Maximum delay, in virtual time, between the first node and any other node learning that an entry
+ * is committed.
+ */
 const COMMIT_LAG_MS_MAX = 5_000;
 const PROGRESS_INTERVAL_MS = 30_000;
 

@@ -15,7 +15,10 @@ export interface ExpectedEntry {
 
 type LocalEvent = Extract<JournalLine, { kind: 'fact' }>['event'];
 
-/** Tracks the cluster, the known members and the committed entries of each simulated node. */
+/**
+ * Tracks, for each simulated node, which cluster it belongs to, which members it knows and which
+ * entries it has committed.
+ */
 export class DistrictRecorder {
   readonly #simulation: Simulation;
   readonly #entries = new Map<string, ExpectedEntry & { readonly group: string }>();
@@ -46,7 +49,8 @@ export class DistrictRecorder {
   onJournalLine = (line: JournalLine): void => {
     if (line.kind !== 'fact') return;
     const { node, event } = line;
-    // `wire.opened` is the first event after each start of a node.
+    // The event `wire.opened` marks a node start, because it is always the first event that a node
+    // records.
     if (event.type === 'wire.opened') this.#facts.set(node, []);
     if (event.type === 'genesis.formed' || event.type.startsWith('membership.')) {
       this.#facts.set(node, [...this.factsOf(node), event]);

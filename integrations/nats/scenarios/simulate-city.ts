@@ -10,7 +10,10 @@ import {
 
 export interface CitySimulationOptions extends Omit<DistrictInCityOptions, 'progress' | 'journal'> {
   readonly districts: number;
-  /** Receives the index of the current district, and its current and final virtual time. */
+  /**
+   * Progress callback. It receives the index of the district being simulated, the current virtual
+   * time and the end time.
+   */
   readonly onProgress: (district: number, nowMs: number, untilMs: number) => void;
 }
 

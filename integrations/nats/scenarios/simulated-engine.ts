@@ -12,7 +12,7 @@ import type { CityEvent, DistrictMap, Summary } from '../messages.ts';
 const STATES = ['well', 'well', 'away', 'full', 'slow', 'cut'] as const;
 type State = (typeof STATES)[number];
 /**
- * Maximum time for which the simulated server stays in one state (such as down or slow), and its
+ * Maximum duration of each simulated server condition (such as down or slow), and the server's
  * maximum response times.
  */
 const STATE_MS_MAX = 90_000;
@@ -26,7 +26,8 @@ export class SimulatedEngine implements StorageEngine {
   readonly atCentre: CityEvent[] = [];
   outages = 0;
   /**
-   * Time of the first summary. Before that time, the control centre was unaware of the district.
+   * Time at which the district published its first status summary. Until then, the control centre
+   * did not know of the district.
    */
   sinceMs = Number.POSITIVE_INFINITY;
   readonly #simulation: Simulation;

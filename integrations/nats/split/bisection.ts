@@ -8,7 +8,8 @@
  */
 
 /**
- * An intersection in the coupling graph. `coupled` maps each neighbour's index to the edge weight.
+ * An intersection as a vertex of the graph to partition. `coupled` maps each neighbour's index to
+ * the edge weight.
  */
 export interface Vertex {
   readonly position: readonly [x: number, y: number];
@@ -47,7 +48,10 @@ export const bisect = (
   ];
 };
 
-/** A bisection: the vertices of the first half, and the total coupling across the cut. */
+/**
+ * The result of a graph bisection: the vertices of the first half, and the total weight of the cut
+ * edges.
+ */
 interface Cut {
   readonly first: ReadonlySet<number>;
   readonly cut: number;
@@ -113,7 +117,7 @@ const refineCut = (
     let best = { cut, moves: 0 };
     while (candidates.size > 0 && moved.length - best.moves < STALLED_MOVES_MAX) {
       const vertex = findBestMove(candidates, gains, {
-        // Allow the size limits to be exceeded by one vertex between moves.
+        // During refinement, a half may temporarily violate its size limits by one vertex.
         canLeave: first.size > least - 1,
         canEnter: first.size < most + 1,
         first,

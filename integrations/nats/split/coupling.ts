@@ -8,14 +8,20 @@
 import type { Intersection, Link, Program } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 
-/** Extra weight for signals with the same cycle length, which already form a corridor. */
+/**
+ * Factor that increases the weight of a link between two signals with the same cycle length,
+ * because such signals are already coordinated.
+ */
 const CORRIDOR_FACTOR = 2;
-/** Default green share, used if no signal program specifies one. */
+/**
+ * Default green ratio (green time divided by cycle length), used if no signal program specifies
+ * one.
+ */
 const DEFAULT_GREEN_SHARE = 0.4;
 
 /**
- * Computes the coupling of a link between two intersections. The value is unitless and is
- * meaningful only for comparing links within one city.
+ * Computes the coupling index of a link: how much its two intersections benefit from coordination.
+ * The value has no unit, and is only comparable between links of the same city.
  */
 export const computeCoupling = (
   { lengthM, lanes = 1, toGroups = [] }: Link,

@@ -1,12 +1,12 @@
 /**
- * Partitions a city into districts of similar size by recursive bisection. Each cut leaves slack in
- * the size limits for later cuts.
+ * Partitions a city into districts of similar size by recursive bisection. Each bisection stays
+ * well within the size limits, so that later bisections still have a choice of cuts.
  */
 import { bisect, type Vertex } from './bisection.ts';
 
 /**
- * Target district size, as a fraction of the maximum size. Districts of the maximum size would
- * leave no choice of cut and no capacity for new signals.
+ * Target district size, as a fraction of the maximum size. Filling districts to the maximum would
+ * leave no freedom in placing the borders, and no room for new signals.
  */
 const TARGET_FILL = 0.9;
 /** Minimum district size, as a fraction of the mean size. */
@@ -43,14 +43,18 @@ interface Sizes {
   readonly most: number;
 }
 
-/** Returns the size range for the first half that allows both halves to be partitioned further. */
+/**
+ * Returns the minimum and maximum size of the first half of a bisection, such that both halves can
+ * still be divided into districts of valid size.
+ */
 const computeSizeRange = (count: number, { into, least, most }: Sizes) => {
   const [first, second] = [Math.floor(into / 2), Math.ceil(into / 2)];
   const bounds = {
     least: Math.max(first * least, count - second * most),
     most: Math.min(first * most, count - second * least),
   };
-  // Narrow the range towards an even split, to leave slack for later cuts.
+  // Narrow the allowed size range towards an even split, so that later bisections still have a
+  // choice of cuts.
   const even = (count * first) / into;
   const middle = {
     least: Math.ceil((bounds.least + even) / 2),

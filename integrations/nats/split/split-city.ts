@@ -12,7 +12,10 @@ import { partition } from './partition.ts';
 
 export interface Split {
   readonly districts: readonly DistrictFile[];
-  /** The fraction of the total link coupling that crosses district borders. */
+  /**
+   * The weight of the links that cross district borders, as a fraction of the weight of all links.
+   * A link's weight is its benefit from coordination.
+   */
   readonly lostCoupling: number;
 }
 

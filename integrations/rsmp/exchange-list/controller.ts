@@ -27,7 +27,7 @@ export interface SignalGroup {
   /** Time since the signal group's lamp last changed, in seconds. */
   readonly sinceS: number;
   readonly minGreenS: number;
-  /** True if the signal group has demand: traffic is waiting for green or is moving on green. */
+  /** True if the signal group has demand: traffic is either waiting at red or passing on green. */
   readonly hasDemand: boolean;
   readonly nextGreen?: Forecast;
   readonly nextRed?: Forecast;
@@ -122,7 +122,10 @@ export interface Controller {
   readonly ownCycleS?: number;
   readonly plans: readonly TimePlan[];
   readonly timetable: WeekTables;
-  /** Numbers of the active emergency routes, and of the most recently active route. */
+  /**
+   * The numbers of the active emergency routes (preemptions), and the number of the route that was
+   * active most recently.
+   */
   readonly routes: readonly number[];
   readonly lastRoute: number;
   readonly priorities: readonly PriorityRequest[];
@@ -139,8 +142,8 @@ export interface Controller {
     readonly sinceMs: number;
   };
   /**
-   * Returns the traffic counts of the last complete interval of the given length or, by default,
-   * since the last full minute.
+   * Returns the traffic counts of the last complete interval of the given length. Without a length,
+   * returns the counts since the start of the current minute.
    */
   readonly count: (intervalMs?: number) => TrafficCount;
 }

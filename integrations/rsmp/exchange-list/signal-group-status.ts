@@ -11,8 +11,8 @@ export const encodeSignalGroupStatus = (
   if (position === 'flash') return 'c';
   if (isGreen(lamp)) {
     if (sinceS < minGreenS) return '1';
-    // In S0001, `3` is green extended by demand, and `4` is "green rest": green that is held until
-    // there is conflicting demand.
+    // In the RSMP status S0001, `3` means that green is being extended by demand. `4` means that
+    // the signal rests in green until there is conflicting demand.
     return hasDemand ? '3' : '4';
   }
   switch (lamp) {

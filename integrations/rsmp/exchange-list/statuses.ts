@@ -31,7 +31,10 @@ export interface StatusRow extends VersionRange {
   readonly title: string;
   /** How the status is derived, or the reason why it is not supported. */
   readonly how: string;
-  /** Readers for the status values, keyed by their SXL names. */
+  /**
+   * Functions that read the status values, keyed by the values' names in the RSMP signal exchange
+   * list.
+   */
   readonly values: Readonly<Record<string, StatusReader | VersionedReader>>;
   readonly isRefused?: true;
   /**
@@ -211,7 +214,8 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     how: 'The active preemption, if any.',
     values: {
       status: ({ routes }) => routes.length > 0,
-      // Before SXL 1.2, 0 (no route) is not a valid value, so the last active route is reported.
+      // Before version 1.2 of the signal exchange list, 0 (no emergency route) is not a valid
+      // value. The most recently active route is reported instead.
       emergencystage: ({ routes: [route], lastRoute }, { sxlVersion }) =>
         route ?? (isInVersionRange(sxlVersion, { since: '1.2' }) ? 0 : lastRoute),
     },

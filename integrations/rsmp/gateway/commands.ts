@@ -27,7 +27,10 @@ import { buildTimeTablesCommand, buildWeekTableCommand } from './timetables.ts';
 const MINUTE_MS = 60_000;
 /** Maximum preemption duration that the district accepts. */
 const MAX_PREEMPTION_S = 600;
-/** Duration of the restart sequence, including the time needed to end the current greens. */
+/**
+ * Duration of the signals' start-up sequence after a restart command, including the time needed to
+ * end the current greens.
+ */
 const RESTART_MS = 60_000;
 /**
  * Default estimated time of arrival of a priority vehicle, and the extra time allowed for a late
@@ -43,7 +46,7 @@ export interface CommandContext {
   readonly state: () => State;
   /** Submits a command to the district and resolves when it is committed. */
   readonly commit: (command: Command) => Promise<unknown>;
-  /** How long inputs and detector logics stay forced. */
+  /** How long an input or detector stays forced on or off after a supervisor's command. */
   readonly forcedMs: number;
   readonly priorities: PriorityRequests;
   readonly codes: SecurityCodes | undefined;

@@ -10,8 +10,8 @@ import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts'
 export interface DetectorLogic {
   readonly number: number;
   /**
-   * Id of the lane or approach. Overrides use this id to address all sensors on that lane or
-   * approach.
+   * Id of the lane or approach. An operator override with this id applies to all sensors on that
+   * lane or approach.
    */
   readonly of: string;
   readonly groups: readonly string[];

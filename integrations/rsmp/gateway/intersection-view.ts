@@ -47,8 +47,8 @@ export interface ViewOptions {
 }
 
 /**
- * The RSMP site state that the gateway stores itself: priority requests and the dynamic band
- * timeout.
+ * The RSMP state that is stored in the gateway rather than in the replicated log: the priority
+ * requests, and the timeout set by command M0023.
  */
 export interface GatewaySiteState {
   readonly priorities: readonly PriorityRequest[];
@@ -242,7 +242,10 @@ export class IntersectionView {
   }
 }
 
-/** Converts an expected change, whose times are relative to `fromMs`, to absolute times. */
+/**
+ * Converts the times of a predicted signal change, which are relative to `fromMs`, to absolute
+ * times.
+ */
 const toAbsoluteForecast = (
   { earliestMs, latestMs, likelyMs, confidence }: ExpectedChange,
   fromMs: number,

@@ -45,8 +45,8 @@ export const buildActivatePlanCommand = (
 };
 
 /**
- * Returns the command that hands plan selection back to the leader, or undefined if no plan is
- * forced.
+ * Returns the command that restores automatic plan selection by the leader, or undefined if no plan
+ * is forced.
  */
 export const buildReleasePlanCommand = ({ state: { plan } }: PlanContext): Command | undefined =>
   plan && !isAutomaticPlan(plan) ? adopt(markPlanReleased(plan)) : undefined;

@@ -1,7 +1,7 @@
 /**
- * Tracks the functional position of an intersection and the time at which each lamp last changed.
- * Flashing is not reported as a failure while an override is active, or while the lamps are
- * returning to normal control after the override.
+ * Tracks the operating mode of an intersection (RSMP's "functional position") and the time at which
+ * each lamp last changed. Flashing is not reported as a failure while an override is active, or
+ * while the lamps are returning to normal control after the override.
  */
 import { isFlashing, isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { FunctionalPosition } from '../exchange-list/controller.ts';
@@ -9,7 +9,10 @@ import type { FunctionalPosition } from '../exchange-list/controller.ts';
 /** The override that replaces normal signal control, if any. */
 export type LampOverride = 'flash' | 'dark' | undefined;
 
-/** How long the lamps may keep flashing after an override ends before a failure is reported. */
+/**
+ * Grace period after an operator override ends. If the lamps are still flashing after this time, a
+ * failure is reported.
+ */
 const RECOVERY_TIMEOUT_MS = 60_000;
 
 export class PositionTracker {

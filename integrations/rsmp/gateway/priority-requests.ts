@@ -14,8 +14,8 @@ const REQUESTS_MAX = 50;
 const MIN_STATE_DURATION_MS = 500;
 const FINISHED_RETENTION_MS = 5_000;
 /**
- * How long after its estimated arrival a vehicle may wait for green before its request becomes
- * stale.
+ * If a vehicle has not received green this long after its estimated arrival time, its priority
+ * request becomes stale.
  */
 const STALE_AFTER_MS = 120_000;
 

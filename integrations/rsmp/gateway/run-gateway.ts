@@ -15,11 +15,11 @@ import {
 } from '../../../runtime/operator/observer.ts';
 import { SiteRunner, type SiteSettings } from './site-runner.ts';
 
-/** Interval at which sites poll for changes. */
+/** Interval at which each RSMP site polls its intersection for state changes. */
 const POLL_INTERVAL_MS = 100;
 /**
- * Duration of the subscription to the nodes' signal state reports, and the interval at which it is
- * renewed.
+ * The gateway subscribes to the nodes' signal states for a limited time. These values set the
+ * duration of the subscription and its renewal interval.
  */
 const SURVEY_DURATION_MS = 60_000;
 const SURVEY_RENEWAL_MS = 10_000;
@@ -27,7 +27,7 @@ const SURVEY_RENEWAL_MS = 10_000;
 export interface RsmpGatewayOptions extends Omit<JoinOptions, 'onEvent' | 'onlyWatches'> {
   readonly intersections: readonly Intersection[];
   readonly settings: SiteSettings;
-  /** The sites disconnect when this promise resolves. */
+  /** When this promise resolves, all RSMP sites disconnect from the supervisor. */
   readonly stopped: Promise<void>;
 }
 

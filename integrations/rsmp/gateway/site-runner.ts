@@ -199,8 +199,8 @@ export class SiteRunner {
   }
 
   /**
-   * Returns plan selection to the leader once the supervisor has been disconnected for longer than
-   * the dynamic band timeout (M0023).
+   * Restores automatic plan selection by the leader once the supervisor has been disconnected for
+   * longer than the timeout set by command M0023.
    */
   #expireDynamicBands(): void {
     const disconnectedMs = realClock.now() - this.#lastConnectedMs;

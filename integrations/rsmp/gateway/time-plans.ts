@@ -16,8 +16,8 @@ import type { TimePlan, TimeTableEntry } from '../exchange-list/controller.ts';
 const basePlanId = (plan: Plan): string => planNameOf(plan).replace(/\+\d+$/, '');
 
 /**
- * Returns the SXL time plan number of a plan. A plan that the leader has computed gets the highest
- * possible number.
+ * Returns the RSMP time plan number of a plan. A plan that the leader computed, rather than one
+ * from the district file, gets the highest possible number.
  */
 export const numberOfPlan = ({ plans }: DistrictNumbers, plan: Plan): number =>
   plans.get(plan.id) ?? plans.get(basePlanId(plan)) ?? PLAN_NUMBER_MAX;

@@ -10,7 +10,9 @@ import { type DetectorLogic, findDetectorLogic } from './detectors.ts';
 const BUCKET_MS = 5_000;
 const RETENTION_MS = 3_600_000;
 const MINUTE_MS = 60_000;
-/** Maximum distance from the stop line at which a vehicle occupies the detector logic. */
+/**
+ * A vehicle within this distance of the stop line counts as occupying the lane's logical detector.
+ */
 const STOP_LINE_ZONE_M = 8;
 const KMH_PER_MPS = 3.6;
 
@@ -25,10 +27,13 @@ interface Sums {
 
 export class TrafficCounts {
   readonly #logics: readonly DetectorLogic[];
-  /** Sums keyed by bucket start time, then by detector logic number. */
+  /** Traffic totals, keyed by the start time of their time bucket and then by detector number. */
   readonly #buckets = new Map<number, Map<number, Sums>>();
   readonly #sinceMs: number;
-  /** Maps each vehicle in the previous sensor frame to its detector logic number. */
+  /**
+   * Maps each vehicle in the previous sensor readings to the number of its RSMP detector logic
+   * (logical detector).
+   */
   #present = new Map<string, number>();
   #occupied: ReadonlySet<number> = new Set();
 
@@ -70,8 +75,8 @@ export class TrafficCounts {
   }
 
   /**
-   * Returns the counts of the last complete interval or, if no interval is given, since the last
-   * full minute.
+   * Returns the traffic counts of the last complete interval. If no interval is given, returns the
+   * counts since the start of the current minute.
    */
   count(nowMs: number, intervalMs?: number): TrafficCount {
     const endMs = intervalMs === undefined ? nowMs : Math.floor(nowMs / intervalMs) * intervalMs;

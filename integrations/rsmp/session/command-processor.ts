@@ -10,7 +10,10 @@ import { type Arguments, validateCommand } from '../exchange-list/commands.ts';
 import type { SxlVersion } from '../exchange-list/versions.ts';
 import type { Command, Equipment, SiteNames } from './equipment.ts';
 
-/** How long the acknowledgement is delayed in case the district rejects the command. */
+/**
+ * How long the site waits before acknowledging a command, so that it can report a rejection by the
+ * district instead.
+ */
 const ACK_DELAY_MS = 1_000;
 /** Token bucket rate limit for commands: the burst size, and the time to refill one token. */
 const BURST_MAX = 30;

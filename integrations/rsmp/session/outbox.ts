@@ -13,7 +13,7 @@ const SEND_WINDOW = 50;
 
 type Message = { readonly type: string } & Readonly<Record<string, unknown>>;
 
-/** Returns a key that is equal for two messages about the same alarm event. */
+/** Returns a deduplication key: two messages about the same alarm event have the same key. */
 const alarmEventKey = ({ cId, aCId, aSp, aTs }: Readonly<Record<string, unknown>>): string =>
   JSON.stringify([cId, aCId, aSp, aTs]);
 
@@ -25,7 +25,7 @@ export class Outbox {
   enqueue(message: Message): void {
     this.changes += 1;
     this.#messages.push(message);
-    // Trim in batches, because each trim copies the whole array.
+    // Drop old messages in batches, because each removal copies the whole array.
     if (this.#messages.length > BUFFER_CAPACITY * 1.1)
       this.#messages = this.#messages.slice(-BUFFER_CAPACITY);
   }

@@ -7,8 +7,8 @@ import type { Component, RaisedAlarm } from './equipment.ts';
 import type { PersistedAlarm } from './persisted-state.ts';
 
 /**
- * How long an alarm that was restored after a restart stays active without confirmation. The
- * district does not report all alarms immediately.
+ * How long an alarm that was restored from disk stays active if the district does not report it
+ * again. After a restart, the district takes some time to report all its alarms.
  */
 const RESTORE_GRACE_MS = 15_000;
 

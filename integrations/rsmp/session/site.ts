@@ -67,7 +67,10 @@ export class Site {
   #core: CoreVersion = '3.1.2';
   #isVersionNegotiated = false;
   #isExchanging = false;
-  /** True once a connection has been established. No messages are buffered before that. */
+  /**
+   * True once the site has connected to the supervisor for the first time. Until then, outgoing
+   * messages are not buffered.
+   */
   #hasExchanged = false;
   #aggregated = '';
 
@@ -100,12 +103,15 @@ export class Site {
     for (const message of persistedState?.missed ?? []) this.#outbox.enqueue(message);
   }
 
-  /** Change counter for the state to persist. It is 0 before the first connection. */
+  /**
+   * A counter that increases whenever the state to be persisted changes. It is 0 until the first
+   * connection to the supervisor.
+   */
   get changes(): number {
     return this.#hasExchanged ? 1 + this.#alarms.changes + this.#outbox.changes : 0;
   }
 
-  /** Returns the state to persist and to pass to this site after a restart. */
+  /** Returns the state that must be persisted, so that the site can restore it after a restart. */
   toPersistedState(): PersistedSiteState {
     return { alarms: this.#alarms.toPersisted(), missed: [...this.#outbox.all] };
   }
@@ -171,8 +177,8 @@ export class Site {
       this.#handleVersion(message);
       return;
     }
-    // Ignore messages that precede the version exchange. The missing acknowledgement makes the
-    // sender start over (RSMP core, "Message acknowledgement").
+    // Ignore messages that arrive before the version exchange. The sender then receives no
+    // acknowledgement and reconnects (RSMP core, "Message acknowledgement").
     if (!this.#isVersionNegotiated) return;
     switch (message.type) {
       case 'Watchdog':

@@ -20,8 +20,8 @@ export interface SubscriptionRequest extends StatusName {
   readonly intervalMs: number;
   readonly isOnChange: boolean;
   /**
-   * True for traffic counts, which are sent at clock-aligned interval boundaries and not before the
-   * first boundary.
+   * True for traffic counts, which are sent only at clock-aligned times, such as every full minute.
+   * No initial value is sent.
    */
   readonly isCounted: boolean;
 }
@@ -89,7 +89,7 @@ export class Subscriptions {
       const isDue = nowMs >= subscription.dueMs;
       const sendsOnChange =
         !subscription.isCounted && (subscription.isOnChange || subscription.intervalMs === 0);
-      // The site's clock may have been set back.
+      // Reschedule the update if the site's clock has been set back.
       const isClockSetBack =
         subscription.dueMs - nowMs > subscription.intervalMs && subscription.intervalMs > 0;
       if (isClockSetBack) subscription.dueMs = nextDue(subscription, nowMs);

@@ -13,10 +13,16 @@ import { findSumo } from '../executables.ts';
 import { readScenario, type SumoScenario } from '../scenario.ts';
 import { runBaselinePrograms } from './baseline-run.ts';
 
-/** Length of the departure period. The time left until `END_S` lets running vehicles arrive. */
+/**
+ * Length of the period in which vehicles depart. The rest of the simulation, until `END_S`, gives
+ * them time to finish their trips.
+ */
 const DEPARTURE_PERIOD_S = 1200;
 const END_S = 1800;
-/** Range of the target mean delay. Demand grows until the fixed-time programs reach the target. */
+/**
+ * Range of the target mean delay. The generator increases demand until the delay under fixed-time
+ * control reaches the target.
+ */
 const TARGET_DELAY_S = { least: 90, most: 240 };
 const GROWTH_FACTOR = 1.3;
 const GROWTH_STEPS_MAX = 20;
@@ -184,8 +190,8 @@ const isRoutable = (
 };
 
 /**
- * Formats a route file with one trip per departure time. Times are fractions of the departure
- * period.
+ * Formats a route file with one trip per departure time. Each time is given as a fraction of the
+ * period in which vehicles depart.
  */
 const formatTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): string => {
   const starts = departureFractions.map((fraction, k) => ({

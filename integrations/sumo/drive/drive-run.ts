@@ -71,7 +71,10 @@ export interface DriveOutcome extends FaultOutcome {
    */
   readonly meanPeopleWaitingS: number;
   readonly longestPeopleWaitingS: number;
-  /** Percentage of vehicles that would have arrived on green at free-flow speed. */
+  /**
+   * Percentage of vehicles that would have reached the stop line during green if they had travelled
+   * at free-flow speed.
+   */
   readonly arrivalsOnGreenPercent: number;
   readonly teleports: number;
   readonly collisions: number;
@@ -79,8 +82,8 @@ export interface DriveOutcome extends FaultOutcome {
   readonly longestRedS: number;
   readonly longestRedAt: string;
   /**
-   * Number of road users who waited through more than one red at the same signal. `longestInLineS`
-   * and `longestInLineAt` are the duration and location of the longest such wait.
+   * Number of road users who waited through more than one red interval at the same signal. The
+   * longest such wait lasted `longestInLineS` and occurred at `longestInLineAt`.
    */
   readonly waitedInLine: number;
   readonly longestInLineS: number;
@@ -104,8 +107,8 @@ export interface DriveOutcome extends FaultOutcome {
 }
 
 /**
- * Warm-up limit. During warm-up, before SUMO starts, the nodes discover each other, form a cluster
- * and switch on their lamps.
+ * Maximum duration of the warm-up before SUMO starts. During warm-up, the nodes discover each
+ * other, form a cluster and switch on their lamps.
  */
 const WARM_UP_MS_MAX = 180_000;
 const WARM_UP_MS_MIN = 30_000;
@@ -269,14 +272,16 @@ const runSteps = async (
     }
   };
   for (let k = 0; endS === undefined || traffic.timeS < endS - stepS / 2; k += 1) {
-    // Lamps are sampled in the middle of the step, so the timing error is at most half a step.
+    // Sample the lamp states in the middle of the SUMO step, so that the timing error is at most
+    // half a step.
     await districts.run(originMs + (k + 0.5) * stepS * 1000);
     if (districts.violations.length > 0) break;
     showChanged();
     faultEffects.recordLeaders(stepS);
     const endMs = originMs + (k + 1) * stepS * 1000;
-    // The nodes run concurrently with SUMO's step until they need its readings. They do not advance
-    // during the final step, so a run ends with the lamp states that SUMO last received.
+    // The simulated nodes keep running while SUMO computes a step, until they need that step's
+    // sensor readings. They do not run during the final step, so the run ends with the lamp states
+    // that were last sent to SUMO.
     const hasNextStep = endS !== undefined && traffic.timeS + stepS < endS - stepS / 2;
     const [step, idleMs] = await Promise.all([
       traffic.step(),
@@ -310,7 +315,7 @@ const findApproaching = ({ sightings, people }: ScenarioStep): RoadUser[] => [
     .map(({ vehicle, speedMps, intersection, group }) => {
       return { id: vehicle, intersection, group, isStopped: speedMps < STOPPED_MPS };
     }),
-  // The suffix is needed because a vehicle and a person may have the same id in SUMO.
+  // Append a suffix to pedestrian ids, because a vehicle and a person may have the same id in SUMO.
   ...people.map(({ person, ...signal }) => ({
     id: `${person} on foot`,
     ...signal,

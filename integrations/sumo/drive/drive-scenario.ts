@@ -1,4 +1,6 @@
-/** The public function for SUMO runs. Its result is a stable subset of the internal outcome. */
+/**
+ * The public API for running a SUMO scenario. It returns a stable subset of the internal result.
+ */
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
@@ -43,7 +45,7 @@ export interface DriveResult {
     /** The longest time that a pedestrian waited at a single crossing. */
     readonly maxWaitingS: number;
   };
-  /** The longest red time that a waiting vehicle or pedestrian faced. */
+  /** The longest time that a signal stayed red while a vehicle or pedestrian was waiting. */
   readonly maxRedWaitS: number;
   /** The number of safety violations. It is 0 for a safe run. */
   readonly violationCount: number;

@@ -26,9 +26,9 @@ export interface ExportedPrograms {
 const PROGRAM_ID = 'greenwave-export';
 
 /**
- * Exports the first program of each intersection, which is the program that `fixed` control runs.
- * An intersection with an entry in `controllers` gets an actuated NEMA program instead, if SUMO
- * supports its controller.
+ * Exports the first signal program of each intersection, which is the one used under fixed-time
+ * control. If `controllers` has an entry for the intersection and SUMO supports that controller, an
+ * actuated NEMA program is exported instead.
  */
 export const exportPrograms = (
   intersections: readonly Intersection[],

@@ -82,8 +82,8 @@ export const fitDistrict = (
 };
 
 /**
- * Assigns the links that no signal group controls. A link that yields to all its foes needs no
- * signal head. Any other link uses the signal head of another link from the same edge.
+ * Handles the links that no signal group controls. A link that yields to all its foes needs no
+ * signal head. Every other link is assigned the signal head of a link that starts on the same edge.
  */
 const assignUncontrolledLinks = (light: Light, heads: ReadonlyMap<number, SignalHead>) => {
   const rest = new Map<number, SignalHead | undefined>();
@@ -107,7 +107,10 @@ const yieldsToAll = ({ signals, relation }: Light, { link }: Signal): boolean =>
     return !isFoe || (mustYield && !relation(other.link, link).mustYield);
   });
 
-/** Returns the signal head of a link from the same edge, preferring the straight movement. */
+/**
+ * Returns the signal head of another link that starts on the same edge, preferring the straight
+ * movement.
+ */
 const findAdjacentHead = (
   { signals }: Light,
   { movements }: Signal,

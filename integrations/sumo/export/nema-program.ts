@@ -20,7 +20,7 @@ const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
 
 export interface NemaProgram {
   readonly program: Omit<SumoProgram, 'id'>;
-  /** Warnings about differences between the program and the controller. */
+  /** Warnings about differences between the exported SUMO program and the original controller. */
   readonly remarks: readonly string[];
 }
 
@@ -67,7 +67,7 @@ export const buildNemaProgram = (
         durationS: maxS,
         state,
         maxS,
-        // SUMO warns about a phase without detectors unless the phase has a fixed duration.
+        // Give a phase without detectors a fixed duration, because SUMO otherwise prints a warning.
         minS: state.includes('G') ? minGreenS : maxS,
         nema: { name: `${number}`, yellowS, redS: redS.get(number) ?? 0, gapS },
       };
@@ -149,7 +149,8 @@ const buildRecallParams = (
   return [
     ['minRecall', formatList([...minRecall].sort((a, b) => a - b))],
     ['maxRecall', formatList(phasesWithRecall(RECALL.maximum))],
-    // SUMO has a single force-off setting for all phases.
+    // SUMO's force-off mode (fixed or floating) applies to the whole controller and cannot be set
+    // per phase.
     ['fixForceOff', `${others.every((phase) => phase.isForcedOffByClock)}`],
   ];
 };

@@ -6,7 +6,10 @@
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
 
 type Ring = readonly ActuatedPhase[];
-/** The phases of both rings between two barriers. An empty ring repeats the other ring's phases. */
+/**
+ * The phases of both rings between two barriers. If one ring has no phases there, it is filled with
+ * the other ring's phases.
+ */
 export type BarrierGroup = readonly [Ring, Ring];
 
 /** The reason why SUMO cannot run a controller. */

@@ -1,6 +1,7 @@
 /**
- * Computes the SUMO state string of each controller phase. SUMO combines the greens of both rings,
- * so a link that must yield in any pair of concurrent phases is permissive in both.
+ * Computes the SUMO state string of each controller phase. SUMO combines the greens of the active
+ * phases of both rings. If a link must yield while two phases run concurrently, it is therefore
+ * permissive in both phases.
  */
 import type { ActuatedPhase } from '../../synchro/actuation.ts';
 import { areConcurrent, type PhasedGroup } from '../../synchro/signal-groups.ts';
@@ -48,8 +49,8 @@ export const computePhaseStates = (
       .filter((other) => areConcurrent(one, other))
       .map((other) => [one, other].map(({ number }) => states.get(number) ?? [])),
   );
-  // Repeat until no state changes, because making a link permissive in one pair of phases can
-  // affect another pair.
+  // Repeat until the state strings stop changing. Making a link permissive to resolve one pair of
+  // concurrent phases can affect another pair.
   while (pairs.map((pair) => resolveConcurrentPhases(light, pair)).includes(true));
   const lanesOf = (link: number) =>
     light.signals

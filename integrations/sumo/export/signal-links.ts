@@ -50,8 +50,8 @@ export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) 
 };
 
 /**
- * Returns functions that list the junctions upstream and downstream of an edge, nearest first, as
- * far as the path does not branch.
+ * Returns functions that list the junctions upstream and downstream of an edge, nearest first. Each
+ * list ends where the road branches.
  */
 const createJunctionTracers = ({ edges, connections }: SumoNetwork) => {
   const predecessors = new Map<string, string[]>();

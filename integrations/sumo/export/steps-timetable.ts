@@ -7,9 +7,9 @@ import type { Intersection, Program, Timetable } from '../../../protocol/distric
 type Greens = Timetable['greens'];
 
 /**
- * Builds the timetable. A signal group that is also green in the next stage stays green during the
- * transition. If a stage has no split, its transition lasts for the longest amber plus red
- * clearance among the signal groups whose green ends.
+ * Builds the green intervals of each signal group within the cycle. A signal group that is green in
+ * two consecutive stages stays green during the transition. If a stage has no split, the transition
+ * time is the longest sum of amber and red clearance among the signal groups that turn red.
  */
 export const buildTimetableFromSteps = (
   { groups, stages }: Pick<Intersection, 'groups' | 'stages'>,

@@ -144,8 +144,8 @@ const convertLight = (light: Light, roads: Roads, overrides: TimingOverrides): C
   );
   const { groups } = scheduled;
   const lanes = listIncomingLanes(groups, roads.lanes);
-  // Ignore transition phases: a signal group that is permissive only in a transition must not be
-  // permissive for a whole stage.
+  // Ignore transition phases here. Otherwise, a signal group that has a permissive green only
+  // during a transition could get one for a whole stage.
   const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
   const adaptive = generateAdaptiveStages(
     { light, groups: signalGroups, pairs: stagePairs },

@@ -21,19 +21,20 @@ export interface Signal {
   readonly movements: readonly SumoConnection[];
 }
 
-/** The relation between two link indices. */
+/** The conflict and yield relation between two link indices of a traffic light. */
 export interface Relation {
   /** True if some connections of the two links cross, or merge from different edges. */
   readonly isFoe: boolean;
   /**
-   * True if some foe connections of the two links share both their source edge and their target
-   * edge.
+   * True if the two links have conflicting connections that start on the same edge and end on the
+   * same edge.
    */
   readonly isMerge: boolean;
   /** True if the first link must yield to the second wherever they are foes. */
   readonly mustYield: boolean;
   /**
-   * True if every conflict of the two links involves pedestrians and has a defined right of way.
+   * True if every conflict between the two links involves pedestrians, and the network specifies
+   * which side yields.
    */
   readonly isSettled: boolean;
 }
@@ -44,7 +45,10 @@ export interface Light {
   readonly position: Point;
   readonly signals: readonly Signal[];
   readonly programs: readonly SumoProgram[];
-  /** Returns the relation of link index `a` to link index `b`, which may be equal to `a`. */
+  /**
+   * Returns the conflict and yield relation of link index `a` to link index `b`. The two indices
+   * may be equal.
+   */
   relation(a: number, b: number): Relation;
 }
 
@@ -178,8 +182,8 @@ interface JunctionRows {
 }
 
 /**
- * Adds a junction's conflicts to its traffic lights. If its right-of-way matrix is incomplete,
- * returns the affected traffic lights with the reason.
+ * Adds a junction's conflicts to the traffic lights that control it. If the junction's right-of-way
+ * matrix is incomplete, returns those traffic lights with an error description.
  */
 const addJunction = (
   drafts: Map<string, LightDraft>,
@@ -228,7 +232,10 @@ const addJunction = (
   return [];
 };
 
-/** Merges the relation of one pair of connections into the relation of their two link indices. */
+/**
+ * Updates the conflict and yield relation between two link indices to account for one more pair of
+ * their connections.
+ */
 const mergeRelation = (relations: Map<string, Relation>, key: string, added: Relation) => {
   const existing = relations.get(key) ?? NO_RELATION;
   relations.set(key, {

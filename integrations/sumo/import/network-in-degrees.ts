@@ -6,8 +6,8 @@ import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
 /**
- * Extent below which coordinates are assumed to be degrees. No city spans this many degrees, and no
- * street is this short.
+ * If the network's extent is below this value, its coordinates are assumed to be in degrees. No
+ * city spans this many degrees, and no street is this few metres long.
  */
 const EXTENT_M_MIN = 3;
 

@@ -35,8 +35,9 @@ export interface CheckedProgram {
 
 /**
  * Returns the phases of the program that SUMO runs, which is the last one loaded. If that program
- * has conflicting greens, the last safe program is used instead. If no program is safe, conflicting
- * greens are removed from the last program that still serves every link afterwards.
+ * has conflicting greens, the last conflict-free program is used instead. If every program has
+ * conflicts, the conflicting greens are removed, and the last program that still serves every link
+ * is used.
  */
 export const selectSafePhases = (light: Light): CheckedProgram => {
   const warnings: Warning[] = [];
@@ -64,16 +65,19 @@ export const selectSafePhases = (light: Light): CheckedProgram => {
   return best ?? { phases: [], warnings, isWhole: false };
 };
 
-/** A program, and the turning links whose `G` is treated as permissive. */
+/**
+ * A signal program, and the turning links that are treated as permissive although the program shows
+ * `G` (protected green).
+ */
 interface PermissiveTurns {
   readonly program: SumoProgram;
   readonly turns: ReadonlySet<number>;
 }
 
 /**
- * Finds the links whose `G` must be treated as permissive. Many programs show `G` to right turns at
- * all times, and SUMO's vehicles still yield there. The same applies to a turn that shares its link
- * index with a foe.
+ * Finds the links whose `G` (protected green) must be treated as permissive. Many programs always
+ * show `G` to right turns, although SUMO's vehicles still yield there. A turn that shares its link
+ * index with a foe is also treated as permissive.
  */
 const findPermissiveTurns = (light: Light, program: SumoProgram): PermissiveTurns => {
   const turns = new Set<number>();
@@ -100,8 +104,7 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
   return program.phases.flatMap(({ state }, number) => {
     const { lit, isTransition } = analysePhase(light, permissiveTurns, number);
     const conflicts = findUnsafePairs(light, lit).map((pair) => describePair(light, pair));
-    // Skip the yellow phase after a stage with conflicting greens, because it only repeats that
-    // stage's conflicts.
+    // Do not report a yellow phase whose conflicts were all reported for an earlier phase.
     if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f))))
       return [];
     for (const conflict of conflicts) reported.add(conflict);
@@ -113,9 +116,9 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
 };
 
 /**
- * Removes links from each phase until no foes are green or yellow together, and keeps the other
- * links. The link with the most conflicts is removed first. Ties are broken by removing the link
- * that is green most often.
+ * Sets conflicting links to red in each phase until no two foes are green or yellow together. The
+ * link with the most conflicts is set to red first. In a tie, the link that is green most often is
+ * chosen.
  */
 const separateFoes = (
   light: Light,
@@ -189,7 +192,8 @@ const analysePhase = ({ signals }: Light, { program, turns }: PermissiveTurns, n
 };
 
 /**
- * Returns the state of a link in a phase. For yellow, returns the kind of green that preceded it.
+ * Returns the state character of a link in a phase. For a yellow link, returns the preceding green
+ * state (protected or permissive) instead.
  */
 const effectiveStateAt = ({ phases }: SumoProgram, number: number, link: number): string => {
   for (let back = 0; back < phases.length; back++) {
@@ -204,7 +208,10 @@ interface Foes {
   readonly b: number;
 }
 
-/** Returns the pairs of links that are green or yellow together although they must not be. */
+/**
+ * Returns the pairs of conflicting links that are green or yellow at the same time without a valid
+ * yield relation.
+ */
 const findUnsafePairs = (light: Light, lit: CheckedPhase['lit']): Foes[] => {
   const found: Foes[] = [];
   const links = [...lit];

@@ -69,7 +69,10 @@ export const groupSignals = (
   }));
 };
 
-/** Returns a key that is equal for links that may belong to the same signal group. */
+/**
+ * Returns a grouping key for a link. Only links with the same key may belong to the same signal
+ * group.
+ */
 const groupingKey = (
   { link, kind, movements }: Signal,
   phases: readonly CheckedPhase[],
@@ -98,8 +101,8 @@ const partitionByFoes = (light: Light, signals: Signals): Signal[][] => {
 };
 
 /**
- * Returns the conflicting signal groups that are green or yellow together in a safe phase, although
- * neither group yields to the other on all its links.
+ * Returns the pairs of conflicting signal groups that are green or yellow together in a safe phase,
+ * but where neither group yields to the other on every link.
  */
 const findGroupsToSplit = (
   light: Light,
@@ -197,7 +200,10 @@ interface NamingContext {
   readonly centre: Point;
 }
 
-/** Names a crossing after the approach that it crosses, or else after its compass point. */
+/**
+ * Names a pedestrian crossing after the approach that it crosses or, failing that, after its
+ * compass direction.
+ */
 const nameCrossing = (movements: Signal['movements'], { edges, names, centre }: NamingContext) => {
   const crossing = movements
     .flatMap(({ from, to }) => [edges.get(to), edges.get(from)])

@@ -19,7 +19,8 @@ export interface TimingOverrides {
   readonly redClearanceS?: number;
   readonly minGreenS?: number;
   /**
-   * Keeps the file's change intervals, even for pedestrians, so that its program can run unchanged.
+   * If true, the yellow and all-red times of the SUMO program are kept, even for pedestrians, so
+   * that the program can run unchanged.
    */
   readonly asFiled?: boolean;
 }
@@ -34,7 +35,10 @@ const RED_CLEARANCE_S_MAX = 60;
 const RED_AMBER_S_MAX = 10;
 const WALK_MPS = 1.2;
 
-/** The shortest change interval that the active program gives a signal group, in seconds. */
+/**
+ * A signal group's shortest change interval (yellow plus all-red) in the active program, in
+ * seconds.
+ */
 export interface ProgramChangeTimes {
   readonly yellowS: number;
   /** Intergreen time: from the end of a green to the start of the next conflicting green. */
@@ -91,8 +95,8 @@ export const computeGroupTimes = (
 };
 
 /**
- * Lowers a signal group's minimum green to the shortest green in its program. A minimum that the
- * file or the operator specifies still applies.
+ * Lowers a signal group's minimum green time to the shortest green in its program, but not below a
+ * minimum that the network file or the operator specifies.
  */
 export const lowerMinGreen = (
   group: Group,
@@ -118,7 +122,7 @@ const findActuatedMinGreenS = (programs: readonly SumoProgram[], link: number): 
 
 interface StateInterval {
   readonly seconds: number;
-  /** The state string of the phase before the interval. */
+  /** The SUMO state string of the phase that precedes this interval. */
   readonly before: string;
 }
 

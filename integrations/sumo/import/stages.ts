@@ -101,9 +101,9 @@ interface Step {
 const BRIEF_GREEN_S = 5;
 
 /**
- * Returns a program's sequence of stages. Consecutive phases of the same stage without a yellow
- * between them are merged into one entry. A phase that only ends a pedestrian green starts no new
- * entry, because pedestrian clearance is part of the following transition.
+ * Returns a program's sequence of stages. Consecutive phases of the same stage are merged unless a
+ * yellow separates them. A phase in which only a pedestrian green ends does not count as a new
+ * stage, because pedestrian clearance is part of the next transition.
  */
 const buildSteps = (
   phases: readonly CheckedPhase[],
@@ -147,8 +147,8 @@ const removeBriefSteps = (steps: readonly Step[]): Step[] => {
       continue;
     }
     const nextGreens = new Set(greenGroupsOf(after.stage));
-    // If the brief stage is an early start of the next stage, add its time to that stage. Otherwise
-    // its time goes to the previous stage.
+    // If all signal groups of the short stage are also green in the next stage, add its duration to
+    // the next stage. Otherwise, add it to the previous stage.
     if (k + 1 < remaining.length && lit.every((id) => nextGreens.has(id))) {
       remaining[k + 1] = { ...after, startS: step.startS, greenS: after.greenS + step.greenS };
     }
@@ -201,8 +201,8 @@ const endsOnlyPedestrianGreens = (
 };
 
 /**
- * Generates stages for the signal groups that have none. Each stage is filled with compatible
- * signal groups, starting with those that have no stage yet.
+ * Generates stages for the signal groups that no stage serves. Each new stage includes as many
+ * compatible signal groups as possible, and unserved groups are added first.
  */
 const generateMissingStages = (
   { light, groups, pairs }: GroupedLight,

@@ -1,10 +1,9 @@
 /**
  * Derives the timetable of a program: the green intervals of each signal group within the cycle.
- *
  * Network files often omit intervals that real signals need: a yellow, a red between two greens, or
- * pedestrian clearance. The missing time is taken from the green that ends, so the cycle and all
- * other greens are unchanged. A green keeps its full length only if the following red is long
- * enough.
+ * pedestrian clearance. The import makes room for a missing interval by shortening the preceding
+ * green, so the cycle length and all other greens are unchanged. A green is not shortened if the
+ * red after it is long enough to hold the interval.
  */
 import type { Problem } from '../../../protocol/assert.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
@@ -46,7 +45,7 @@ export interface ProgramGreens {
   readonly gapS: (green: GreenInterval) => number;
 }
 
-/** Extracts the green intervals of the program that these phases belong to. */
+/** Extracts the green intervals of each signal group from the phases of a SUMO program. */
 export const extractGreens = (
   groups: readonly SignalGroup[],
   phases: readonly CheckedPhase[],
@@ -117,7 +116,10 @@ const findGroupGreens = (
 
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
-/** Splits a green where it changes from protected to permissive and a conflicting green starts. */
+/**
+ * Splits a green interval in two at the point where it changes from protected to permissive while a
+ * conflicting green starts.
+ */
 const splitAtLostProtection = (
   green: GreenInterval,
   cycleS: number,
@@ -171,8 +173,8 @@ const clipParts = (
 };
 
 /**
- * Returns a signal group's shortest yellow and intergreen times in the program, or undefined if
- * none of its greens ends.
+ * Returns a signal group's shortest yellow time and intergreen time in the program. Returns
+ * undefined if the group never changes from green to another state.
  */
 export const findChangeTimes = (
   { shown, gapS }: ProgramGreens,
@@ -199,8 +201,9 @@ interface TimedPrograms {
 }
 
 /**
- * Adds a timetable to a traffic light's program and lowers the minimum greens to match. The program
- * gets no timetable if its greens are too short for the timing parameters of the signal groups.
+ * Adds a timetable (the green intervals within the cycle) to a traffic light's program, and lowers
+ * any minimum green time that exceeds those intervals. No timetable is added if the greens are too
+ * short for the timing parameters of the signal groups.
  */
 export const withTimetable = (
   { light, course, pairs, programs }: SourceProgram,
@@ -211,8 +214,8 @@ export const withTimetable = (
   const leadS = first.offsetS - (programs[0]?.offsetS ?? 0);
   const timetable = buildTimetable(course, { groups, leadS, amberS: overrides.amberS });
   const timedGroups = groups.map((group) => {
-    // Use the program's original greens, so that extended pedestrian clearance does not lower a
-    // minimum green.
+    // Derive the minimum green from the program's original green intervals. Otherwise, shortening a
+    // green to extend pedestrian clearance would also lower the minimum.
     const greens = overrides.asFiled
       ? computeGreenRuns(timetable, group)
       : course.shown.filter((green) => green.group === group.id).map(spanOf);
@@ -222,8 +225,8 @@ export const withTimetable = (
     return lowerMinGreen(group, { programs, shortestS: Math.min(...lengths) }, overrides);
   });
   const [problem] = checkTimetable({ groups: timedGroups, ...pairs }, timetable);
-  // Deviations from the SUMO program are reported only if the user asked to keep its original
-  // timing (`asFiled`).
+  // Warn about deviations from the SUMO program only if the user asked to keep the program's
+  // original timing.
   const messages = overrides.asFiled
     ? problem
       ? [formatTimetableProblem(problem)]
@@ -270,7 +273,8 @@ const describeInsertedAmbers = ({ shown }: ProgramGreens, groups: readonly Group
 interface TimetableOptions {
   readonly groups: readonly Group[];
   /**
-   * Time from the start of the program to the first stage, which is the origin of the timetable.
+   * Time from the start of the SUMO program to the start of its first stage. Green intervals are
+   * measured from the start of that stage.
    */
   readonly leadS: number;
   /** The amber time for all signal groups, if the operator has set one. */
@@ -280,7 +284,10 @@ interface TimetableOptions {
 /** Lower limit for a green that is shortened to make room for missing clearance time. */
 const GREEN_S_MIN = 1;
 
-/** Builds the timetable, applying the timing parameters of the given signal groups. */
+/**
+ * Builds the program's timetable (the green intervals within the cycle), using the timing
+ * parameters of the given signal groups.
+ */
 const buildTimetable = (
   { cycleS, shown: original, gapS }: ProgramGreens,
   { groups, leadS, amberS: amberSMax = Number.POSITIVE_INFINITY }: TimetableOptions,
@@ -310,8 +317,8 @@ const buildTimetable = (
 };
 
 /**
- * Adjusts one signal group's greens so that each starts after a red and ends early enough for its
- * clearance.
+ * Adjusts a signal group's green intervals, so that each is preceded by red and leaves enough time
+ * for the clearance interval after it.
  */
 const fitGreens = (
   { cycleS, gapS }: ProgramGreens,
@@ -336,8 +343,7 @@ const fitGreens = (
     const startS = Math.max((green.parts[0] as GreenPart).fromS, roundToMs(redS));
     const untilS = Math.max(endS, startS + GREEN_S_MIN);
     const parts = clipParts(green.parts, [startS, untilS]);
-    // Keep a green even if it has been shortened to nothing, so that timetable validation reports
-    // it.
+    // Keep a green interval even if no time is left for it, so that validation reports the problem.
     const last = { ...(green.parts.at(-1) as GreenPart), fromS: startS, untilS };
     return { parts: parts.length > 0 ? parts : [last], amberS: lastS };
   });

@@ -54,7 +54,10 @@ interface PendingRequest {
   onError(error: TraciError): void;
 }
 
-/** The result of a step, and the errors of the commands in the same message that SUMO rejected. */
+/**
+ * The result of a simulation step, with the errors for any commands that were sent with the step
+ * and rejected by SUMO.
+ */
 export interface Step extends Observations {
   readonly refused: readonly TraciError[];
 }

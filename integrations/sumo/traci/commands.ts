@@ -24,7 +24,10 @@ export interface Command<T> {
   readonly code: number;
   /** The encoded command. */
   readonly bytes: Uint8Array;
-  /** Code of a response that may follow the status even if SUMO rejects the command. */
+  /**
+   * The code of the response that SUMO may send after the status. SUMO may send this response even
+   * if it rejects the command.
+   */
   readonly answerCode?: number;
   /** Parses the response that follows a successful status. */
   read(reader: ByteReader): T;
@@ -93,8 +96,8 @@ export const getVersion: Command<Version> = {
 const readNothing = () => undefined;
 
 /**
- * Sets this client's execution order among several clients. It must directly follow the version
- * command.
+ * Sets this client's position in the execution order when SUMO has several clients. This command
+ * must be sent directly after the version command.
  */
 export const setOrder = (order: number): Command<undefined> => ({
   name: 'order',

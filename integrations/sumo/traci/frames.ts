@@ -7,8 +7,8 @@ import { TraciError } from './error.ts';
 
 const HEADER_BYTES = 4;
 /**
- * Maximum size of a sent or received message. A step with 100,000 subscribed vehicles needs a tenth
- * of this, so a larger length means that the stream is out of sync.
+ * Maximum size of a TraCI message. A simulation step with 100,000 subscribed vehicles needs only a
+ * tenth of this size, so a larger length field means that the stream is out of sync.
  */
 export const MESSAGE_BYTES_MAX = 256 * 1024 * 1024;
 

@@ -15,7 +15,7 @@ export interface ObjectValues {
   readonly values: Readonly<Record<string, unknown>>;
 }
 
-/** The result of a context subscription: the objects around a centre object. */
+/** The result of a TraCI context subscription: the objects within range of a reference object. */
 export interface ContextResult {
   readonly centre: Domain;
   readonly id: string;
@@ -31,7 +31,7 @@ export interface Observations {
 
 /** A subscription to a set of variables for objects of one domain. */
 export interface Subscription<T> {
-  /** Subscribes to one object. */
+  /** Builds the TraCI command that subscribes to the variables of one simulation object. */
   on(id: string): Command<Observations>;
   /**
    * Subscribes to all objects within `rangeM` of an object in the domain `centre` (context
@@ -45,7 +45,8 @@ export interface Subscription<T> {
 }
 
 /**
- * TraCI's special begin and end time for a subscription that lasts as long as its object exists.
+ * The special value for a TraCI subscription's begin and end time that keeps it active for as long
+ * as its object exists.
  */
 const UNBOUNDED_TIME = -1_073_741_824;
 
@@ -117,7 +118,10 @@ const readSubscribeResponse = (reader: ByteReader): Observations => {
   return draft;
 };
 
-/** Parses the count-prefixed subscription results that follow the status of a step. */
+/**
+ * Parses the subscription results in the response to a simulation step command. They follow the
+ * status, and start with their count.
+ */
 export const readObservations = (reader: ByteReader): Observations => {
   const draft = createDraft();
   // The shortest result has 7 bytes: a length, a code, an empty id and a variable count of zero.

@@ -11,7 +11,7 @@ export interface ValueType<T> {
   read(reader: ByteReader): T;
 }
 
-/** A TraCI data type that can also be written. */
+/** A TraCI data type that the client can encode as well as decode. */
 export interface WritableType<T> extends ValueType<T> {
   write(writer: ByteWriter, value: T): void;
 }
@@ -79,13 +79,14 @@ const compound = <T>(
 ): ValueType<T> => ({
   name,
   tag: 0x0f,
-  // Each component has at least a tag and one byte.
+  // Each component of a TraCI compound value takes at least two bytes: a type tag and one byte of
+  // data.
   read: (reader) => read(reader, reader.count(2)),
 });
 
 /**
- * Reads a count component and checks that this many items of at least `bytesMin` bytes fit in the
- * message.
+ * Reads an item count from a compound value. Checks that the rest of the message can hold that many
+ * items of at least `bytesMin` bytes each.
  */
 const readCountComponent = (reader: ByteReader, bytesMin: number): number => {
   const start = reader.offset;

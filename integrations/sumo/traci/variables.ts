@@ -34,7 +34,7 @@ export interface Setting<T> {
 
 export type Variables = Readonly<Record<string, Variable<unknown>>>;
 
-/** Maps a table of variables to the types of their values. */
+/** Maps a record of TraCI variable definitions to the TypeScript types of their values. */
 export type ValuesOf<V extends Variables, K extends keyof V = keyof V> = {
   readonly [N in K]: V[N] extends Variable<infer T> ? T : never;
 };
@@ -146,7 +146,10 @@ export const junction = domain('junction', 0x9, {
   position: variable(0x42, position),
 });
 
-/** The simulation domain, whose object id is the empty string. Its lists refer to the last step. */
+/**
+ * TraCI's simulation domain, whose object id is the empty string. Its list variables describe the
+ * last simulation step.
+ */
 export const simulation = domain('simulation', 0xb, {
   timeS: variable(0x66, double),
   loaded: variable(0x72, texts),

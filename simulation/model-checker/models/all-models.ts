@@ -14,7 +14,7 @@ import { votersModel } from './voters.ts';
 
 const threeNodes = ['a', 'b', 'c'];
 
-/** Checks which node can become leader of one new term, when any node may crash. */
+/** Checks the election of a leader for one new term, while any node may crash. */
 const election = electionModel({
   name: 'election',
   title: 'three nodes, one new term',
@@ -33,8 +33,8 @@ const election = electionModel({
 });
 
 /**
- * Checks the election of a second leader after the first. This requires two successive candidates,
- * or one candidate and two leader timeouts.
+ * Checks two successive leader elections. The model must allow either two candidates in turn, or
+ * one candidate and two leader timeouts.
  */
 const elections = electionModel({
   name: 'elections',
@@ -158,7 +158,8 @@ const genesis = genesisModel({
 });
 
 /**
- * Checks a leader change in which the new leader continues to grant rights of way on its own clock.
+ * Checks a leader change after which the new leader continues to schedule green intervals, using
+ * its own clock.
  */
 const rights = rightsModel({
   name: 'rights',
@@ -209,7 +210,7 @@ const rightsRestarted = rightsModel({
   counts: { states: 590_316, transitions: 1_869_766, depth: 38 },
 });
 
-/** Checks a node that releases its right of way, crashes and restarts. */
+/** Checks the case in which a node gives up its scheduled green time, crashes and restarts. */
 const rightsCalled = rightsModel({
   name: 'rights-called',
   title: 'two nodes at one intersection, one preemption, one crash',

@@ -27,8 +27,8 @@ export const createNodeInput = (node: string) => ({ id: node, store: storeOf(nod
 const FIRST_TERM = 1;
 
 /**
- * Returns the index and term of a node's last log entry. The last node's log is one entry shorter
- * than the others.
+ * Returns the index and term of a node's last log entry. One node, the last in the list, has one
+ * entry fewer than the others.
  */
 const logEndOf = (node: string, nodes: readonly string[]): { index: number; term: number } =>
   node === nodes.at(-1) ? { index: 1, term: FIRST_TERM } : { index: 2, term: FIRST_TERM };
@@ -50,8 +50,8 @@ const createSetup = (nodes: readonly string[]): NodeSetup => ({
     election: { ...createNodeInput(node), stored: recover(disk).vote },
   }),
   startEvents: (node) => createStartEvents(node, nodes),
-  // Follower heartbeats are omitted. They only confirm to the leader that it still has a quorum,
-  // which an untimed model always allows.
+  // The model omits follower heartbeats. They only tell the leader that it still has a quorum, and
+  // in an untimed model the leader may assume that at any time.
   isCarried: ({ message }, from) => message.type !== 'detector.beat' || message.leader === from,
 });
 

@@ -48,8 +48,8 @@ const isAlive = ({ peers, id }: Context, { node }: Voter): boolean =>
   node === id || valueAt(peers, node)?.status === 'here';
 
 /**
- * Returns true if a voter's status has been stable for `settleMs`. Implemented independently of the
- * machine, because the machine's logic is under test.
+ * Returns true if a voter has been continuously up or continuously down for `settleMs`. Implemented
+ * independently of the machine, because the machine's logic is under test.
  */
 const hasSettled = ({ peers, electedAt, id }: Context, { node }: Voter): boolean =>
   node === id || (valueAt(peers, node)?.sinceAt ?? electedAt) <= -timing.settleMs;
@@ -70,8 +70,8 @@ const changesAreSafe = (transition: Transition): string | undefined => {
   const countAlive = (voters: readonly Voter[]) =>
     voters.filter((voter) => isAlive(context, voter)).length;
   const aliveCount = countAlive(next);
-  // Without a majority of live voters nothing can be committed, so a change cannot reduce
-  // availability further.
+  // If a majority of the voters is already down, nothing can be committed, so a voter change cannot
+  // reduce availability further.
   const couldCommit = countAlive(context.voters) * 2 > context.voters.length;
   if (couldCommit && aliveCount * 2 <= next.length)
     return `only ${aliveCount} of ${next.length} voters would be alive`;
@@ -137,8 +137,8 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
         : statusEvents;
     },
     stepProperties: [changesAreSafe],
-    // Disable the state-space reductions: with a single node, its local states are the whole state
-    // space.
+    // Disable the state-space reductions. This model has only one node, so analysing that node's
+    // states would already explore the whole state space.
     reachabilityStepsMax: 0,
     summary: () => null,
     sometimes: {

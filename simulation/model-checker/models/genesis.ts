@@ -156,8 +156,8 @@ interface Options {
 export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
   ...rest,
   setup: createSetup(nodes),
-  // Disable the state-space reductions: their reachability analysis finds too many possible
-  // messages, although few of them are actually sent.
+  // Disable the state-space reductions. Their reachability analysis would have to consider too many
+  // possible messages, although the nodes actually send only a few.
   reachabilityStepsMax: 0,
   limits: [
     ...Object.entries(rounds).map(
@@ -165,7 +165,7 @@ export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
     ),
     'no proposer retries a ballot',
     'all nodes stay visible to each other, and none discovers an existing cluster',
-    'no node waits beyond its turn to propose',
+    'every node proposes no later than in the time slot for its rank',
   ],
   isWithinBounds: (view) => {
     const genesis = genesisOf(view);

@@ -14,8 +14,8 @@ import type { Environment } from '../node-model.ts';
 export type LitIntervals = readonly (readonly [fromMs: number, untilMs: number])[];
 export type Lamps = Readonly<Record<string, LitIntervals>>;
 /**
- * Reserved key, used instead of a signal group id, for the intervals in which an operator override
- * makes all lamps flash amber or go dark.
+ * The key under which the model stores the intervals of an operator override to flashing amber or
+ * dark lamps. All other keys are signal group ids.
  */
 const OVERRIDE_KEY = ' by order';
 
@@ -37,8 +37,8 @@ export const createLampEnvironment = (
     const { lamps, untilMs } = event.flash;
     const flashing: LitIntervals = lamps === 'red' ? [] : [[Number.NEGATIVE_INFINITY, untilMs]];
     const flash = shiftIntervals({ [OVERRIDE_KEY]: flashing }, skewMs - event.at);
-    // Retain the lit intervals: a real driver completes the minimum green before it flashes, but
-    // never extends a green.
+    // Keep the green and amber intervals when flashing starts. A real lamp driver completes the
+    // minimum green before it flashes, but never extends a green.
     const { [OVERRIDE_KEY]: _, ...lit } = environment as Lamps;
     return { environment: { ...lit, ...flash }, emits };
   },

@@ -19,8 +19,8 @@ import { CLUSTER_ID, isWithinTermLimit, votersOf } from './election.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
 /**
- * The amounts, in time units, by which a clock may advance in one tick. Relative to a real-time
- * advance of 1.5 units, this is a drift of one third in either direction.
+ * The amounts by which a clock may advance in one tick, in time units. Real time advances by 1.5
+ * units per tick, so a clock can run one third fast or slow.
  */
 const ADVANCES = [1, 2];
 const timing = { ...lan(), leaseMs: 2, retryMs: 1, clockDriftPpmMax: 1e6 / 3 };

@@ -26,11 +26,11 @@ export interface OracleLog {
   readonly term: number;
   readonly leader: string;
   readonly entries: readonly { readonly term: number; readonly command: Command }[];
-  /** Commands in flight to the leader, sorted by canonical text. */
+  /** The commands that are in flight to the leader, sorted by their serialised form. */
   readonly requests: readonly Request[];
 }
 
-/** A node's position in the log: the last index, term and leader that it has learned. */
+/** The last log index, term and leader that a node knows of. */
 export interface LogPosition {
   readonly index: number;
   readonly term: number;
@@ -70,7 +70,7 @@ interface Options {
   readonly entriesMax: number;
   /** Maximum number of commands in flight. */
   readonly requestsMax: number;
-  /** Nodes that may be elected. */
+  /** The nodes that may be elected leader. */
   readonly candidates: readonly string[];
 }
 
@@ -79,8 +79,9 @@ const FIRST_TERM = 1;
 const isLeaderCommand = ({ kind }: Command) =>
   kind === 'right.grant' || kind === 'right.rest' || kind === 'timescale.open';
 /**
- * Returns true for commands from a node that holds a right of way. Such commands may be delayed,
- * whereas client commands are either appended immediately or not sent.
+ * Returns true for the commands with which a node registers for scheduling, releases its green time
+ * or reports that it is ready to flash. The model may delay these commands, whereas client commands
+ * are either appended immediately or not sent.
  */
 const isHolderCommand = ({ kind }: Command) =>
   kind === 'right.enter' || kind === 'right.release' || kind === 'order.ready';
@@ -124,8 +125,8 @@ const applyElection = (log: OracleLog, event: BusEvent, node: string): OracleLog
     : log;
 
 /**
- * Returns up to three outcomes: all commands are appended, the leader's commands are lost, or the
- * commands of right-of-way holders are delayed.
+ * Returns up to three possible outcomes of proposing commands: all are appended to the log, the
+ * leader's commands are lost, or the commands that nodes send about their own lamps are delayed.
  */
 const computeOutcomes = (
   log: OracleLog,

@@ -1,7 +1,7 @@
 /**
- * Rules from the Raft paper, expressed as action properties. Breaking one of these rules violates
- * safety only after more terms than a search covers, so the tests that inject bugs check the rules
- * directly.
+ * Rules from the Raft paper, expressed as properties of single transitions. Breaking one of these
+ * rules causes a safety violation only after more terms than the model checker explores, so the
+ * tests that inject bugs check the rules directly.
  */
 
 import type { Context as Election } from '../../../machines/consensus/election.ts';
@@ -21,7 +21,8 @@ export const leadersStepDownOnHigherTerm: StepProperty = ({ before, stimulus, af
   if (stimulus.kind !== 'receive' || before.stateOf('election') !== 'leader') return undefined;
   const { message } = stimulus.envelope;
   const leaderTerm = electionOf(before)?.term ?? 0;
-  // Pre-vote messages carry a term that may never start, so they are exempt.
+  // Ignore pre-vote messages: their term is only proposed, so it does not force a leader to step
+  // down.
   const hasRealTerm =
     'term' in message && !['election.poll', 'election.lean'].includes(message.type);
   if (!hasRealTerm || message.term <= leaderTerm || after.stateOf('election') !== 'leader')

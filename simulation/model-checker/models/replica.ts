@@ -123,7 +123,10 @@ interface Options {
   readonly termMax: number;
   readonly entriesMax: number;
   readonly writesMax: number;
-  /** Description of the heartbeats that the model delivers, printed with its `limits`. */
+  /**
+   * Describes which heartbeats the model delivers. The text is printed with the model's other
+   * assumptions (`limits`).
+   */
   readonly heartbeatLimit?: string;
   /** Nodes that may become candidates. */
   readonly candidates: readonly string[];

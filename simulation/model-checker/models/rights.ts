@@ -1,16 +1,14 @@
 /**
- * Timed models of rights of way. Two nodes control conflicting signal groups at one intersection.
- * Each node runs the real timekeeper, schedule and holder machines. Clocks drift apart, lamps stay
- * lit when their node crashes, and the leader changes.
- *
- * The log is a single list that each node learns after a delay, and a leader can be elected at any
- * time (`oracle-log.ts`). The lamp driver shows the last sequence that it received
+ * Timed models of right-of-way scheduling. Two nodes control conflicting signal groups at one
+ * intersection. Each node runs the real machines for clock synchronisation (`timekeeper`), green
+ * scheduling (`schedule`) and lamp control (`holder`). Clocks drift apart, lamps stay lit when
+ * their node crashes, and the leader changes.
+ * The log is a single list whose entries reach each node after a delay, and a leader can be elected
+ * at any time (`oracle-log.ts`). The lamp driver shows the last sequence that it received
  * (`lamp-model.ts`).
- *
  * Only one of the two clocks drifts, because the other defines the length of a tick. Its drift is
  * the maximum relative drift between two clocks. The lamps are checked at every instant between two
  * ticks, not only at transitions.
- *
  * The models do not cover two separate clusters, the waiting period after a node joins a cluster,
  * or clock jumps.
  */
@@ -42,8 +40,9 @@ import { createOracleLog, logMachine } from './oracle-log.ts';
 const TICK_MS = 2000;
 const LATENESS_MAX_MS = 0;
 /**
- * How far in advance rights of way are granted. The horizon covers two green intervals. The first
- * of them follows the start-up red even if node `b` sends no further messages.
+ * How far in advance the leader schedules green intervals. This horizon is long enough for two
+ * greens. The first green can start after the start-up red interval even if node `b` sends no
+ * further messages.
  */
 const HORIZON_MS = 8500;
 const CLOCK_BOUND_MS = 1000;
@@ -186,7 +185,9 @@ const sometimesSecondNodeLit: Model['sometimes'] = {
 };
 
 const sometimesAfterLeaderChange: Model['sometimes'] = {
-  'a green is lit while rights of way exist on both the old and the new timescale': ({ after }) =>
+  'a green is lit while the log holds green intervals from both the old and the new leader': ({
+    after,
+  }) =>
     rightsOf(after).some(({ term }) => term > 1) &&
     isLit(after) &&
     rightsOf(after).some(({ term }) => term === 1),
@@ -199,9 +200,9 @@ const sometimesAfterCrash: Model['sometimes'] = {
 };
 
 /**
- * Reachability property for models with both a crash and a leader change. Either the restarted node
- * was the leader, whose clock defined cluster time, or it must synchronise with the new leader's
- * clock.
+ * Reachability property for models with both a crash and a leader change. There are two cases: the
+ * restarted node was the leader, so its clock defined cluster time; or it was a follower and must
+ * synchronise with the new leader's clock.
  */
 const sometimesLitAfterRestart: Model['sometimes'] = {
   'a restarted node lights its signal group': ({ before, after }) =>
@@ -219,7 +220,7 @@ const sometimesWithPreemption: Model['sometimes'] = {
           current.untilMs > untilMs,
       ),
     ),
-  'released green time is granted to a preemption': ({ after }) =>
+  'green time that a node gave up is reassigned to a preemption': ({ after }) =>
     rightsOf(after).some(({ released }) => released) &&
     rightsOf(after).some(({ call }) => call !== undefined),
 };
@@ -283,8 +284,8 @@ interface Options {
    */
   readonly called: string;
   /**
-   * If set, clients request a flashing-amber override instead of a preemption. With the value
-   * `standing`, the override is already active in the initial state, and both lamp drivers have
+   * If set, clients request a flashing-amber override instead of a preemption. The value `standing`
+   * means that the override is already active in the initial state, and that both lamp drivers have
    * left normal operation.
    */
   readonly orders?: 'given' | 'standing';
@@ -303,7 +304,7 @@ const describeLimits = ({ gains, maxGreenS, called, turns, ...options }: Options
   `at most ${options.entriesMax} log entries after node a is elected, and ${REQUESTS_IN_FLIGHT_MAX} command in flight`,
   `each tick advances node a's clock by ${formatSeconds(TICK_MS)} ` +
     `and node b's clock by ${gains.map(formatSeconds).join(' or ')}`,
-  `greens last 1 to ${formatSeconds(maxGreenS * 1000)}, the grant horizon is ${formatSeconds(HORIZON_MS)}, ` +
+  `greens last 1 to ${formatSeconds(maxGreenS * 1000)}, they are scheduled ${formatSeconds(HORIZON_MS)} ahead, ` +
     `and the clock error bound is ${formatSeconds(CLOCK_BOUND_MS)}`,
   `node a's lamps are always ${formatSeconds(SKEW_MS)} late, and node b's are equally early; ` +
     'lamp sequences are accepted immediately',
@@ -347,8 +348,8 @@ export const rightsModel = (options: Options): Model => {
       const lamps = lampsOf(view);
       return { lit: litWithin(lamps, tickMs), overridden: overrideWithin(lamps, tickMs) };
     },
-    // The nodes may take no step before the next tick, so check the last lamp sequences for overlap
-    // over the whole tick.
+    // It is possible that neither node acts before the next tick, so check that their current lamp
+    // sequences do not overlap at any time until then.
     invariant: (summaries) => {
       const [a, b] = summaries as [Summary, Summary];
       const canOverlap = (some: LitIntervals, others: LitIntervals) =>

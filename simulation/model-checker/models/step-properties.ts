@@ -102,8 +102,8 @@ export const acksRespectVotes = ({ after, envelopes }: Transition): string | und
 };
 
 /**
- * Raft section 5.4.3: a leader has all committed entries. Therefore no follower reports that the
- * leader is missing entries, provided that disks never lose confirmed writes.
+ * Raft section 5.4.3: a leader has all committed entries. If disks never lose confirmed writes, a
+ * follower must therefore never report that the leader is missing entries.
  */
 export const leadersAreComplete = ({ events }: Transition): string | undefined => {
   const report = events.find((event) => event.type === 'replica.refused');

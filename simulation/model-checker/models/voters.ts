@@ -27,26 +27,27 @@ export const voterChangeRequest = (nodes: readonly string[]): Emitted => ({
 });
 
 /**
- * A partition scenario: the change that the first leader makes, and the node that is missing the
- * second leader's entries.
+ * A network partition scenario. It specifies the first leader's voter change, and the node that has
+ * not received the second leader's entries.
  */
 interface PartitionScenario {
   /** Initialisation steps before the partition. */
   readonly beforePartition: readonly InitStep[];
-  /** The nodes on the same side of the partition as `a`. */
+  /** The nodes on the same side of the network partition as node `a`. */
   readonly cutOff: readonly string[];
   readonly firstChange: Emitted;
   /**
-   * Initialisation steps between the first leader's change and the election of the second leader.
+   * The initialisation steps that run after the first leader changes the voters and before the
+   * second leader is elected.
    */
   readonly beforeElection: readonly InitStep[];
   readonly laggingNode: string;
 }
 
 /**
- * Returns the steps to a state in which `a` is leader in term 1 and no other voter has received its
- * change, while `b` is leader in term 2. `laggingNode` has voted for `b` but has not received its
- * entries.
+ * Returns the initialisation steps for a state with two leaders. Node `a` leads term 1, and no
+ * other voter has received its voter change. Node `b` leads term 2. `laggingNode` has voted for `b`
+ * but has not received its entries.
  */
 const createInitSteps = ({
   beforePartition,

@@ -46,8 +46,8 @@ export const arrivals: EventDomain = {
       [{ ...vehicle, place: 'inside' }],
     ],
   },
-  // After one minute the machine reports traffic flows: locally if this node is the leader,
-  // otherwise to the leader.
+  // After one minute the machine reports its traffic flows. A leader emits them as a local event,
+  // and a follower sends them to the leader.
   openings: ['b', 'a'].map((leader) => [
     electLeader(leader),
     sensorReading,

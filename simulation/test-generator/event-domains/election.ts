@@ -33,7 +33,7 @@ const heartbeat = (from: string, leader?: string, messageTerm = 2): MachineEvent
     commit: 0,
     ...(leader !== undefined && { leader }),
   });
-/** Grants the node a pre-vote and a vote in term 3, in which it is a candidate. */
+/** Events that give the node a pre-vote and a vote for its candidacy in term 3. */
 const winsTerm3: readonly Move[] = [
   receive(messageFrom('a', { ...preVoteResponse, term: 3 })),
   voteStored,

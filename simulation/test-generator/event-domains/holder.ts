@@ -1,6 +1,6 @@
 /**
- * Test generator inputs for the `holder` machine, which drives a node's lamps from its right-of-way
- * grants: logs with and without grants, and the lamp driver's responses.
+ * Test generator inputs for the machine that controls a node's lamps at a shared intersection
+ * (`holder`): logs with and without scheduled green intervals, and the lamp driver's responses.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -82,7 +82,7 @@ export const holder: EventDomain = {
       receive(committedEvent(grantRight('p', 2_000, 20_000), 7)),
       receive(committedEvent(callPreemption('q'), 8)),
     ],
-    // Events after which all cabinets flash amber.
+    // An event sequence that switches all cabinets to flashing amber.
     [
       ...committedStartup,
       ...[

@@ -45,7 +45,7 @@ const becomesMember = [
   receive({ type: 'genesis.formed', group: 'g' }),
   wait,
 ];
-/** A peer declares this incarnation dead. The node responds after a delay. */
+/** A peer declares this node's current incarnation dead. The node responds after a delay. */
 const declaredFailed = receive(
   messageFrom('a', {
     type: 'detector.obituary',
@@ -54,7 +54,9 @@ const declaredFailed = receive(
     reason: 'a reason',
   }),
 );
-/** A challenge from another node that has the same id and has been running for an hour. */
+/**
+ * A duplicate-id challenge from another node that has the same id and has been running for an hour.
+ */
 const challengeFromOlderNode = messageFrom('b', {
   type: 'membership.challenge',
   district: 'd',

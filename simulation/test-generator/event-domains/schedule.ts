@@ -1,5 +1,6 @@
 /**
- * Test generator inputs for the right-of-way scheduler: a leader's term and the grants in its log.
+ * Test generator inputs for the machine that schedules green intervals at shared intersections: a
+ * leader's term, and the intervals already in its log.
  */
 import type { EventDomain } from '../event-domain.ts';
 import {

@@ -19,7 +19,7 @@ export const receive = (event: MachineEvent): Move => ({ type: 'receive', event 
 export const wait: Move = { type: 'wait' };
 export const stall = (ms: number): Move => ({ type: 'stall', ms });
 
-/** Adds the header fields with which a machine receives a message from a peer. */
+/** Adds header fields to a payload, so that a machine receives it as a message from a peer. */
 export const messageFrom = (from: string, message: MachineEvent): MachineEvent => ({
   ...message,
   from,

@@ -1,6 +1,6 @@
 /**
- * Test generator inputs for lamp status reporting (`witness`): subscribers, right-of-way grants in
- * the log, and lamp driver reports.
+ * Test generator inputs for the machine that reports lamp status (`witness`): subscribers,
+ * scheduled green intervals in the log, and lamp driver reports.
  */
 import type { EventDomain } from '../event-domain.ts';
 import { callPreemption, grantRight } from './rights.ts';

@@ -122,8 +122,8 @@ test('an acknowledgement is retained until the alarm is cleared', () => {
   see(left('failed'), { type: 'election.lost', term: 1, reason: 'r' });
   expect(alarms.acknowledge('n3', 'ann')).toBe(false);
   expect(alarms.acknowledge('n2', 'ann')).toBe(true);
-  // To acknowledge an alarm that names no subject, the operator specifies the id of the node that
-  // raised it.
+  // If an alarm does not refer to a specific component, the operator acknowledges it with the id of
+  // the node that raised it.
   expect(alarms.acknowledge('n1', 'bob')).toBe(true);
   expect(alarms.standing()).toMatchObject([
     { alarm: 'nodeLost', by: 'ann' },

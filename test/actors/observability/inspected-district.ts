@@ -1,4 +1,7 @@
-/** A test district whose nodes have an inspector feed, and a viewer that records its messages. */
+/**
+ * A test district whose nodes send XState inspection events, and a fake inspector client that
+ * records them.
+ */
 import type { StatelyInspectionEvent } from '@statelyai/inspect';
 import {
   InspectorFeed,
@@ -13,7 +16,10 @@ export type InspectorMessageOf<K extends InspectorMessage['type']> = Extract<
   { type: K }
 >;
 
-/** A viewer that records its messages. Tests set `state` to simulate a closed or slow viewer. */
+/**
+ * A fake inspector client that records the messages it receives. Tests set `state` to simulate a
+ * closed or slow client.
+ */
 export class RecordingViewer implements InspectorOutput {
   state: InspectorOutput['state'] = 'open';
   readonly texts: string[] = [];

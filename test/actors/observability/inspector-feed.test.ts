@@ -190,7 +190,7 @@ test('each message equals the message that @statelyai/inspect sends for the same
   const inspect = (event: InspectionEvent) => {
     official.inspect.next?.(event);
     inspector.inspect(event);
-    // Flush after every step, so that no snapshot is superseded by a later one.
+    // Flush after every transition, so that no buffered snapshot is replaced by a later one.
     inspector.flush();
   };
   const actor = createActor(machine, { inspect });
@@ -200,8 +200,8 @@ test('each message equals the message that @statelyai/inspect sends for the same
   actor.send({ type: 'nothing' });
   actor.send({ type: 'shut' });
   actor.stop();
-  // `@statelyai/inspect` sends each step from a zero-delay timer. This timer fires after all of
-  // them.
+  // `@statelyai/inspect` sends each message from a zero-delay timer, so wait for a timer that fires
+  // after all of those.
   await new Promise((resolve) => setTimeout(resolve, 0));
   const names = ['d/n/node', 'd/n/bell'];
   const sessions = [...new Set(own.map(({ sessionId }) => sessionId))];
@@ -309,8 +309,8 @@ describe('backpressure', () => {
     const last = viewer.messages().at(-1) as InspectorMessageOf<'@xstate.event'>;
     expect(last.event.type).toBe(DROPPED);
     const events = viewer.messagesOf('@xstate.event').filter(({ event }) => event.type === 'tick');
-    // Each tick produces two records, an event and a snapshot. The first record registers the
-    // actor.
+    // Each tick event produces two inspection records, an event and a snapshot. One additional
+    // record at the start registers the actor.
     expect(2 * events.length + (last.event['count'] as number)).toBeGreaterThanOrEqual(20_000);
     const state = viewer.messagesOf('@xstate.snapshot').at(-1)?.snapshot as AnyMachineSnapshot;
     expect(state.context).toEqual({ ticks: 10_000 });

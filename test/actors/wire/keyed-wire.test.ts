@@ -39,7 +39,10 @@ const proof = (nonce: string, district = 'town'): Message => ({
   nonces: [nonce],
 });
 
-/** Sends `bytes` to n1 and returns the delivered events, excluding `wire.repeated`. */
+/**
+ * Sends `bytes` to node n1 and returns the delivered events, excluding the reports of duplicate
+ * messages (`wire.repeated`).
+ */
 const deliverBytes = (world: World, bytes: Uint8Array) =>
   injectMessage(world, bytes).filter(({ type }) => type !== 'wire.repeated');
 
@@ -84,8 +87,8 @@ describe('authentication', () => {
   });
 });
 
-// The default message counter is shared by all test files in a process, so explicit counters must
-// be much higher.
+// Messages with an explicit counter must use a very high value, because the default counter is
+// shared by all test files in a process and keeps increasing.
 describe('an unknown incarnation', () => {
   test('is challenged, and its earlier messages are never accepted', async () => {
     const world = await createKeyedWire();

@@ -1,4 +1,6 @@
-/** Tests that a node rejects commands that a limited operator key does not authorise. */
+/**
+ * Tests that a node rejects commands that are outside the permissions of a restricted operator key.
+ */
 import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
@@ -85,7 +87,8 @@ test.each([
   );
   world.send({ type: 'wire.send', to: ALL, message: announce() });
   const limited = ringOf(buildLimitedKeyFile(operators, limits));
-  // A message that arrives over a connection needs no anti-replay challenge.
+  // This message is sent over a TCP connection, so the node accepts it without an anti-replay
+  // challenge.
   const bytes = limited.seal(encode(message, sender({ counter: 3_000_000 })), 'operator');
   world.peers[0]?.port.sendOne({ host: '10.0.0.0', port: 6000 }, bytes);
   world.run();

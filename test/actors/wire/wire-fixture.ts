@@ -39,7 +39,10 @@ export const input = (rest: Partial<NodeInput> = {}): NodeInput => ({
   ...rest,
 });
 
-/** Starts the wire actor of n1 and opens ports for n2 and n3 on the same network. */
+/**
+ * Starts the network actor (`wire`) of node n1, and opens ports for nodes n2 and n3 on the same
+ * network.
+ */
 export const createWire = async (rest: Partial<NodeInput> = {}, seal?: MessageAuthenticator) => {
   const clock = new VirtualClock(1000);
   const later = (fn: () => void, ms: number) => clock.setTimeout(fn, ms);

@@ -55,8 +55,8 @@ const startCentre = (): Process =>
   sandbox.start('centre', '--nats', hub.url, '--json', '--page-port', '0', '--keep', '20');
 
 /**
- * Publishes an event. It is stored immediately, because the district's leaf server is never
- * stopped.
+ * Publishes an event. JetStream stores it immediately, because the district's NATS leaf server
+ * keeps running throughout these tests.
  */
 const publishEvent = (id: string) => engine.keep(event('north', id, Date.now()), () => {});
 
@@ -124,8 +124,8 @@ test.skipIf(!isAvailable)(
     const next = startCentre();
     const messages = await collectUiMessages(next, (all) => idsIn(all).length >= 3);
     expect(idsIn(messages).sort()).toEqual(['first', 'second', 'third']);
-    // No summary has been published since the restart, so `seenMs` is the time of the last stored
-    // summary.
+    // The district has published no status summary since the control centre restarted, so its
+    // last-seen time (`seenMs`) comes from the last stored summary.
     const { districts } = (await collectUiMessages(next, () => true))[0] ?? { districts: [] };
     expect(districts).toMatchObject([{ name: 'north', summary: { leader: 'n1' } }]);
     expect(districts[0]?.seenMs).toBe(districts[0]?.summary?.atMs);

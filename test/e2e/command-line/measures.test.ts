@@ -129,7 +129,8 @@ test('memory use does not grow with the length of the log', async () => {
   const begin = Date.UTC(2026, 4, 12);
   const names = Array.from({ length: 30 }, (_, hour) => {
     const from = begin + hour * 3_600_000;
-    // Eight events per second would occupy 50 MB if all were held in memory.
+    // At eight events per second, the 30 hours of logs would need 50 MB if all events were held in
+    // memory.
     const events = Array.from({ length: 28_800 }, (_, k): LogEvent => {
       return { at: from + k * 125, device: '', code: 81 + (k % 2), parameter: (k >> 1) % 60 };
     });
@@ -140,7 +141,8 @@ test('memory use does not grow with the length of the log', async () => {
   const args = ['measures', ...names, '--measure', 'actuations', 'timeline', '--csv'];
   const process = sandbox.launch(args, { flags: ['--max-old-space-size=24'] });
   expect(await process.ended(120_000), process.stderr).toBe(0);
-  // Each hour has 14,400 vehicles across 60 detectors, or 60 per detector and 15-minute bin.
+  // Each hour has 14,400 vehicles across 60 detectors, so each detector counts 60 vehicles per
+  // 15-minute bin.
   const rows = process.stdout.split('\n').filter((line) => /,12,\d+,60$/.test(line));
   expect(rows).toHaveLength(30 * 4 * 60);
 }, 180_000);

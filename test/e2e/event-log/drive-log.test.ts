@@ -27,8 +27,8 @@ import {
 warnIfSumoMissing('the comparison of event logs with the statistics of a SUMO run');
 
 /**
- * Returns the longest time, in seconds, that a vehicle waited at the stop line of a phase without a
- * green.
+ * Returns the longest time, in seconds, that a vehicle waited at a stop line while its phase was
+ * not green.
  */
 const longestRedS = (events: readonly LogEvent[], lines: ReadonlyMap<number, number>): number => {
   const lit = new Set<number>();
@@ -88,7 +88,7 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
   const all = sum((row) => Number(row['Total_Actuations']));
   const onGreen = sum((row) => Number(row['Total_Actuations']) * Number(row['Percent_AOG']));
   expect(all).toBeGreaterThanOrEqual(outcome.arrived);
-  // Allow a tolerance, because the SUMO run's statistics correct arrival times for queueing delay,
-  // which a vehicle detector cannot do.
+  // Allow a tolerance, because the statistics of the SUMO run subtract queueing delay from arrival
+  // times, which a vehicle detector cannot do.
   expect(Math.abs((100 * onGreen) / all - outcome.arrivalsOnGreenPercent)).toBeLessThan(10);
 });

@@ -147,8 +147,8 @@ describe('a viewer', () => {
       node.send(event('d/n/a', k, 100_000));
       await quick.until('@xstate.event', ({ event }) => event['k'] === k, quick.messages.length);
     }
-    // The server sends to a viewer only when its socket is writable, so it reports no dropped
-    // messages until the stalled viewer resumes.
+    // The server writes to an inspector client only when its socket is writable, so dropped
+    // messages are not reported until the stalled client resumes.
     expect(notices.some(({ kind }) => kind === 'dropped')).toBe(false);
     slow.resume();
     await waitForNotice('dropped');

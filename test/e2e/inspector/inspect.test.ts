@@ -116,7 +116,7 @@ test('greenwave up forwards --inspect to its nodes, and each node reports a miss
         : [],
     );
   await up.until('an error from each node', () => reportingNodes().length >= 2);
-  // Wait long enough for each node to retry.
+  // Wait long enough for each node to retry its connection to the inspector.
   const { t = 0 } = up.lines.at(-1) ?? {};
   await up.until('five seconds to pass', () => (up.lines.at(-1)?.t ?? 0) > t + 5000);
   expect(reportingNodes().toSorted()).toEqual(['n1', 'n2']);
@@ -207,13 +207,13 @@ test('a stalled viewer does not delay a node’s heartbeats', async () => {
     60_000,
   );
   const beats = { lines: witness.lines.slice(from), by: 'n5' };
-  // n3 and n4 are not inspected, so they serve as the control group.
+  // Nodes n3 and n4 are not connected to the inspector, so their heartbeats serve as the baseline.
   expectBeats({ ...beats, peers: ['n1', 'n2'] }, { ...beats, peers: ['n3', 'n4'] });
   for (const node of run.nodes.values()) {
     expect(node.findFact('membership.left', () => true)).toBeUndefined();
   }
-  // Confirm that the viewer was stalled: after resuming, it receives a notice that messages were
-  // dropped.
+  // Confirm that the inspector client really was stalled: after resuming, it is notified that
+  // messages were dropped.
   resume();
   await dropped;
   viewer.kill('SIGKILL');

@@ -67,7 +67,10 @@ const createPair = (filed = splitStreet(['east', 'west'])) => {
     const now = { type: 'corridor.look', atMs, boundMs: 20, aheadMs, ...clock } as const;
     district.gateway.send({ ...now, state: district.state() });
   };
-  /** Advances time. Districts that are not listed in `there` neither send nor receive messages. */
+  /**
+   * Advances time. `there` lists the reachable districts; all others neither send nor receive
+   * messages.
+   */
   const pass = (minutes: number, { aheadMs = 5_000, there = districts as District[] } = {}) => {
     for (const untilMs = atMs + minutes * MINUTE_MS; atMs < untilMs; atMs += POLL_INTERVAL_MS) {
       for (const district of there) poll(district, aheadMs);
@@ -153,7 +156,7 @@ describe('a corridor plan', () => {
     pass(4);
     pass(60, { there: [east] });
     const last = east.adopted.at(-1);
-    // The gateway does not replace a plan that the district's leader selects later.
+    // If the district's leader later selects another plan, the gateway does not replace that plan.
     const own = { ...(last as Plan), id: 'own.t1.2' };
     east.put(own);
     pass(10, { there: [east] });

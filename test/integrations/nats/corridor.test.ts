@@ -10,7 +10,8 @@ import { INTERSECTIONS, SimulatedStreet } from './simulated-corridor.ts';
 const BAND_RATIO_MIN = 0.95;
 
 /**
- * Measures the green bands that the lamps showed along the whole street, or in the given districts.
+ * Measures the widths of the green bands from the actual lamp states, along the whole street or
+ * only in the given districts.
  */
 const bandsOf = (street: SimulatedStreet, districts?: readonly string[]) => {
   const seen = street.seen(districts);

@@ -21,15 +21,18 @@ const POLL_INTERVAL_MS = 10_000;
 /** Wall-clock time at the start of the simulation. */
 const BEGIN_MS = Date.UTC(2026, 0, 5, 8);
 
-/** Position of each intersection along the street, and its green time for that street. */
+/**
+ * The position of each intersection along the main street, and the green time that the main street
+ * gets there.
+ */
 export const INTERSECTIONS = [
   ...[0, 410, 800, 1250, 1640, 2080].map((atM, k) => ({ atM, greenS: 24 + (k % 3) })),
   ...[2500, 2890, 3330, 3720, 4150, 4560].map((atM, k) => ({ atM, greenS: 25 + (k % 2) })),
 ] as const;
 
 /**
- * Timing with longer message intervals than usual. It speeds up the simulation, and no test depends
- * on the intervals.
+ * Timing parameters with longer message intervals than the default. They speed up the simulation,
+ * and no test depends on the intervals.
  */
 const relaxedTiming = (): Timing => ({
   ...lan(),
@@ -122,13 +125,13 @@ interface Green {
 
 export class SimulatedStreet {
   readonly members: readonly Member[];
-  /** The green intervals of the street at each intersection, in virtual time. */
+  /** For each intersection, the intervals of virtual time in which the main street had green. */
   readonly #greens = new Map<string, Green[]>();
   #nowMs = 0;
   readonly #messages: Uint8Array[] = [];
   /**
-   * One entry, with district name and plan id, for each corridor plan that a gateway proposed to
-   * its district.
+   * The corridor plans that gateways have proposed to their districts, each as a district name and
+   * a plan id.
    */
   readonly adopted: string[] = [];
   readonly refused: string[] = [];

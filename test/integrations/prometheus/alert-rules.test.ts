@@ -57,7 +57,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   NodeDown: [`greenwave_node_up{${node}}`],
   LampDriverDown: [`greenwave_lamp_driver_up{${lamps}}`],
   LampsFlashing: [`greenwave_lamps_flashing{${lamps}}`, `0 greenwave_lamps_latched{${lamps}}`],
-  // Two nodes report the same lost peer, which must raise only one alert.
+  // Two nodes report the loss of the same peer. The two reports must raise only one alert.
   NodeLost: [
     `greenwave_alarm{${node}, alarm="nodeLost", about="n3"}`,
     'greenwave_alarm{district="d", node="n2", intersection="x2", alarm="nodeLost", about="n3"}',
@@ -104,7 +104,7 @@ test.skipIf(!promtool)('each alert is inactive at first, and fires when the faul
       promql_expr_test: [firing(name, 0, 0), firing(name, 30, 1)],
     })),
   };
-  // JSON is valid YAML.
+  // The file can be written as JSON, because JSON is valid YAML.
   const testFile = join(folder, 'tests.yml');
   writeFileSync(testFile, JSON.stringify(ruleTests));
   expect(runPromtool(['check', 'rules', file])).toContain(`${alerts.length} rules found`);

@@ -42,7 +42,7 @@ describe('approach lanes', () => {
       ['ew1_0', 138],
     ]);
     expect(lanesById.get('ew2_0')?.reachM).toBe(200);
-    // Two lanes merge into we2_0.
+    // The detection zone of lane `we2_0` does not extend upstream, because two lanes merge into it.
     expect(lanesById.get('we2_0')?.stretches.map(({ lane }) => lane.id)).toEqual(['we2_0']);
     expect(lanesById.get('we2_0')?.reachM).toBe(138);
   });

@@ -30,10 +30,10 @@ const cars = [
   `<flow id="e" ${from('from="left0A0" to="A0right0"', 'vehsPerHour="500"')}/>`,
   `<flow id="w" ${from('from="right0A0" to="A0left0"', 'vehsPerHour="500"')}/>`,
 ];
-/** Pedestrians who start near the intersection and cross the east-west street. */
+/** A flow of pedestrians who start near the intersection and cross the east-west street. */
 const people = `<personFlow id="p" begin="0" end="300" period="40">
   <walk from="top0A0" to="A0bottom0" departPos="150" arrivalPos="20"/></personFlow>`;
-/** Bicycles that stop farther from the stop line than cars do. */
+/** A flow of bicycles, which stop farther back from the stop line than cars do. */
 const bicycles = [
   '<vType id="bicycle" vClass="bicycle" jmStoplineGap="5"/>',
   `<flow id="b" type="bicycle" ${from('from="top0A0" to="A0bottom0"', 'period="70"')}/>`,

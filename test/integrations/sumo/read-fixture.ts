@@ -1,6 +1,6 @@
 /**
- * Loads the networks for the SUMO tests: the repository's own fixtures, and the shared scenarios if
- * they are available.
+ * Loads the networks for the SUMO tests: the repository's own fixtures and, if available, the
+ * third-party scenarios that are stored outside the repository.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -31,14 +31,17 @@ export const SCENARIOS = [
 ] as const;
 export type Scenario = (typeof SCENARIOS)[number];
 
-/** Directory of the shared scenarios, whose licences prevent including them in the repository. */
+/**
+ * Directory of the third-party SUMO scenarios, whose licences prevent including them in the
+ * repository.
+ */
 const folder = new URL('../../../../shared/scenarios/', import.meta.url);
 export const hasScenarios = existsSync(folder);
 
 export const scenarioFile = (name: Scenario): string =>
   fileURLToPath(new URL(`${name}/${name}.net.xml`, folder));
 
-/** Warns that the described tests are skipped if the shared scenarios are missing. */
+/** Warns that the given tests are skipped if the third-party SUMO scenarios are not installed. */
 export const warnIfScenariosMissing = (description: string): void => {
   if (!hasScenarios)
     console.warn(`skipped because ${folder.pathname} does not exist: ${description}`);

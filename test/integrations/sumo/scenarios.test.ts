@@ -23,8 +23,8 @@ warnIfScenariosMissing(
 );
 
 /**
- * Number of conflicting pairs in which a `g` link yields to a `G` link, according to the scenarios'
- * documentation.
+ * The number of conflicting link pairs in which a permissive link (`g`) yields to a protected link
+ * (`G`), according to the scenarios' documentation.
  */
 const FILTERED: Record<Scenario, number> = {
   arterial4x4: 32,

@@ -259,8 +259,9 @@ test('a stage that is too short for its crossing takes time from the others, and
   const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
   const { district, warnings } = importUtdf(slow, { name: 'main' });
   const [part] = district.plans?.[1]?.intersections ?? [];
-  // The file's splits are 15, 35.5, 12 and 27.5 s, with an offset of 20 s. The last stage needs 32
-  // s (8 s + 24 s), and the other three can be shortened by at most 6, 13.5 and 3 s.
+  // The file has splits of 15, 35.5, 12 and 27.5 s, and an offset of 20 s. The last stage must be
+  // lengthened to 32 s (8 s + 24 s). The other three stages can be shortened by at most 6, 13.5 and
+  // 3 s.
   expect(part?.splits.map(({ splitS }) => splitS)).toEqual([13.8, 32.8, 11.4, 32]);
   expect(part?.offsetS).toBe(21.2);
   expect(warnings.at(-1)?.message).toContain('splits adjusted at 1 (4.5 s)');
@@ -292,7 +293,8 @@ test.runIf(existsSync(tempe))(
   'a real city of 243 signals is imported with the file’s phases, cycles, offsets and clearance times',
   () => {
     const saved = readFileSync(tempe, 'utf8');
-    // Search only from [Timeplans] onwards, because links also have an `Offset` record.
+    // Search only from the [Timeplans] section onwards, because the section for links also has an
+    // `Offset` record.
     const [, timing = ''] = saved.split('[Timeplans]');
     const { intersections, links = [] } = districtOf(saved);
     expect(intersections).toHaveLength(227);
@@ -321,7 +323,8 @@ test.runIf(existsSync(tempe))(
       }
       for (const phase of lanePhases(id)) expect(phases).toContain(phase);
     }
-    // This signal group belongs to two phases, and uses the longer red clearance.
+    // This signal group belongs to two NEMA phases, so it gets the longer of their red clearance
+    // times.
     expect(longer).toEqual(['90 E-sl']);
     expect(checkDistrict(districtOf(saved))).not.toHaveProperty('problems');
   },

@@ -113,7 +113,8 @@ export type ElectionStep = Step<typeof electionMachine>;
 export const rows = (...table: ElectionRow[]) => prove(leaderless, table);
 
 /**
- * Steps to leadership: node c grants b's pre-vote, b campaigns in term 3 and wins with c's vote.
+ * The inputs that make node b the leader: node c grants its pre-vote, b starts an election in term
+ * 3, and c grants its vote.
  */
 export const CAMPAIGNING: readonly ElectionStep[] = [timing.placeSpacingMs, lean('c', 3)];
 export const REQUESTING_VOTES: readonly ElectionStep[] = [...CAMPAIGNING, written(1)];

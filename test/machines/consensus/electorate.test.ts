@@ -32,8 +32,9 @@ const pairsOf = (
 ): Context['peers'] => some.reduce((pairs, [node, known]) => withPair(pairs, node, known), others);
 
 /**
- * A cluster led by node a. Each field is a space-separated list of node ids. Every listed peer has
- * had its status for `settleMs`, which is long enough to trigger a voter change.
+ * Describes a cluster whose leader is node a. Each field is a space-separated list of node ids. The
+ * status of every listed peer has been unchanged for `settleMs`, which is long enough to trigger a
+ * voter change.
  */
 interface Scenario {
   voters: string;

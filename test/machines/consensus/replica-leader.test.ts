@@ -39,8 +39,7 @@ import {
  */
 const OPEN = [elected('b', 1), written(1), ack('a', 1, 1)];
 /**
- * The event that is emitted when the voter change commits. It contains the new voter set, but no
- * longer the previous one.
+ * The event that is emitted when the voter change is committed. It contains only the new voter set.
  */
 const CHANGE_COMMITTED = { type: 'replica.configured', index: 3 };
 const COMMIT_SENT = sends(ALL, { type: 'replica.prepare', entries: [] });
@@ -234,8 +233,8 @@ describe('a leader', () => {
     runSteps(runner, [elected('a', 2), prepare('a', 2, [0, 0], [entry(2)]), written(1)]);
     runStep(runner, elected('b', 4));
     expect(termsOf(runner)).toEqual([2, 4]);
-    // Two of three nodes have persisted the entry of term 2, but an entry of term 3 could still
-    // overwrite it.
+    // Two of the three nodes have persisted the log entry from term 2, but an entry from term 3
+    // could still overwrite it.
     expect(runSteps(runner, [written(2), ack('a', 4, 1)])).toEqual([]);
     const emitted = runStep(runner, ack('a', 4, 2));
     expect(only(emitted, 'replica.committed')).toMatchObject([committed(1, 2), committed(2, 4)]);
@@ -263,7 +262,8 @@ describe('a leader', () => {
 
   test('splits large commands across several messages that each fit into a frame', () => {
     const runner = replica({ steps: [formed, elected('b', 1)] });
-    // The first command starts a second concurrent disk write, so the other 40 commands are queued.
+    // The first command starts a second concurrent disk write. No further write can start, so the
+    // other 40 commands are queued.
     for (let k = 0; k < 41; k += 1) {
       const links = Array.from({ length: 40 }, () => ({
         from: 'x'.repeat(200),

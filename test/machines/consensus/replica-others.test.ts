@@ -38,8 +38,8 @@ const contract = (rest: Partial<typeof timing>) => ({
   changes: [],
 });
 /**
- * The completion event of another machine's disk write. Each machine numbers its write requests
- * (`ticket`) independently.
+ * An event that reports the completion of another machine's disk write. Its request id (`ticket`)
+ * may equal one of the replica's, because each machine numbers its own requests.
  */
 const othersWritten = { type: 'storage.written' as const, owner: 'election', ticket: 9 };
 const stopping = { type: 'node.stopping' as const };

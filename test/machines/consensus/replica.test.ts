@@ -194,8 +194,8 @@ describe('a restarted replica', () => {
 
   test('acknowledges nothing from a term older than that of its last vote (section 5.2)', () => {
     const stored = { base: null, first: 1, entries: [one] };
-    // The election machine emits its term before the node knows its cluster id, and therefore
-    // before any message arrives.
+    // The election machine emits the current term before the node knows its cluster id, so the
+    // replica knows the term before any message arrives.
     const runner = replica({ steps: [advanced(5), formed], stored });
     expect(runStep(runner, prepare('a', 3, [0, 0], [one]))).toEqual([]);
     expect(runner.snapshot.context).toMatchObject({ term: 5, leader: null });

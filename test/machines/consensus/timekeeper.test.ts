@@ -17,7 +17,8 @@ const startTimekeeper = (nowMs = 1000) => new MachineRunner(timekeeperMachine, i
 type Timekeeper = ReturnType<typeof startTimekeeper>;
 
 /**
- * The leader's response to the request sent at `sentMs`. `groupMs` is the leader's clock reading.
+ * Creates the leader's response to the time request sent at `sentMs`. `groupMs` is the leader's
+ * clock reading.
  */
 const timeResponse = (sentMs: number, groupMs: number, term = 1, incarnation = INCARNATION) =>
   receivedFrom('n2', {
@@ -45,8 +46,8 @@ const timeRequest = (sentMs: number, echo?: { term: number; groupMs: number }) =
   receivedFrom('n3', { type: 'timekeeper.ask', sentMs, ...(echo && { heard: echo }) } as const, 4);
 
 /**
- * Simulates one round trip with the delays `thereMs` and `backMs`. Cluster time is 5000 ms ahead of
- * the local clock.
+ * Simulates one time request and its response, with network delays of `thereMs` and `backMs`
+ * respectively. Cluster time is 5000 ms ahead of the local clock.
  */
 const exchange = (runner: Timekeeper, thereMs: number, backMs: number) => {
   const sentMs = requestTime(runner);
@@ -85,7 +86,8 @@ describe('a follower', () => {
     'estimates the offset within its error bound when the delays are %d and %d ms',
     (there, back, offsetMs) => {
       const synced = exchange(backup(), there, back);
-      // The error bound is half the round-trip time plus the clock drift since the request.
+      // The error bound of the clock estimate is half the round-trip time, plus the maximum clock
+      // drift since the request was sent.
       const boundMs = (there + back) / 2 + drift(there + back);
       expect(synced).toEqual({
         type: 'timekeeper.synced',

@@ -10,8 +10,8 @@ export type GreenWindow = readonly [fromS: number, lengthS: number];
 export interface Street {
   readonly cycleS: number;
   /**
-   * For each traffic light and direction: the green, and the travel time from or to the first
-   * light.
+   * For each traffic light, the green interval in each direction and the travel time between this
+   * light and the first light of the street.
    */
   readonly lights: readonly {
     readonly out: GreenWindow;
@@ -49,13 +49,16 @@ export const measureBands = ({ cycleS, lights }: Street, offsets: readonly numbe
     modulo(atS - fromS - (offsets[k] ?? 0), cycleS) < lengthS;
   return {
     out: longest((atS) => lights.every(({ out, outS }, k) => isGreen(out, k, atS + outS))),
-    // Inbound vehicles are indexed by their arrival time at the street's first traffic light, which
-    // is the last one on their route.
+    // Inbound vehicles travel the street in reverse, so `atS` is the time at which they reach the
+    // first traffic light in the list.
     back: longest((atS) => lights.every(({ back, backS }, k) => isGreen(back, k, atS - backS))),
   };
 };
 
-/** Intervals within a cycle, as start and end. No interval wraps around the end of the cycle. */
+/**
+ * A list of `[start, end]` intervals within a signal cycle. No interval wraps around the end of the
+ * cycle.
+ */
 type Intervals = readonly (readonly [number, number])[];
 
 const toIntervals = (fromS: number, lengthS: number, cycleS: number): Intervals => {

@@ -78,7 +78,10 @@ const simulateDay = (filed: readonly ConfiguredPlan[], random: () => number, dis
     minute = Math.floor(runner.nowMs / MINUTE_MS) % DAY;
     handle(runner.send({ type: 'clock.told', minute }));
   };
-  /** Advances time in small steps, so that every request is answered promptly. */
+  /**
+   * Advances time in small steps, so that the test can respond promptly to each request from the
+   * machine.
+   */
   const pass = (untilMs: number) => {
     while (runner.nowMs < untilMs) {
       handle(runner.pass(Math.min(timing.retryMs, untilMs - runner.nowMs)));
@@ -118,7 +121,7 @@ const clockTime = (minute: number): string =>
 
 /**
  * Generates plans from a small set of timings, ids and times of day, so that duplicates, overlaps
- * and empty periods are common.
+ * and times without a plan are common.
  */
 const anyPlans = (random: () => number): ConfiguredPlan[] =>
   Array.from({ length: 1 + Math.floor(random() * 5) }, () => {

@@ -79,7 +79,10 @@ test('the turn shows amber and red, and oncoming traffic waits for the clearance
   expect(timelineOf('same')?.slice(0, 2)).toEqual(['green 14000', 'green 24000']);
 });
 
-/** Checks the raw sequences, without a lamp driver that could correct them. */
+/**
+ * Checks the lamp sequences as the stage controller sends them, without a lamp driver that could
+ * correct them.
+ */
 test('no stage change continues a protected green while a movement that it yields to starts', () => {
   let lost = 0;
   for (let seed = 0; seed < 300; seed += 1) {

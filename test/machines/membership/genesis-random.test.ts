@@ -100,8 +100,7 @@ class Bootstrap {
     const index = this.#rng.below(this.#inFlight.length);
     const envelope = this.#inFlight[index] as Envelope;
     const fate = this.#rng.next();
-    // 10 % of the messages stay queued for another delivery, and 20 % of the deliveries are
-    // dropped.
+    // Each message has a 10 % chance of being duplicated and a 20 % chance of being dropped.
     if (fate > 0.1) this.#inFlight.splice(index, 1);
     if (fate < 0.8) this.#deliverTo(envelope);
   }

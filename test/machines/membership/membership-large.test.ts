@@ -48,7 +48,8 @@ const announcements = (emitted: ReturnType<MachineRunner<never>['pass']>) =>
   sent(emitted).filter(({ message }) => message.type === 'membership.announce');
 
 /**
- * Creates the leader's response with the segment of its membership view that node `id` falls into.
+ * Creates a message from the leader with one segment of its member list: the segment to which node
+ * `id` belongs.
  */
 const viewPart = (id: string, members: readonly string[], incarnation = 1) =>
   receivedFrom('n2', {
@@ -82,7 +83,8 @@ describe('as the view grows,', () => {
       runner.pass(1_000);
       return announcements(runner.pass(600_000)).length;
     });
-    // The first announcement interval was computed while the node knew fewer members.
+    // The node scheduled its first announcement when it knew fewer members, so that interval does
+    // not reflect the final cluster size.
     expect(counts).toEqual([120, 30, 5]);
   });
 

@@ -12,8 +12,8 @@ import {
 const arrivals = { meanMs: 1000, deviationMs: 100 };
 
 test.each([
-  // Under a normal distribution, the probabilities of a later heartbeat are 50 %, 15.87 %, 2.275 %,
-  // 0.135 % and 3.2e-5.
+  // For these delays, the probability that a heartbeat arrives even later is 50 %, 15.87 %, 2.275
+  // %, 0.135 % and 0.0032 % respectively, assuming a normal distribution.
   [1000, 0.301],
   [1100, 0.8],
   [1200, 1.643],

@@ -1,6 +1,6 @@
 /**
- * Tests that an override of a sensor or input has a maximum duration, regardless of who issued it
- * and which end time it specifies.
+ * Tests that an operator override of a sensor or cabinet input expires after a maximum duration,
+ * regardless of who issued it and which end time was requested.
  */
 import { expect, test } from 'vitest';
 import { ordersMachine } from '../../../machines/orders/orders.ts';

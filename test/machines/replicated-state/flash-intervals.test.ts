@@ -1,6 +1,6 @@
 /**
- * Tests when the replicated state accepts a `right.rest` command, which lets all cabinets of a
- * shared intersection flash amber or go dark for an interval.
+ * Tests when the replicated state accepts the command that lets all cabinets of a shared
+ * intersection flash amber or go dark for an interval (`right.rest`).
  */
 import { describe, expect, test } from 'vitest';
 import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';

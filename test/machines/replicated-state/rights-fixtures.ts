@@ -13,8 +13,8 @@ export const C = 200;
 export const H = 45_000;
 export const PPM = 1000;
 /**
- * The minimum gap between conflicting rights of way that are timed by the same leader's clock:
- * twice the clock error bound.
+ * The minimum gap between two conflicting rights of way from the same leader. It is twice the clock
+ * error bound.
  */
 export const GAP = 2 * C;
 
@@ -94,8 +94,8 @@ export const problemText = (state: State, command: Command) =>
   validateCommand(state, command).join('; ');
 
 /**
- * The four nodes are admitted and registered. The timescale (leader's clock) of term 1 starts at
- * 1000 ms and equals real time.
+ * Commands that admit and register the four nodes and start term 1 at 1000 ms. The leader's clock
+ * in that term equals real time.
  */
 export const UP: readonly Command[] = [
   ...admissions,

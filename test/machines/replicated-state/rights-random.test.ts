@@ -23,6 +23,6 @@ test('two conflicting signal groups are never lit together in any simulation', {
     expect({ seed, wrong: simulation.run(STEPS) }).toEqual({ seed, wrong: undefined });
     granted += simulation.granted;
   }
-  // Simulations without any grants would pass trivially.
+  // Check that rights of way were granted, because the simulations would otherwise pass trivially.
   expect(granted).toBeGreaterThan(8 * SIMULATIONS);
 });

@@ -92,7 +92,10 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
   },
 };
 
-/** Maximum number of simulations per test. Every broken rule is detected in fewer. */
+/**
+ * Maximum number of simulations per test. Every injected bug is detected before this limit is
+ * reached.
+ */
 const SIMULATIONS_MAX = 4000;
 /**
  * Timeout per test. Detection takes one or two seconds, but the CPU may be shared with other tests.

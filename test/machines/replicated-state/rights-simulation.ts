@@ -36,8 +36,8 @@ interface Cluster {
   sinceMs: number;
   readonly clocks: Map<number, Clock>;
   /**
-   * For each node, the last real time in this term at which the leader had confirmation that the
-   * node was active in its cluster.
+   * For each node, the real time at which the current leader last received confirmation that the
+   * node is active in its cluster.
    */
   seen: Record<string, number>;
 }
@@ -48,8 +48,9 @@ interface Holder {
   incarnation: number;
   group: Cluster;
   /**
-   * The cluster in which the node last completed the waiting period after joining, according to its
-   * store. `settlesMs` is the time at which the waiting period in its current cluster ends.
+   * A node must wait after joining a cluster before it may show green. `record` is the persisted id
+   * of the last cluster in which it completed that wait. `settlesMs` is the time at which the wait
+   * ends in its current cluster.
    */
   record: string;
   settlesMs: number;
@@ -97,7 +98,7 @@ export class RightsSimulation {
    */
   readonly #isWorstCase: boolean;
   #nowMs = 0;
-  /** Number of accepted grants. A simulation without grants passes trivially. */
+  /** Number of accepted right-of-way grants. A simulation without any would pass trivially. */
   granted = 0;
 
   constructor(rules: Rules, seed: number) {
@@ -136,8 +137,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Advances time by a random amount, or occasionally to the exact time at which all nodes have
-   * completed the waiting period after joining.
+   * Advances time by a random amount. Occasionally advances instead to the exact time at which the
+   * last node finishes the wait that is mandatory after joining a cluster.
    */
   #advanceTime(): void {
     const soon = this.#holders.map(({ settlesMs }) => settlesMs).filter((ms) => ms > this.#nowMs);
@@ -181,7 +182,10 @@ export class RightsSimulation {
     return true;
   }
 
-  /** Clears a node's local record of a released right of way once the release is committed. */
+  /**
+   * Once a node's release of a right of way is committed, deletes the node's local record of that
+   * release.
+   */
   #clearRelease(at: Cluster, { node, incarnation, term, group: of, fromMs }: Release): void {
     const holder = this.#holders.find(
       (one) => one.node === node && one.incarnation === incarnation,
@@ -205,8 +209,9 @@ export class RightsSimulation {
   }
 
   /**
-   * Returns the rate of a leader's clock. With one cluster, the worst case is a slow first clock
-   * and fast later clocks. With two clusters, it is slow leader clocks and fast node clocks.
+   * Returns the rate of a leader's clock. With one cluster, the worst case is that the first
+   * leader's clock is slow and those of later leaders are fast. With two clusters, the worst case
+   * is that leaders' clocks are slow and other nodes' clocks are fast.
    */
   #rate(term: number): number {
     const worst = term === 1 || !this.#isSingleCluster ? -1 : 1;
@@ -214,8 +219,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Elects a new leader, whose clock becomes the cluster's next time base (timescale). `knows`
-   * selects the earlier timescale whose current time the new leader can estimate.
+   * Elects a new leader, whose clock defines cluster time from then on. `knows` selects which
+   * earlier leader's clock the new leader can estimate.
    */
   #electLeader(at: Cluster, knows: 'newest' | 'any' | 'none'): void {
     const rng = this.#rng;
@@ -257,13 +262,16 @@ export class RightsSimulation {
     this.#recordPresence(holder);
   }
 
-  /** Records on the leader that the node has confirmed that it is active in the cluster. */
+  /**
+   * Records the time at which the leader last received confirmation that the node is active in its
+   * cluster.
+   */
   #recordPresence({ group: at, node, ...holder }: Holder): void {
     if (holder.settlesMs <= this.#nowMs && holder.record === at.name) at.seen[node] = this.#nowMs;
   }
 
   /**
-   * Attempts random grants that start as early and last as long as the right-of-way rules could
+   * Submits random right-of-way grants that start as early and last as long as the rules could
    * allow.
    */
   #grant(at: Cluster): void {
@@ -295,8 +303,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Generates a second grant for the same command. The gap between the two grants is at most the
-   * required minimum.
+   * Generates a second right-of-way grant that follows the given one. The gap between the two is at
+   * most the minimum that the rules require.
    */
   #adjacentGrant({ untilMs: endMs }: Grant, ends: readonly number[]): Grant {
     const rng = this.#rng;
@@ -330,14 +338,20 @@ export class RightsSimulation {
     return { group: id, permissive, fromMs, untilMs: rng.pick(until) };
   }
 
-  /** Crashes and restarts a node. Its lamp driver continues with its last sequence. */
+  /**
+   * Crashes and restarts a node. Its lamp driver keeps executing the last lamp sequence that it
+   * received.
+   */
   #restart(holder: Holder): void {
     holder.incarnation += 1;
     holder.cuts = new Map();
     if (this.#isSettled(holder)) this.#submit(holder.group, this.#enter(holder));
   }
 
-  /** Selects the nodes that move to the other cluster, because nodes often move together. */
+  /**
+   * Selects the nodes that move to the other cluster: the given node and, at random, one more node
+   * of its cluster, because nodes often change clusters together.
+   */
   #movers(holder: Holder): Holder[] {
     if (this.#isSingleCluster) return [];
     const others = this.#holders.filter(
@@ -346,13 +360,13 @@ export class RightsSimulation {
     return [holder, ...this.#rng.shuffle(others).slice(0, this.#rng.below(2))];
   }
 
-  /** Moves a node to the other cluster, with a new incarnation. */
+  /** Moves a node to the other cluster and increments its incarnation number. */
   #move(holder: Holder): void {
     holder.incarnation += 1;
     holder.cuts = new Map();
     holder.group = this.#clusters.find((other) => other !== holder.group) as Cluster;
-    // The node measures the waiting period after joining on a clock that runs as fast as the drift
-    // bound allows.
+    // The node times its mandatory wait after joining a cluster with a clock that runs as fast as
+    // the drift bound allows.
     const waitMs = this.#rules.rights.computeSettlingTimeMs(this.#timing) / (1 + this.#drift);
     holder.settlesMs = holder.record === holder.group.name ? this.#nowMs : this.#nowMs + waitMs;
     if (this.#isSettled(holder)) this.#submit(holder.group, this.#enter(holder));
@@ -381,8 +395,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Records the longest intervals in which a node could light its signal groups, assuming the
-   * maximum clock error.
+   * Records the longest intervals in which a node could show green for its signal groups, assuming
+   * the maximum clock error.
    */
   #recordLitIntervals(holder: Holder): void {
     if (!this.#isFollowing(holder)) return;
@@ -392,7 +406,8 @@ export class RightsSimulation {
       const key = keyOf(at, interval);
       const clock = at.clocks.get(interval.term) as Clock;
       const endMs = Math.min(interval.untilMs, cuts.get(key) ?? Infinity);
-      if (endMs <= interval.fromMs) continue; // A right of way of zero duration never lights a lamp.
+      // Skip intervals of zero duration, because they never light a lamp.
+      if (endMs <= interval.fromMs) continue;
       const untilMs = clock.when(endMs + boundMs);
       const who = `${node}.${incarnation} by ${key}`;
       const lit = this.#lit.get(who);
@@ -405,8 +420,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Releases the remainder of a right of way. The node changes its lamps first, and then submits
-   * the release.
+   * Ends a right of way early. The node first ends its green, and then submits the command that
+   * releases the remaining time.
    */
   #release(holder: Holder): void {
     if (!this.#isFollowing(holder)) return;
@@ -417,12 +432,13 @@ export class RightsSimulation {
     if (cuts.has(key)) return;
     const clock = at.clocks.get(interval.term) as Clock;
     const boundMs = this.#timing.clockBoundMsMax;
-    // The node's lower bound on the current time. Its green is off from that time on.
+    // The earliest time that the leader's clock could show now, given the clock error bound. The
+    // node's green counts as ended from this time.
     const shownMs = clock.at(this.#nowMs) - boundMs;
     const { fromMs, group: id, term } = interval;
     const lateMs = this.#rng.chance(0.5) ? 0 : this.#rng.next() * 500;
-    // A lamp driver accepts commands only from the latest incarnation. Greens that it has already
-    // shown remain recorded.
+    // A lamp driver accepts commands only from a node's latest incarnation, but the greens of
+    // earlier incarnations stay in the record.
     const litKeys = Array.from({ length: incarnation }, (_, k) => `${node}.${k + 1} by ${key}`);
     const shows = litKeys.flatMap((who) => this.#lit.get(who) ?? []);
     const hasBegun = shows.some((lit) => lit.fromMs <= this.#nowMs);

@@ -27,8 +27,8 @@ const lost = { type: 'lamps.lost', reason: 'it died' } as const;
 const refused = { type: 'lamps.refused', reason: 'latched' } as const;
 
 /**
- * Starts a node with a connected lamp driver and the leader n1e. The default node, n1n, controls
- * signal group N and the crossing.
+ * Starts a node that is connected to its lamp driver and follows the leader, node n1e. The default
+ * node, n1n, controls signal group N and the pedestrian crossing.
  */
 const startNode = (id = 'n1n'): Runner => {
   const runner = new MachineRunner(

@@ -1,6 +1,7 @@
 /**
- * Tests how a node uses its rights of way: it waits after joining a cluster, registers, follows the
- * replicated log, and sends sequences to its lamp driver.
+ * Tests how a node at a shared intersection uses the rights of way granted to it. The node waits
+ * after joining a cluster, registers in the replicated state, reads the grants from the log, and
+ * sends lamp sequences to its lamp driver.
  */
 import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
@@ -50,7 +51,9 @@ const following = (...intervals: Parameters<typeof interval>[]): Runner => {
 const activeStateOf = ({ value }: Runner) =>
   (value as { active: { standing: string; lamps: string } }).active;
 const shows = (emitted: readonly Emitted[]): ShowLampsRequest[] => only(emitted, 'lamps.show');
-/** Returns the last timeline sent for signal group N, as lamp states with rounded end times. */
+/**
+ * Returns the last lamp sequence sent for signal group N, as lamp states with rounded end times.
+ */
 const lastTimelineOfN = (runner: Runner) =>
   shows(runner.emitted.map(({ event }) => event))
     .at(-1)
@@ -168,8 +171,8 @@ describe('registration', () => {
     expect(only(runner.send(synced()), 'holder.outlived')).toEqual([]);
     runner.pass(10 * timing.retryMs);
     expect(activeStateOf(runner).standing).toBe('entering');
-    // A log entry from an earlier incarnation of the node does not supersede the current
-    // incarnation.
+    // The node does not consider itself superseded by a log entry from one of its own earlier
+    // incarnations.
     const later = new MachineRunner(holderMachine, { ...input, incarnation: 5, settled: 'g' });
     later.send(formed);
     expect(only(later.send(enter(4)), 'holder.outlived')).toEqual([]);
@@ -383,8 +386,8 @@ describe('releasing a right of way', () => {
     runner.pass(2_000);
     runner.send(call);
     expect(lastTimelineOfN(runner)).toContain('green 4750');
-    // The lamp driver started the green late because of its start-up all-red, so it rejects ending
-    // the green this early.
+    // The start-up all-red delayed the green, so the lamp driver rejects a command to end the green
+    // this early.
     while (runner.nowMs < 7_000) {
       runner.send(refused);
       runner.pass(timing.retryMs);
@@ -393,7 +396,8 @@ describe('releasing a right of way', () => {
     const darkMs = last?.timelines['N']?.findLast(({ lamp }) => lamp === 'amber')?.untilMs ?? 0;
     expect(darkMs).toBeGreaterThan(runner.nowMs);
     const [released] = only(runner.send(accepted(last?.ticket ?? 0)), 'replica.request');
-    // Adds one second of red clearance and the allowance for a late lamp change.
+    // The right of way ends after the amber, plus one second of red clearance and a margin for late
+    // lamp changes.
     expect(released).toMatchObject({ command: { group: 'N', untilMs: darkMs + 1_250 } });
   });
 

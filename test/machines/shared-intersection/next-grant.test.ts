@@ -38,21 +38,28 @@ const outlook = (state: State, nowMs: number, more: Partial<ScheduleView> = {}):
 
 const proposeGrant = (state: State, nowMs: number, more: Partial<ScheduleView> = {}) => {
   const grant = computeNextGrant(outlook(state, nowMs, more), crossing);
-  // Every proposed grant must be valid, or the leader would retry it forever.
+  // Every right-of-way grant that the scheduler proposes must be valid, or the leader would retry
+  // it forever.
   if (grant) expect(validateCommand(state, grant)).toEqual([]);
   return grant;
 };
 
 const groupsOf = (grant: GrantCommand | undefined) => grant?.grants.map(({ group }) => group);
 
-/** Applies grants until no further grant is due at `nowMs`. */
+/**
+ * Applies the right-of-way grants that the scheduler proposes at `nowMs`, until it proposes no
+ * more.
+ */
 const fillSchedule = (state: State, nowMs: number, more: Partial<ScheduleView> = {}): State => {
   const grant = proposeGrant(state, nowMs, more);
   return grant ? fillSchedule(apply(state, grant), nowMs, more) : state;
 };
 const lastOf = (state: State) => state.rights?.[0]?.last ?? lastStage();
 
-/** Runs the scheduler every `retryMs` over a period, and returns each grant with its time. */
+/**
+ * Runs the scheduler every `retryMs` over a period, and returns the rights of way that it grants,
+ * each with the time of the grant.
+ */
 const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<ScheduleView> = {}) => {
   const grants: { nowMs: number; grant: GrantCommand; state: State }[] = [];
   let state = first;
@@ -93,7 +100,8 @@ describe('the schedule', () => {
     expect(minLookaheadMs(crossing, timing)).toBe(ahead);
     let state = fillSchedule(replicatedState(), 10_000);
     for (let nowMs = 10_000; nowMs < 120_000; nowMs += timing.retryMs) {
-      // Check before granting, because the scheduler last ran `retryMs` ago and commits take time.
+      // Check how far ahead the schedule reaches before extending it. This is the worst case,
+      // because the scheduler last ran `retryMs` ago and commits take time.
       expect(lastOf(state).greenUntilMs).toBeGreaterThanOrEqual(nowMs + ahead);
       state = fillSchedule(state, nowMs);
     }

@@ -62,8 +62,8 @@ interface Run {
 }
 
 /**
- * Runs the scheduler every `retryMs`, checks that each grant is valid, and returns each grant with
- * its time.
+ * Runs the scheduler every `retryMs`, and returns the rights of way that it grants, each with the
+ * time of the grant. Asserts that each one is valid.
  */
 const run = ({
   intersection = quiet,
@@ -117,7 +117,8 @@ describe('an on-call crossing', () => {
     expect(new Set(walks.map(({ fromMs }) => fromMs)).size).toBe(1);
     expect(walks[0]?.nowMs).toBeGreaterThan(30_000);
     const { fromMs = 0, untilMs = 0 } = walks.at(-1) ?? {};
-    // Four seconds of walk, four seconds of pedestrian clearance and one second of red.
+    // The right of way must cover 4 s of walk, 4 s of pedestrian clearance and 1 s of red
+    // clearance.
     expect(untilMs - fromMs).toBeGreaterThanOrEqual(9 * SECOND_MS);
   });
 
@@ -198,7 +199,8 @@ describe('a transit vehicle', () => {
   test('never causes a stage to be skipped, and the schedule recovers within two cycles', () => {
     const turns = favouring('N', [36_000, 60_000]);
     for (const [k, { stage }] of turns.entries()) expect(stage).not.toBe(turns[k - 1]?.stage);
-    // Compare the second-to-last stage, because the last one is still being extended.
+    // Compare the second-to-last scheduled stage, because the scheduler is still extending the last
+    // one.
     expect(turns.at(-2)).toEqual(plain().at(-2));
   });
 

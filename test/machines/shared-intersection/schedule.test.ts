@@ -37,7 +37,7 @@ const joined = (peer: string) =>
 
 /**
  * Starts node n1n with the given replicated state and with the other nodes in its membership view.
- * Its waiting period after joining the cluster is already over.
+ * The node has already completed the mandatory wait after joining a cluster.
  */
 const startNode = (state: State = replicatedState()): Runner => {
   const runner = new MachineRunner(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
@@ -56,8 +56,8 @@ const newest = (state: State = replicatedState()): State => ({
 });
 
 /**
- * Starts a leader whose clock is the cluster's current time base. The intersection's other nodes
- * have confirmed to it that they are active.
+ * Starts a leader whose clock defines cluster time. The other nodes of the intersection have
+ * already confirmed to the leader that they are active.
  */
 const scheduling = (state = newest()): Runner => {
   const runner = startNode(state);

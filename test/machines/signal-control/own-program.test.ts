@@ -29,7 +29,8 @@ const time = (offsetMs: number) =>
 const LATE_MS = 450;
 
 /**
- * Returns the expected lamp state of a signal group at a cluster time, or undefined near a change.
+ * Returns the expected lamp state of a signal group at the given cluster time, or undefined if that
+ * time is close to a lamp change.
  */
 const lampAt = (intersection: Intersection, id: string, atMs: number): Lamp | undefined => {
   const [program] = intersection.programs ?? [];
@@ -89,8 +90,8 @@ const cycleMsOf = ({ programs }: Intersection): number =>
   (programs?.[0]?.timetable?.cycleS ?? 0) * 1000;
 
 /**
- * Upper bound on the wait for a preemption: a stage change that has just started, a minimum green
- * and another stage change.
+ * Upper bound on the delay from a preemption call to its green: a stage change that has just
+ * started, a minimum green and another stage change.
  */
 const longestWaitMs = (intersection: Intersection): number => {
   const changes = ownProgramOf(intersection)?.steps.map(({ changeMs }) => changeMs) ?? [];

@@ -1,7 +1,7 @@
 /**
- * Tests preemption and priority calls under sensor control, and that timers of other machines have
- * no effect. The assertions hold for any traffic and do not depend on the machine's internal
- * states.
+ * Tests preemption and priority calls under traffic-actuated control. Also tests that the stage
+ * controller ignores the timers of other machines. The assertions hold for any traffic and do not
+ * depend on the controller's internal states.
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';

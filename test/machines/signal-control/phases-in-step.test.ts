@@ -23,8 +23,8 @@ import {
 } from './two-stage-intersection.ts';
 
 /**
- * Returns two totals over the stages of a plan: the green time missing to reach the minimum greens,
- * and the green time in excess of the minimum greens.
+ * Returns two totals for a plan: how far its greens fall short of their minimum greens, and how far
+ * they exceed them.
  */
 const computeSlack = (intersection: Intersection, { splits }: Plan['intersections'][number]) => {
   const stages = splits.flatMap(
@@ -41,7 +41,8 @@ const computeSlack = (intersection: Intersection, { splits }: Plan['intersection
 
 describe('with a plan and cluster time', () => {
   /**
-   * Runs until the node is synchronised, and returns the start of stage A's green within the cycle.
+   * Runs until the node is synchronised with its plan, and returns the time within the cycle at
+   * which stage A turns green.
    */
   const phaseOf = (runner: ControllerRunner, { cycleS }: Plan, offsetMs: number) => {
     runner.pass(15 * 60_000);
@@ -74,8 +75,8 @@ describe('with a plan and cluster time', () => {
       runner.pass(5 * 60_000);
       for (const { stage, greenMs } of greensOf(runner)) {
         expect(greenMs).toBeGreaterThanOrEqual(stage === 'A' ? 5200 : 8200);
-        // The plan gives stage A more than its maximum green. Stage B is extended only up to its
-        // maximum green.
+        // Stage A may exceed its maximum green, because the plan assigns it more. Stage B is never
+        // extended beyond its maximum green.
         expect(greenMs).toBeLessThanOrEqual(stage === 'A' ? 20_000 + LATE_MS : 30_000);
       }
     }

@@ -23,7 +23,10 @@ const CALLS = 12;
  */
 const SLACK_MS = 1800;
 
-/** Upper bound on the wait for a preemption: two stage changes and the longest minimum green. */
+/**
+ * Upper bound on the delay from a preemption call to its green: two stage changes plus the longest
+ * minimum green.
+ */
 const longestWaitMs = (intersection: Intersection): number => {
   const redAmberMs = Math.max(...intersection.groups.map(({ redAmberS = 0 }) => redAmberS * 1000));
   const greens = intersection.stages.map(
@@ -61,9 +64,8 @@ const startRun = (seed: number) => {
 type Run = ReturnType<typeof startRun>;
 
 /**
- * Runs until the preemption holds `group` in green, and returns the elapsed time in milliseconds.
- * If the group's green is about to end when the call arrives, the next green is the one that
- * counts.
+ * Runs until a preemption holds signal group `group` in green, and returns the elapsed time in
+ * milliseconds. A green that is about to end when the call arrives does not count.
  */
 const untilGreen = ({ path, intersection }: Run, group: string): number => {
   const sinceMs = path.clock.now();

@@ -266,7 +266,7 @@ describe('a transit vehicle', () => {
       pass(runner, 100);
     return runner;
   };
-  /** Returns the position in the cycle at which the last green of a stage started. */
+  /** Returns the time within the cycle at which the most recent green of a stage started. */
   const beginOf = (runner: ControllerRunner, stage: string) =>
     (greensOf(runner).findLast((green) => green.stage === stage)?.fromMs ?? 0) % 55_000;
 
@@ -274,8 +274,8 @@ describe('a transit vehicle', () => {
     const runner = inStep();
     runner.send(priority('b'));
     pass(runner, 25_000);
-    // The planned green is 20 s and the minimum is 5.2 s. The shortened green lasts the minimum
-    // plus half of the 14.8 s difference.
+    // The planned green is 20 s and the minimum green is 5.2 s. Transit priority removes half of
+    // the difference, which leaves 12.6 s.
     expect(beginOf(runner, 'B')).toBeCloseTo(12_600 + 5000, -2);
   });
 

@@ -1,6 +1,6 @@
 /**
- * Test harness for sensor control: an intersection with sensors, and a fake lamp driver that
- * accepts every sequence.
+ * Test harness for traffic-actuated control: an intersection with sensors, and a fake lamp driver
+ * that accepts every lamp sequence.
  */
 import { expect } from 'vitest';
 import { phasesMachine } from '../../../machines/signal-control/phases.ts';
@@ -13,7 +13,9 @@ import { greensOf, timing } from './two-stage-intersection.ts';
 
 type Estimate = ReturnType<typeof traffic>;
 
-/** Runs a stage controller whose lamps execute the sequences that it sends. */
+/**
+ * Runs a stage controller with a fake lamp driver that executes the controller's lamp sequences.
+ */
 export class SensedIntersection {
   readonly runner;
   readonly shown: { t: number; lamps: Lamps }[] = [];
@@ -34,8 +36,8 @@ export class SensedIntersection {
   }
 
   /**
-   * Runs for `seconds`, and sends the traffic estimate from `expected` once per second. Sends no
-   * estimate if `expected` returns undefined.
+   * Runs for `seconds`. Once per second, calls `expected` and sends the traffic estimate that it
+   * returns, if any.
    */
   drive(seconds: number, expected: (second: number) => Estimate | undefined): this {
     for (let k = 0; k < seconds; k += 1) {

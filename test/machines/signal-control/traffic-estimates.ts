@@ -1,4 +1,6 @@
-/** Fixtures for sensor control tests: traffic estimates and a matching intersection. */
+/**
+ * Fixtures for tests of traffic-actuated control: traffic estimates and a matching intersection.
+ */
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { crossroads } from './two-stage-intersection.ts';

@@ -33,7 +33,7 @@ const expected = (runner: Runner) =>
     .findLast((event) => event.type === 'arrivals.expected') as
     | FactOf<'arrivals.expected'>
     | undefined;
-/** Sends the same readings for `count` one-second steps. */
+/** Sends the same sensor readings once per second for `count` seconds. */
 const steps = (runner: Runner, count: number, ...readings: VehicleReading[]) => {
   for (let k = 0; k < count; k += 1) {
     runner.pass(1000);

@@ -66,7 +66,8 @@ class Street {
   }
 
   /**
-   * Repeats the readings for `seconds`, and returns the signal groups that have demand afterwards.
+   * Repeats the sensor readings for `seconds`, and returns the signal groups that have demand
+   * afterwards.
    */
   read(seconds: number, readings: Reading[], more: Partial<SensorFrame> = {}): string[] {
     for (let second = 0; second < seconds; second += 1) {
@@ -178,7 +179,8 @@ describe('a sensor fault', () => {
       street.read(5, [covered, works]);
       street.read(5, [covered, { ...works, passed: 1, occupancy: 0.2 }]);
     }
-    // The loop was occupied for ten minutes but never during green, which indicates a queue.
+    // The loop was occupied for ten minutes, but never during green. This indicates a queue, not a
+    // stuck sensor.
     expect(street.faults).toEqual([]);
     for (let k = 0; k < 3; k += 1) street.read(1, [loop({ passed: 90 }), works]);
     expect(street.faults).toEqual(['w']);

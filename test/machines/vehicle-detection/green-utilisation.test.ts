@@ -1,4 +1,4 @@
-/** Tests how green utilisation is measured at each sensor step. */
+/** Tests how green utilisation is measured from each set of sensor readings. */
 import { describe, expect, test } from 'vitest';
 import {
   greenUtilisationOf,

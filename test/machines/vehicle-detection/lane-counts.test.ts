@@ -49,7 +49,8 @@ interface SensorStep {
 }
 
 /**
- * Returns the traffic estimate after the given steps, each with its own readings and lamp states.
+ * Returns the traffic estimate after a series of sampling intervals, each with its own sensor
+ * readings and lamp states.
  */
 const estimateWithLamps = (sensing: Sensing, steps: readonly SensorStep[]) => {
   let estimator = initialEstimatorState(junction);
@@ -158,8 +159,8 @@ describe('a departing vehicle', () => {
           a: 'green',
         }),
       );
-    // If a vehicle is still counted two seconds after its expected arrival, it is assumed to be a
-    // different vehicle that has just entered the lane.
+    // If the camera still counts a vehicle two seconds after it should have reached the stop line,
+    // the estimator assumes that a new vehicle has just entered the lane.
     expect(at(0)).toEqual([0]);
     expect(at(2)).toEqual([11]);
   });
@@ -195,7 +196,10 @@ describe('a departing vehicle', () => {
 });
 
 describe('the turning movements of arriving vehicles', () => {
-  /** Returns steps in which one vehicle arrives and departs under each of the given lamp states. */
+  /**
+   * Returns test input in which, for each of the given lamp states, one vehicle arrives and
+   * departs.
+   */
   const leaving = (lamps: readonly Lamps[]): SensorStep[] =>
     lamps.flatMap((now) => [
       ...times(3, [stretch(1, 1, { groups: ['a', 'b'] })]).map((readings) => ({
@@ -276,7 +280,8 @@ describe('loops', () => {
       loop('stopLine', { occupancy: 1, gapS: 0 }),
       loop('advance', { occupancy: 1, gapS: 0 }),
     ];
-    // The loop must be occupied for three seconds, because a vehicle may stop on it briefly.
+    // A queue is assumed only after the loop has been occupied for three seconds, because a single
+    // vehicle may stop on it briefly.
     expect(etas(estimateAfter('loops', times(2, full)))).toHaveLength(1);
     expect(etas(estimateAfter('loops', times(3, full)))).toHaveLength(9);
   });

@@ -1,4 +1,7 @@
-/** Tests how loops count vehicles that change lanes between the upstream loop and the stop line. */
+/**
+ * Tests how vehicles are counted when they change lanes between the upstream induction loop and the
+ * stop line.
+ */
 import { describe, expect, test } from 'vitest';
 import {
   estimateTraffic,
@@ -14,8 +17,8 @@ const sideBySide: Intersection = { ...junction, lanes: [lane('W_0', 'W'), lane('
 const apart: Intersection = { ...junction, lanes: [lane('W_0', 'W'), lane('W_1', 'X')] };
 
 /**
- * Vehicle counts for one step and both lanes, at the upstream loops (`came`) and the stop line
- * (`left`).
+ * The vehicles counted on each of the two lanes in one sampling interval: `came` at the upstream
+ * loops, and `left` at the stop line.
  */
 interface Counted {
   readonly came?: readonly [number, number];
@@ -66,7 +69,8 @@ const vehiclesAfter = (intersection: Intersection, steps: readonly Counted[], la
 };
 
 /**
- * All vehicles pass the upstream loop of the first lane, and half of them leave by the second lane.
+ * All vehicles pass the upstream loop in the first lane, and half of them cross the stop line in
+ * the second lane.
  */
 const changing = Array.from(
   { length: 300 },

@@ -1,6 +1,6 @@
 /**
- * Tests which departures a node forecasts for its neighbours, and which arrivals it derives from
- * their forecasts.
+ * Tests which vehicle departures a node forecasts for neighbouring intersections, and which vehicle
+ * arrivals it derives from their forecasts.
  */
 import { describe, expect, test } from 'vitest';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
@@ -121,8 +121,8 @@ describe("a neighbour's forecast", () => {
 
 describe('a vehicle announced by a neighbour', () => {
   /**
-   * Simulates ten minutes with one announced departure every ten seconds. `flows` gives the
-   * measured arrivals per second for each signal group.
+   * Simulates ten minutes in which a neighbouring intersection forecasts one departing vehicle
+   * every ten seconds. `flows` gives the measured arrivals per second for each signal group.
    */
   const withHistory = (flows: TrafficEstimate['flows']) => {
     let platoons: readonly Platoon[] = [];

@@ -1,6 +1,6 @@
 /**
- * Tests how `recall` in the district file affects the greens, with the sensors, the traffic
- * estimate and the stage controller running together.
+ * Tests how the `recall` setting in the district file affects green times. The sensors, the traffic
+ * estimator and the stage controller run together.
  */
 import { describe, expect, test } from 'vitest';
 import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
@@ -32,7 +32,10 @@ const vehicleAt = (group: string, lamps: Lamps): VehicleReading => ({
   ...(lamps[group] === 'green' ? { distanceM: 20, speedMps: 10 } : { distanceM: 1, speedMps: 0 }),
 });
 
-/** Returns the signal groups that have a vehicle, given the current second and lamp states. */
+/**
+ * Returns the signal groups at which a vehicle is present, given the time in seconds and the lamp
+ * states.
+ */
 type Demand = (second: number, lamps: Lamps) => readonly string[];
 
 /**
@@ -63,7 +66,7 @@ const runClosedLoop = (
   });
 };
 
-/** Returns the time between consecutive green starts, in seconds. The last green is omitted. */
+/** Returns the intervals between the starts of consecutive greens, in seconds. */
 const lengthsOf = ({ runner }: SensedIntersection): number[] => {
   const starts = [...new Set(greensOf(runner).map(({ fromMs }) => fromMs))];
   return starts.slice(1).map((fromMs, k) => (fromMs - (starts[k] ?? 0)) / 1000);
@@ -97,7 +100,8 @@ describe('a signal group on minimum recall', () => {
   test('is served once per cycle, for its minimum green if no vehicle arrives', () => {
     const site = runClosedLoop(90, { recall: { a: minimum, b: minimum } });
     expect(site.stages.length).toBeGreaterThan(8);
-    // Five seconds of green, three seconds of amber and one sensor step.
+    // The expected interval between green starts is 5 s of green, 3 s of amber and one sensor
+    // sampling interval.
     for (const seconds of lengthsOf(site)) {
       expect(seconds).toBeGreaterThanOrEqual(8);
       expect(seconds).toBeLessThan(10);
@@ -147,7 +151,7 @@ describe('a signal group on maximum recall', () => {
   test('holds its green to the maximum while other groups call, even without traffic', () => {
     const site = runClosedLoop(80, { recall, coming: once('b') });
     const [first = 0] = lengthsOf(site);
-    // Fifty seconds of green and three seconds of amber.
+    // The next green is expected after 50 s of green and 3 s of amber.
     expect(first).toBeCloseTo(53, -1);
     expect(findViolations(site)).toEqual([]);
     const [gapped = 0] = lengthsOf(runClosedLoop(80, { coming: once('b') }));

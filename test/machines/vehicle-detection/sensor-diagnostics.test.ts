@@ -34,7 +34,7 @@ class Street {
     this.#runner.send({ type: 'lamps.shown', lamps });
   }
 
-  /** Sends readings at every step for the given number of seconds. */
+  /** Sends sensor readings at every sampling interval for the given number of seconds. */
   report(seconds: number, readings: (second: number) => Reading[], stepS = 1): void {
     for (let second = 0; second < seconds; second += stepS) {
       this.#runner.pass(stepS * 1000);
@@ -93,7 +93,10 @@ const car = (lane: string, group: string, speedMps = 10): Reading => ({
   distanceM: 60,
   speedMps,
 });
-/** Returns a reading source that reports one vehicle every `seconds` seconds. */
+/**
+ * Returns a generator of sensor readings that reports one vehicle per interval. `seconds` is the
+ * length of the interval.
+ */
 const every =
   (seconds: number, reading: Reading, none: Reading[] = []) =>
   (second: number) =>
@@ -106,8 +109,8 @@ const recall = (waitedS: unknown) => [
 describe('an inactive sensor', () => {
   test('fails after five times its longest gap, and its signal groups are put on recall', () => {
     const street = new Street('loops');
-    // The gaps between vehicles last 79 s, so the sensor is declared faulty after 5 × 79 s = 395 s
-    // without activity.
+    // The longest gap between vehicles is 79 s, so the sensor is declared faulty after five times
+    // that gap (395 s) without a detection.
     street.report(30 * MINUTE, every(80, loop({ passed: 1, occupancy: 0.2 }), silentLoop));
     street.report(350, () => silentLoop);
     expect(street.diagnostics).toEqual([]);

@@ -47,7 +47,8 @@ describe('a configuration change', () => {
     ];
     expect(problemsOf(slow)).toEqual(patterns.map((one) => expect.stringMatching(one)));
     expect(problemsOf({}, slow)).toEqual(patterns.map((one) => expect.stringMatching(one)));
-    // Raising the timeout first and the heartbeat interval second is accepted.
+    // The same change is accepted in two steps: first raise the timeouts, then the heartbeat
+    // interval.
     const longerTimeouts = { heartbeatTimeoutMs: 6000, leaderSilenceMs: 2500 };
     expect(problemsOf(longerTimeouts)).toEqual([]);
     expect(problemsOf(slow, longerTimeouts)).toEqual([]);

@@ -1,4 +1,4 @@
-/** Tests that a limited operator key authorises only the commands that it was granted. */
+/** Tests that a restricted operator key authorises only the commands in its list of permissions. */
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

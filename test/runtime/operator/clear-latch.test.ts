@@ -1,4 +1,7 @@
-/** Tests `greenwave clear` against misbehaving lamp drivers, and the location of latch files. */
+/**
+ * Tests how `greenwave clear` handles misbehaving lamp drivers, and where the files that record
+ * latched faults are stored.
+ */
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';

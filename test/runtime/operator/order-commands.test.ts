@@ -51,8 +51,8 @@ test('an order counts as applied when the node reports it with the same end time
 
 describe('whether the lamps follow an order', () => {
   /**
-   * Checks whether two signal groups that show `lamps` comply with the override. `flash` replaces
-   * their configured flash colour.
+   * Checks whether two signal groups with the lamp states `lamps` comply with an operator override.
+   * If given, `flash` replaces the colour that they are configured to flash.
    */
   const follow = (
     order: 'flash' | 'dark' | 'normal',

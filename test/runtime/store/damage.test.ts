@@ -85,7 +85,7 @@ const generateCorruptions = (bytes: Buffer) =>
     ];
   });
 
-/** The byte that pads the slots in the `CONFIRMED` file. */
+/** The byte that pads the fixed-size records in the store's `CONFIRMED` file. */
 const PADDING = ' '.charCodeAt(0);
 
 /** LevelDB never reads the contents of its lock file or its info logs. */

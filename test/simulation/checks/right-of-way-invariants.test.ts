@@ -13,8 +13,8 @@ import { createSharedDistrict } from '../../../simulation/district/shared-distri
 const DARK_MS = 4_250;
 
 /**
- * Sets up the invariants with a manual clock and two nodes, n1n and n1e. The clock of n1n defines
- * cluster time.
+ * Creates the invariant checker with a manually advanced clock and two nodes, n1n and n1e. The
+ * clock of n1n defines cluster time.
  */
 const setUp = () => {
   let nowMs = 0;
@@ -43,8 +43,8 @@ const setUp = () => {
   }
   let index = 0;
   /**
-   * Commits, on both nodes, a right of way for a signal group in the given interval of virtual
-   * time.
+   * Makes both nodes commit a log entry that grants a signal group the right of way for the given
+   * interval of virtual time.
    */
   const grant = (group: string, fromMs: number, untilMs: number) => {
     index += 1;

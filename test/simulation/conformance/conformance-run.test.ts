@@ -19,7 +19,10 @@ interface Wire extends Fields {
   readonly counter: number;
   readonly payload: Fields;
 }
-/** Returns the messages to send instead of a message: the original, altered copies, or none. */
+/**
+ * Maps an outgoing message to the messages that are sent in its place: the original, altered
+ * copies, or none.
+ */
 type Change = (message: Wire) => readonly Wire[];
 
 const text = new TextDecoder();
@@ -118,7 +121,7 @@ const fields = (type: string, make: (payload: Fields) => Fields) =>
     { ...message, payload: { ...message.payload, ...make(message.payload) } },
   ]);
 
-/** Drops every other message of a type. */
+/** Drops every second message of the given type. */
 const everyOther = (type: string) => (): Change => {
   let count = 0;
   return (message) => {

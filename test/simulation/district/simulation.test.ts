@@ -152,7 +152,8 @@ test('a wiped disk is a new, empty store', () => {
   const second = open();
   expect(second.id).not.toBe(first.id);
   expect(second.recovered.vote.term).toBe(0);
-  // The store's incarnation counter is lost too, so other nodes may have seen a newer incarnation.
+  // The incarnation counter is lost with the store, so the node may restart with a lower
+  // incarnation number than its peers have seen.
   expect(second.incarnation).toBe(first.incarnation);
   expect(
     disk.open(

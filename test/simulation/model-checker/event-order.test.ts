@@ -27,7 +27,8 @@ import {
 const SEQUENCES = 200;
 const STIMULI = 60;
 /**
- * Clock advance per stimulus. It exceeds every timeout, so all deadlines have passed afterwards.
+ * Amount by which the clock advances for each input. It exceeds every timeout, so all deadlines
+ * have passed afterwards.
  */
 const CLOCK_JUMP_MS = 1e6;
 const IN_FLIGHT_MAX = 12;
@@ -163,10 +164,9 @@ class ActorNode {
 }
 
 /**
- * Returns the candidates for the next stimulus: mostly message deliveries and disk writes,
- * sometimes timeouts or client requests. As in every model, clients send requests only to the
- * leader, because a forwarded request would carry a request id (`ticket`), and these ids are not
- * compared.
+ * Returns the possible next inputs: mostly message deliveries and completed disk writes, sometimes
+ * timeouts or client requests. As in every model, clients send requests only to the leader. A
+ * forwarded request would carry a request id (`ticket`), and this test does not compare those ids.
  */
 const choicesOf = (view: NodeView, inFlight: readonly Envelope[], chance: Random): Stimulus[] => {
   const { local } = view;
@@ -210,7 +210,7 @@ const runSequence = (
       : chance.pick(choicesOf(new NodeView(model, before), inFlight, chance));
     const outcome = model.apply(before, stimulus);
     locals[node] = outcome.local;
-    // Some messages are lost, and some are delivered again.
+    // The simulated network drops some messages and duplicates others.
     if (stimulus.kind === 'receive' && chance.chance(0.9)) {
       inFlight = inFlight.filter((envelope) => envelope !== stimulus.envelope);
     }

@@ -6,9 +6,9 @@ import type { Model } from '../../../simulation/model-checker/model.ts';
 import { models } from '../../../simulation/model-checker/models/all-models.ts';
 
 /**
- * Minimum search rate, in states per second of CPU time. It is half the rate that the slowest
- * search (rights of way) reaches while a second core is busy. `npx greenwave check rights-called`
- * prints the rate of that search.
+ * Minimum model-checking speed, in states per second of CPU time. It is half the speed of the
+ * slowest model (right of way), measured while a second core is busy. `npx greenwave check
+ * rights-called` prints the speed for that model.
  */
 const RATE_MIN = 10_000;
 

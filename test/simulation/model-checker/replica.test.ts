@@ -8,7 +8,10 @@
 import { test } from 'vitest';
 import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
-/** Size of the search without duplicated messages. `greenwave check` searches the full model. */
+/**
+ * The expected size of the state space when messages are never duplicated. `greenwave check`
+ * explores the full model.
+ */
 const withoutDuplicates = { counts: { states: 979_353, transitions: 5_150_671, depth: 36 } };
 
 test(

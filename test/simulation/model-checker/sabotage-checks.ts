@@ -1,7 +1,7 @@
 /**
- * The model checker searches that must detect injected bugs. Each search is small and runs on a
- * copy of the source. It starts with fixed steps that bring the nodes into the state in which the
- * bug has an effect.
+ * Defines the model-checking runs that must detect injected bugs. Each run is small and uses a copy
+ * of the source. It starts with a fixed series of events that brings the nodes into the state in
+ * which the bug has an effect.
  */
 
 import { logKey } from '../../../machines/consensus/log.ts';
@@ -83,7 +83,8 @@ interface ReplicaOptions {
 }
 
 /**
- * The part of each replica's state that shows whether committed entries are on a majority of disks.
+ * The part of a replica's state that is needed to check that a majority of nodes has persisted
+ * every committed entry.
  */
 interface ReplicaSummary {
   readonly log: unknown;
@@ -189,8 +190,8 @@ interface RightsOptions {
 }
 
 /**
- * Creates a right-of-way model with one leader. The model includes a preemption call if the search
- * bounds allow requests.
+ * Creates a right-of-way model with one leader. The model includes a preemption call if its bounds
+ * allow any client requests.
  */
 const rightsWith = ({ rights }: CopiedModels, { within, ...options }: RightsOptions): Model =>
   rights.rightsModel({
@@ -310,7 +311,8 @@ export const checks = {
     ...replicaWith(models, { within: { requests: 2 } }),
     requests: (view) =>
       view.stateOf('replica') === 'primary' ? [changeTo('a', 'b'), changeTo('a')] : [],
-    // The majority check is omitted, because the voter changes alter the required majority.
+    // Do not check that committed entries are stored on a majority, because voter changes alter
+    // which nodes form a majority.
     invariant: models.replica.logsMatch,
   }),
 

@@ -15,7 +15,10 @@ import type * as Worlds from '../../../simulation/model-checker/cluster-state-sp
 import { type CheckName, type CopiedModels, checks } from './sabotage-checks.ts';
 import { type Copy, copyOf, original, type Sabotage } from './sabotaged-copy.ts';
 
-/** A deliberate fault, the search that must detect it, and the violation that it must report. */
+/**
+ * One test case: an injected bug, the model-checking run that must detect it, and the expected
+ * violation.
+ */
 interface Case extends Sabotage {
   readonly check: CheckName;
   readonly found: RegExp;
@@ -286,7 +289,9 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 const STATES_MAX = 3_000_000;
-/** A search takes seconds on an idle machine; this timeout allows for shared CPUs. */
+/**
+ * Model checking takes seconds on an idle machine. This timeout leaves a margin for shared CPUs.
+ */
 const SEARCH_TIMEOUT_MS = 300_000;
 
 const runSearch = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {

@@ -124,8 +124,8 @@ test('a plan with conflicting greens never lights them, whether it is proposed o
   );
   await runDespiteViolations(run, 2_000);
   expect(factsOfType(run, 'replica.refused')).toMatchObject([{ peer: IMPERSONATED }]);
-  // The followers accept the plan when it is sent in the leader's name, together with an
-  // intersection description that permits it.
+  // The followers accept the forged plan if the attacker impersonates the leader and also sends an
+  // intersection description under which the plan is valid.
   const { announced } = impersonator.lastFrom('n1');
   const admit = { kind: 'district.admit' as const, node: 'n1', store: announced.store, links: [] };
   const { log } = replicaOf(city, 'n2');

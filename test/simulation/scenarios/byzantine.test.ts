@@ -63,7 +63,7 @@ test('terms that jump by 2^40 are ignored, and the leader keeps its term', async
     for (const to of HONEST)
       impersonator.send(IMPERSONATED, { type: 'election.vote', term: far, ...vote }, { to });
   });
-  // Each node logs the rejection once per second.
+  // Each node logs the rejection of the forged messages once per second.
   const rejections = run.rejections.filter((reason) => reason.includes('more than 65536 ahead'));
   expect(rejections.length).toBeGreaterThan(4);
   expect(rejections.length).toBeLessThanOrEqual(6 * HONEST.length);
@@ -89,8 +89,8 @@ test('an attacker can raise the term by at most one maximum step per second, eve
   await sendRepeatedly(run, 5_000, climb);
   expect(latestTerm(city)).toBeGreaterThan(3 * TERM_STEP_MAX);
   expect(latestTerm(city)).toBeLessThan(bound());
-  // The restarted node has persisted its term. It catches up with the other nodes by at most
-  // `TERM_STEP_MAX` terms per second.
+  // The restarted node resumes from its persisted term, and raises it towards the other nodes' term
+  // by at most `TERM_STEP_MAX` per second.
   expect(termIn(city, 'n2')).toBeGreaterThanOrEqual(before);
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(latestTerm(city)).toBeLessThan(bound());

@@ -26,8 +26,8 @@ import { leaderOf, proposePlans, requestReads } from '../../../simulation/scenar
 import { LIT_MS } from './shared-scenarios.ts';
 
 /**
- * The target timing: shorter heartbeat intervals, a longer lease, and lower values for the
- * parameters that are recorded with each leader's time base (timescale).
+ * The timing parameters after the change: shorter heartbeat intervals, a longer lease, and lower
+ * values for `rightHorizonMs` and `clockBoundMsMax`, which are recorded for each leader.
  */
 const to: Timing = {
   ...lan(),
@@ -138,7 +138,8 @@ describe('the cluster configuration of a running district', () => {
     );
     expect(over[0]).toContain(away);
     // The offline node keeps its store, which contains at most the first phase of the configuration
-    // change. The former leader loses its store and has only its district file.
+    // change. The former leader restarts with an empty store, so it knows only the configuration in
+    // its district file.
     city.restart(away);
     city.restart(leader, { wipe: true });
     await runUntil(city, 20_000, isInForceEverywhere(city));
@@ -251,8 +252,8 @@ test('a configuration change interrupts no green at shared intersections, and th
   const leader = leaderOf(city) as string;
   city.kill(leader);
   await city.run(city.now() + 40_000);
-  // The district file of the node that lost its disk still has the longer `rightHorizonMs`, which
-  // determines how long the node waits after joining.
+  // The node that lost its disk reads the old, longer `rightHorizonMs` from its district file. That
+  // value determines how long the node must wait after joining before it may show green.
   city.restart(leader, { wipe: true });
   const startedMs = city.now();
   expect(newest()).toMatchObject({ horizonMs: 40_000, clockBoundMs: 190 });

@@ -13,7 +13,7 @@ const namesOf = (voters: readonly { readonly node: string }[]) =>
   voters.map(({ node }) => node).join(' ');
 const folder = fileURLToPath(new URL('../../golden/', import.meta.url));
 
-/** Records the key events of a scenario, starting at `fromMs`. */
+/** Records the significant events of a scenario, starting at `fromMs`. */
 export class GoldenJournal {
   readonly #lines: string[] = [];
   readonly #leaders = new Set<string>();
@@ -29,7 +29,7 @@ export class GoldenJournal {
   add = (line: JournalLine): void => {
     if (line.kind === 'error') {
       this.#add(line.t, line.node, line.message);
-      // A killed leader does not report that it steps down.
+      // A leader that is killed emits no step-down event.
       this.#leaders.delete(line.message.replace('kill ', ''));
     }
     if (this.#hasPolls && line.kind === 'state' && line.machine === 'election') {

@@ -45,8 +45,8 @@ export class HalfHours {
   };
 
   /**
-   * Asserts that the runs cover at least `hours` intersection-hours, that every kind of fault
-   * occurred more than once per hour, and that greens were lit.
+   * Asserts that the runs cover at least `hours` intersection-hours (intersections × simulated
+   * hours), that every kind of fault occurred more than once per hour, and that greens were shown.
    */
   expectAtLeast(hours: number): void {
     const sum = (of: (outcome: Outcome) => number) =>

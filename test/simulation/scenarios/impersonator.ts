@@ -18,8 +18,9 @@ import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
 /**
- * Amount by which the first forged message counter exceeds the real node's counter. The real node
- * takes a while to reach that value, and its messages stay within the receivers' replay window.
+ * Amount by which the message counter of the first forged message exceeds that of the real node. It
+ * is large enough that the real node takes a while to catch up, and small enough that the real
+ * node's messages stay within the receivers' replay window.
  */
 const AHEAD = 600;
 
@@ -35,7 +36,7 @@ export class Impersonator {
   readonly #port: Port;
   readonly #seal: MessageAuthenticator | undefined;
   readonly #known: Map<string, LastSeen>;
-  /** The last forged counter for each node id. */
+  /** The message counter of the last forged message, for each impersonated node. */
   readonly #counters = new Map<string, number>();
 
   /** Creates an impersonator that listens on the simulated network. */
@@ -91,8 +92,8 @@ export class Impersonator {
   }
 
   /**
-   * Creates the record for a sender that has not been observed, assuming that it is in its first
-   * incarnation and belongs to the existing cluster.
+   * Creates the state for impersonating a node from which no message has been received. Assumes
+   * that the node is in its first incarnation and belongs to the existing cluster.
    */
   #unknownSender(as: string): LastSeen {
     const [some] = this.#known.values();

@@ -53,8 +53,8 @@ const isKeeper = (city: Simulation, id: string) =>
   city.place(id).stateOf('timekeeper')?.value === 'keeping';
 
 /**
- * Returns the deviation of each of a node's cycle starts from the time given by its plan and the
- * leader's clock, in milliseconds.
+ * For each cycle of a node, returns the difference in milliseconds between the actual start and the
+ * start that the plan specifies on the leader's clock.
  */
 const deviationsMs = (
   { city, facts }: RecordedSimulation,
@@ -86,8 +86,8 @@ test.each([3, 11, 29])(
     city.start();
     await city.run(3 * MINUTE);
     const [cut = ''] = city.ids.filter((id) => !isKeeper(city, id));
-    // This drift takes the node out of coordination within minutes: 10,000 ppm is 3 s in five
-    // minutes.
+    // A clock drift of 10,000 ppm adds up to 3 s in five minutes, which is enough for the node to
+    // lose signal coordination.
     city.drift(cut, 10_000);
     const sides = [[cut]];
     city.partition(sides);
@@ -95,7 +95,7 @@ test.each([3, 11, 29])(
     await city.run(cutMs + 5 * MINUTE);
     expect(Math.max(...deviationsMs(run, cut, cutMs + 4 * MINUTE))).toBeGreaterThan(1.5 * SECOND);
     const alone = greensAt(run, `x${cut.slice(1)}`, cutMs, city.now());
-    // No cycle is longer than 28 s.
+    // No cycle is longer than 28 s, so five minutes must contain more than ten greens.
     expect(alone.length).toBeGreaterThan(10);
     city.drift(cut, 0);
     city.reunite(sides);
@@ -181,7 +181,7 @@ test('a preemption call at any time gets its green within one minimum green and 
     const lampBefore = run.shown.findLast(({ intersection }) => intersection === at)?.lamps[group];
     const { greenMs, commitMs } = await preempt(run, { at, group });
     commits.push(commitMs);
-    // If the group is already green, there is no wait to measure.
+    // If the signal group was already green, there is no waiting time to measure.
     if (lampBefore !== 'green') waits.push(greenMs);
   }
   // The time limit allows for a 4 s pedestrian green, its 5 s clearance, and late timers in the

@@ -49,7 +49,9 @@ test('without a pre-vote, an isolated node that rejoins deposes the leader', asy
   expect(await leadersAfterReturn(sabotaged(noPreVote))).toBeGreaterThan(1);
 }, 60_000);
 
-/** Returns the violated invariants of the first seed that violates any. */
+/**
+ * Tries seeds until one run violates an invariant, and returns the invariants violated in that run.
+ */
 const violatedBySeeds = async ({ load }: Pick<Copy, 'load'>): Promise<string[]> => {
   const { simulate } = (await load('simulation/scenarios/run-seed.ts')) as typeof Simulate;
   for (const seed of [1, 2, 3]) {
@@ -83,8 +85,9 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
     city.start();
     await city.run(10_000);
     const [lost = '', gone = ''] = city.ids.filter((id) => id !== leaderOf(city));
-    // The node that lost its disk cannot become a voter with its new store, and the leader steps
-    // down. The node tries to start an election only because its id is still in the voter list.
+    // The node that lost its disk cannot become a voter with its new store, so the leader loses its
+    // majority and steps down. The node still tries to start an election, because its id is in the
+    // voter list.
     city.kill(gone);
     city.kill(lost);
     city.restart(lost, { wipe: true });

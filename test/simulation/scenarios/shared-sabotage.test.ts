@@ -39,8 +39,8 @@ const apart: Run = async (cityModule) => {
   return city;
 };
 /**
- * The clock error is half of the asymmetric network delay. With a delay of 330 ms, the error is
- * just within the allowed bound; with 700 ms, it exceeds the bound.
+ * A node's clock estimate is wrong by half of the one-way network delay. With a delay of 330 ms,
+ * the error is just within the allowed bound. With 700 ms, it exceeds the bound.
  */
 const smallSkew: Run = (cityModule) => skewClocks(cityModule, 330);
 const largeSkew: Run = (cityModule) => skewClocks(cityModule, 700);
@@ -99,8 +99,8 @@ test.each<[string, Run, Sabotage, string[]]>([
       replace: 'if (timescale === newest) return interval.untilMs + boundsMs;',
       by: 'if (timescale === newest) return interval.untilMs - 6_000 + boundsMs;',
     },
-    // An expired right of way is removed from the replicated state, so the node that held it also
-    // discards it.
+    // With this bug, the right of way expires early and is removed from the replicated state, so
+    // the node also ends its green early.
     ['never two greens', 'greens are kept'],
   ],
   [

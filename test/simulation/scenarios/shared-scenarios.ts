@@ -12,8 +12,8 @@ import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 type SimulationModule = Pick<typeof Cities, 'createSimulation'>;
 
 /**
- * Time by which new nodes show their first greens: the waiting period after joining has passed, and
- * rights of way have been granted.
+ * Time by which newly started nodes have shown their first greens. They must first complete the
+ * mandatory wait after joining a cluster, and then be granted rights of way.
  */
 export const LIT_MS = computeSettlingTimeMs(lan()) + 25_000;
 const OFFSET_MS_MAX = 100_000_000;
@@ -27,8 +27,8 @@ export const separateClusters = async ({ createSimulation }: SimulationModule) =
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
   const city = createSimulation({ seed: 63, district, clocks });
   city.start();
-  // At this time, the remaining node holds a grant for an upcoming green, while the new cluster
-  // will grant greens to the other three nodes.
+  // At this time, the fourth node has been granted a green that has not started yet. The other
+  // three nodes are about to form a new cluster, which will grant greens of its own.
   await city.run(2 * LIT_MS + 8_000);
   const moved = ['n1e', 'n1s', 'n1w'];
   for (const id of moved) city.kill(id);
@@ -39,8 +39,8 @@ export const separateClusters = async ({ createSimulation }: SimulationModule) =
 
 /**
  * Simulates two intersections with asymmetric network delays. The leader is at the first
- * intersection, and the nodes of the second misestimate its clock by half of `ms`. The error has
- * opposite signs on the two streets.
+ * intersection. The nodes of the second estimate its clock with an error of half of `ms`: too early
+ * on one street and too late on the other.
  */
 export const skewClocks = async ({ createSimulation }: SimulationModule, ms: number) => {
   const clockDriftPpmMax = 100;
@@ -65,8 +65,8 @@ export const callsAndLeaderChanges = async ({ createSimulation }: SimulationModu
     const [asked = ''] = city.running();
     const call = { id: group, intersection: 'x1', group, forS: 10 };
     city.place(asked).propose({ kind: 'preempt.call', ...call });
-    // Many rights of way have been granted by then, so some grants are in flight when the leader is
-    // isolated.
+    // By the end of this wait the leader is granting many rights of way, so some of them are still
+    // being replicated when it is isolated.
     await city.run(city.now() + 4_500);
     const leader = leaderOf(city);
     if (leader === undefined) continue;
@@ -102,8 +102,8 @@ export const lateGreen = async ({ createSimulation }: SimulationModule) => {
   const [group, id] = leaderOf(city) === 'n1n' ? ['S', 'n1s'] : ['N', 'n1n'];
   city.suspend(id, 4_800);
   await until(group);
-  // The preemption call is delayed so that the node releases its right of way before the leader's
-  // scheduler stops waiting for the release.
+  // Delay the preemption call, so that the node releases its right of way while the leader is still
+  // waiting for that release.
   await city.run(city.now() + 2_800);
   const call = { id: 'fire', intersection: 'x1', group: 'E', forS: 30 };
   city.place(id).propose({ kind: 'preempt.call', ...call });

@@ -40,8 +40,8 @@ test('a leader failure at any time does not interrupt the greens of the survivin
     city.kill(leader, { silent: draw.chance(0.5) });
     await city.run(city.now() + 20_000);
     city.restart(leader);
-    // The invariant 'greens are kept' checks that no green is cut short. New greens must also start
-    // during the outage.
+    // The invariants only check that no green is cut short, so also check that new greens start
+    // while the leader is down.
     expect(city.violations).toEqual([]);
     expect(greensOf(city)).toBeGreaterThan(before);
   }
@@ -95,8 +95,9 @@ test('two clusters never control the same intersection, even if one is unaware o
   timeout: 120_000,
 }, async () => {
   const { city, moved } = await separateClusters({ createSimulation });
-  // The old cluster first uses the rights of way that it has granted. The intersection is then not
-  // served until the new cluster's waiting period ends.
+  // The rights of way that the old cluster has already granted are used first. After that, the
+  // intersection shows no green until the nodes of the new cluster have completed their mandatory
+  // wait after joining.
   await city.run(city.now() + 20_000);
   const left = greensOf(city);
   await city.run(city.now() + computeSettlingTimeMs(lan()) + 40_000);

@@ -15,13 +15,13 @@ import { LIT_MS } from './shared-scenarios.ts';
 /** Amount by which the wall clock is set back. */
 const BACK_MS = 600_000;
 /**
- * Time until the node may control its lamps. It covers two checks for a duplicate node id, one in
- * each of two consecutive incarnations.
+ * Maximum time until the node may control its lamps. The node restarts once, so it checks twice
+ * that no other node uses its id.
  */
 const READY_MS_MAX = 2 * 2 * lan().joinAnnounceMs + 100;
 /**
- * Time until the new incarnation commands the lamps, which requires the previous incarnation's lamp
- * sequence to finish.
+ * Maximum time until the restarted node controls the lamps. The lamp sequence that it sent before
+ * the restart must finish first.
  */
 const SERVES_MS_MAX = 30_000;
 
@@ -31,7 +31,7 @@ const followerOf = (city: Simulation) => {
 };
 
 const incarnationOf = (city: Simulation, id: string) => city.place(id).observed.incarnation;
-/** Returns the incarnation of a node that its lamp driver has accepted. */
+/** Returns the incarnation number that a node's lamp driver currently accepts. */
 const acceptedIncarnation = (city: Simulation, id: string) =>
   city.place(id).cabinet?.lastWordOf(id)?.incarnation;
 
@@ -89,8 +89,8 @@ test('a node at a shared intersection returns to service although the log has re
   wipeAndSetClockBack(city, id);
   await city.run(sinceMs + READY_MS_MAX);
   expect(isReady(city, id)).toBe(true);
-  // Like every node that lost its disk, this node must complete the waiting period after joining
-  // the cluster before it gets its next green.
+  // Like every node that has lost its disk, this node must complete a mandatory wait after joining
+  // the cluster before it may show green.
   await city.run(sinceMs + computeSettlingTimeMs(lan()) + SERVES_MS_MAX);
   expect(acceptedIncarnation(city, id)).toBe(incarnationOf(city, id));
   expect(incarnationOf(city, id)).toBeGreaterThan(former);

@@ -24,7 +24,10 @@ interface ActionArgs {
   readonly event: { readonly type: string };
 }
 
-/** The event types that are sent to the machines. The last type has no transition of its own. */
+/**
+ * The event types that are sent to the generated machines. No machine has an explicit transition
+ * for the last type.
+ */
 export const EVENTS = ['a', 'b', 'b.more', 'b.more.still', 'raised', 'unheard'] as const;
 const DESCRIPTORS = ['a', 'b', 'b.*', 'b.more', 'raised', '*'];
 const DEPTH_MAX = 3;

@@ -16,12 +16,15 @@ beforeAll(() => {
     Object.assign(machine, { transition: compareSteps(machine, comparison).transition });
   }
 });
-// Restores the machines, because later test files share them.
+// Restores the original machine definitions, because later test files use the same objects.
 afterAll(() => {
   for (const { machine, transition } of machines) Object.assign(machine, { transition });
 });
 
-/** Runs a simulation and returns the number of steps that were compared. */
+/**
+ * Runs a simulation, and returns the number of transitions for which the compiled machines were
+ * compared with XState.
+ */
 const stepsIn = async (options: SimulateOptions): Promise<number> => {
   const { steps } = comparison;
   await simulate(options);

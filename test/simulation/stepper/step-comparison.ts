@@ -19,7 +19,9 @@ interface Action {
   readonly params: unknown;
 }
 
-/** Serialises the result of a step: the new snapshot or the error, and the actions in order. */
+/**
+ * Serialises the result of a transition: the new snapshot or the error, and the actions in order.
+ */
 const stepText = (transit: Transit, before: Snapshot, event: EventObject, scope: AnyActorScope) => {
   const actions: unknown[] = [];
   const actionExecutor = ({ type, params }: Action) => actions.push([type, params]);
@@ -40,7 +42,10 @@ export interface Comparison {
   readonly differences: { event: EventObject; state: unknown; byXState: string; ours: string }[];
 }
 
-/** Compiles a machine and instruments it to compare each step with XState's result. */
+/**
+ * Compiles a machine, and instruments it so that the result of each transition is compared with
+ * XState's result.
+ */
 export const compareSteps = (machine: AnyStateMachine, comparison: Comparison): AnyStateMachine => {
   const made = compiled(machine);
   const ours = made.transition as unknown as Transit;

@@ -9,7 +9,9 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
-/** Advances virtual time, ignoring the invariant violations that the lost entries cause. */
+/**
+ * Advances virtual time, ignoring the invariant violations that are caused by the lost log entries.
+ */
 const runDespiteViolations = async (city: Simulation, ms: number): Promise<void> => {
   const untilMs = city.now() + ms;
   do {
@@ -28,7 +30,10 @@ const restoreBackup = (city: Simulation, id: string, index: number): void => {
 const commitOf = (city: Simulation, id: string) =>
   city.place(id).observed.replica()?.commit as number;
 
-/** Starts a simulation. `reports` returns the nodes' reports of lost entries from the journal. */
+/**
+ * Starts a simulation. The returned function `reports` lists the journal lines in which nodes
+ * report lost log entries.
+ */
 const setUp = async (seed: number, nodes: number) => {
   const lines: JournalLine[] = [];
   const city = createSimulation({ seed, district: nodes, journal: (line) => lines.push(line) });
@@ -47,8 +52,8 @@ const setUp = async (seed: number, nodes: number) => {
 const SEEDS = [1, 2, 3];
 
 /**
- * Returns matchers for the reports that the leader and `node` emit when the leader lacks entries
- * that `node` has committed.
+ * Returns matchers for the errors that the leader and `node` report when the leader lacks log
+ * entries that `node` has committed.
  */
 const lost = (leader: string, node: string, index: number) =>
   [leader, node]

@@ -1,6 +1,6 @@
 /**
- * Tests which waits at red are measured, and which road users count as waiting through more than
- * one red.
+ * Tests how waiting times at red are measured, and which road users count as having waited through
+ * more than one red interval.
  */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';

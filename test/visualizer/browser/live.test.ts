@@ -136,8 +136,8 @@ const leaders = (page: Page): Promise<string[]> =>
 const BETWEEN_SECOND_AND_THIRD = 0.41;
 const BESIDE_ALL = 0.03;
 /**
- * Draws a vertical partition line across the map of five intersections, at the given fraction of
- * the map's width.
+ * Partitions the five-intersection district by drawing a vertical line on the map, at the given
+ * fraction of the map's width.
  */
 const drawPartitionLine = async (page: Page, at: number): Promise<void> => {
   await page.keyboard.press('1');
@@ -146,7 +146,7 @@ const drawPartitionLine = async (page: Page, at: number): Promise<void> => {
   await page.keyboard.press('x');
   await page.getByText('Draw a line across the streets').waitFor();
   const { x, y, width, height } = (await map.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 };
-  // Start below the traffic panel, which overlays the map.
+  // Start dragging below the traffic panel, which covers part of the map.
   await page.mouse.move(x + width * at, y + height * 0.3);
   await page.mouse.down();
   await page.mouse.move(x + width * at, y + height - 20, { steps: 4 });

@@ -19,7 +19,8 @@ test('the leader’s statechart highlights its active state, and rewinding shows
   // No node is selected, so the view opens with the leader's election statechart.
   await waitForActiveState(page, 'leader');
   expect(await page.locator('.chart-node select').inputValue()).toBe(leader);
-  // The node became leader by winning a majority.
+  // The statechart must highlight the transition by which the node became leader, which is guarded
+  // by `hasMajority`.
   const taken = page.locator('.edge-label.taken');
   expect(await taken.allInnerTexts()).toHaveLength(1);
   expect(await taken.textContent()).toContain('hasMajority');
@@ -31,7 +32,7 @@ test('the leader’s statechart highlights its active state, and rewinding shows
   await waitForActiveState(page, 'follower.following');
   await page.locator('.chart-node select').selectOption(leader);
   await waitForActiveState(page, 'leader');
-  // Before its last transition, the node was not the leader.
+  // Rewind to the node's last transition, which made it the leader.
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   const step = page.getByRole('region', { name: 'Last transition' }).getByRole('button');
   const at = await step.innerText();

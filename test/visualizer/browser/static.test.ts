@@ -33,7 +33,7 @@ test('everything that the web UI loads to start a simulation stays below the siz
   const sizes = bodies.map((body) => gzipSync(body).length);
   expect(sizes.length).toBeGreaterThan(3);
   const total = sizes.reduce((sum, bytes) => sum + bytes, 0);
-  // The responses include the simulation bundle.
+  // Confirm that the measured responses include the large simulation bundle.
   expect(Math.max(...sizes)).toBeGreaterThan(50_000);
   expect(total).toBeLessThan(PAGE_BYTES_MAX);
 }, 60_000);
@@ -254,7 +254,7 @@ test('a controller event log is shown together with the detector table that is o
   const phase = page.locator('[data-approach="signal group 2"]');
   await phase.locator('.arrival.good').first().waitFor();
   expect(await phase.innerText()).toContain('88 % arrivals on green');
-  // Most controllers write binary logs rather than text.
+  // Also test a binary event log, because most signal controllers do not write text logs.
   const hour = Date.UTC(2026, 4, 12, 8);
   const events = [1, 8, 10, 1, 8].map((code, k) => ({
     at: hour + k * 10_000,

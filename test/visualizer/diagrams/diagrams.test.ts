@@ -54,8 +54,8 @@ const createRecording = (): Recording => {
 
 test('arrivals on green are distinguished from arrivals on red', () => {
   const record = createRecording();
-  // The vehicle is 100 m from the first stop line at 0 s, and 120 m from the second and third at 19
-  // s and 39 s. Each arrival time is extrapolated at 13.9 m/s.
+  // The vehicle is 100 m from the first stop line at 0 s, 120 m from the second at 19 s, and 120 m
+  // from the third at 39 s. Its arrival times are extrapolated at 13.9 m/s.
   const ids = district.intersections.map(({ id }) => id);
   const times = ids.flatMap((id) => record.arrivalsAt(id, ['W-s']));
   expect(times.map((ms) => Math.round(ms / 1000))).toEqual([7, 27, 47]);

@@ -1,12 +1,15 @@
 /**
- * Tests that the journal model parses every note that a simulation writes about injected faults.
+ * Tests that the web UI parses every journal line in which a simulation describes an injected
+ * fault.
  */
 import { expect, test } from 'vitest';
 import { type FaultNote, parseFaultNote } from '../../../visualizer/model/fault-notes.ts';
 import { faultFreeNetwork } from '../../../visualizer/model/network-view.ts';
 import { simulateJournal } from '../simulated-journal.ts';
 
-/** Matches the journal notes that do not affect the state displayed in the web UI. */
+/**
+ * Matches the journal lines of kind `note` that do not affect the state displayed in the web UI.
+ */
 const UNDRAWN = /^disk of /;
 
 const journal = await simulateJournal(4, 20_000, (city) => {

@@ -25,10 +25,16 @@ import { QueueSensors } from '../../../simulation/traffic/queue-sensors.ts';
 /** Wall-clock time of both gateways at the start of the simulation. */
 const START_TIME_MS = Date.UTC(2026, 0, 5, 8);
 const STEP_MS = 1_000;
-/** Delivery interval for messages between the districts. It is also their maximum latency. */
+/**
+ * Interval at which messages between the districts are delivered. This is also the maximum message
+ * latency.
+ */
 const DELIVERY_INTERVAL_MS = 250;
 
-/** Returns a district with both intersections, which is later split in two. */
+/**
+ * Returns a district that contains intersections a3 and a4. The benchmark later splits it into two
+ * districts.
+ */
 const loadCombinedDistrict = (): DistrictFile => {
   const text = readFileSync(shippedDistrict, 'utf8');
   const { plans: _, ...arterial } = JSON.parse(text) as DistrictFile;
@@ -197,8 +203,8 @@ const WARM_UP_S = 300;
 const MEASURED_S = 3_600;
 
 /**
- * Measures the mean delay per vehicle and intersection, in seconds, with and without cross-border
- * forecasts. Both runs simulate one hour of identical demand.
+ * Measures the mean delay per vehicle and intersection, in seconds, with and without the exchange
+ * of arrival forecasts between districts. Both runs simulate one hour of identical traffic demand.
  */
 export const measureBorderDelays = async (
   options: Pick<JoinedDistrictsOptions, 'seed' | 'perHour'>,

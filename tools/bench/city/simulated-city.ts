@@ -39,7 +39,7 @@ export class SimulatedCity {
     );
   }
 
-  /** Starts the districts at staggered times within one summary interval. */
+  /** Starts the districts at staggered times, spread over one interval between status summaries. */
   start(): void {
     const { length } = this.#districts;
     for (const [k, district] of this.#districts.entries()) district.start(k / length);

@@ -10,9 +10,15 @@ import { readDistrict, shippedDistrict } from '../../../runtime/files/district-f
 import { summariseSamples } from '../statistics.ts';
 import { evaluateForecasts, type ForecastOutcome, isWithinBounds } from './forecast-evaluation.ts';
 
-/** A forecast counts as accurate if the lamp change occurs within this tolerance of `likelyMs`. */
+/**
+ * A forecast counts as accurate if the lamp changes within this tolerance of the predicted most
+ * likely time (`likelyMs`).
+ */
 const TOLERANCE_MS = 2000;
-/** Upper limits of the forecast horizon buckets that `--ahead` prints. */
+/**
+ * `--ahead` groups the results by forecast horizon. These are the upper limits of the groups, in
+ * seconds.
+ */
 const HORIZON_BUCKETS_S = [3, 6, 10, 15, 25, 40, Number.POSITIVE_INFINITY];
 
 const parsePositiveInteger = (text: string): number => {

@@ -29,8 +29,8 @@ export interface EvaluationOptions {
 }
 
 /**
- * A forecast and the actual lamp change. Expected and actual times are in milliseconds after the
- * forecast.
+ * A forecast of a lamp change, and the actual outcome. All predicted and actual times are in
+ * milliseconds after the forecast was made.
  */
 export interface ForecastOutcome {
   readonly intersection: string;
@@ -39,26 +39,30 @@ export interface ForecastOutcome {
   readonly atMs: number;
   readonly expected: ExpectedChange;
   readonly actualMs: number;
-  /** True if a disturbance occurred between the forecast and the lamp change. */
+  /**
+   * True if an unpredictable event, such as a preemption or a fault, occurred between the forecast
+   * and the lamp change.
+   */
   readonly isDisturbed: boolean;
 }
 
 /**
- * Start times of the traffic and of forecast recording. Recording starts after the cluster has
- * bootstrapped.
+ * Virtual times at which the traffic and the recording of forecasts start. Recording starts after
+ * the cluster has bootstrapped.
  */
 const TRAFFIC_START_MS = 5_000;
 const RECORDING_START_MS = 60_000;
 const STEP_MS = 1_000;
 /**
- * Number of one-second simulation steps between recorded forecasts. Each forecast is read shortly
- * after that step's sensor readings.
+ * Interval between recorded forecasts, in simulation steps of one second. Each forecast is recorded
+ * shortly after the sensors are read.
  */
 const STEPS_PER_FORECAST = 3;
 const FORECAST_OFFSET_MS = 137;
 /**
- * Time margin around a disturbance. It covers the time that a command takes to reach its
- * intersection, and the delay until the benchmark detects the disturbance.
+ * Time margin around a disturbance, such as a preemption or a fault. It covers the time that a
+ * command takes to reach its intersection, and the delay until the benchmark detects the
+ * disturbance.
  */
 const DISTURBANCE_MARGIN_MS = 1_200;
 
@@ -82,9 +86,12 @@ class EvaluationRun {
   readonly #simulation: Simulation;
   readonly #traffic: DistrictTraffic;
   readonly #lamps = new Map<string, Lamps>();
-  /** Starts and ends of green, by intersection and signal group. */
+  /** The start and end times of all greens, by intersection and signal group. */
   readonly #changes = new Map<string, { atMs: number; isOn: boolean }[]>();
-  /** Times of the disturbances at each intersection. */
+  /**
+   * Times of the unpredictable events (commands, faults, and changes of plan or control mode) at
+   * each intersection.
+   */
   readonly #disturbances = new Map<string, number[]>();
   readonly #fingerprints = new Map<string, string>();
   readonly #forecasts: RecordedForecast[] = [];

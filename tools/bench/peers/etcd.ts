@@ -73,8 +73,8 @@ const waitForCommit = async ({ url }: Member): Promise<void> => {
   while (!isCommitted) {
     if (performance.now() > deadlineMs)
       throw new Error('timed out waiting for etcd to commit a write');
-    // Without a leader, a write may block for a long time or be lost, so the next attempt does not
-    // wait for the response.
+    // While the cluster has no leader, a write may block for a long time or be lost. Each retry is
+    // therefore sent without waiting for the previous response.
     fetch(`${url}/v3/kv/put`, PUT_REQUEST).then(
       ({ ok }) => {
         isCommitted ||= ok;
@@ -136,8 +136,8 @@ export class EtcdCluster implements MeasuredCluster, IdleCluster {
     const readBytesSent = () =>
       Promise.all(followers.map(async (one) => parseEtcdBytesSent(await fetchMetrics(one))));
     const readCpuMs = () => followers.map(({ process }) => process.cpuMs);
-    // Fetching the metrics consumes CPU time, so the CPU readings are taken between the two
-    // fetches.
+    // Fetching etcd's metrics consumes CPU time, so both CPU readings are taken after the first
+    // fetch and before the second.
     const sentBefore = await readBytesSent();
     const cpuBefore = readCpuMs();
     await wait(seconds * 1000);

@@ -8,8 +8,8 @@ import { MeasuredProcess } from '../processes/measured-process.ts';
 import { findFreePorts } from '../processes/scratch.ts';
 
 /**
- * Length of the intervals in which Serf aggregates its metrics. Serf retains the intervals of the
- * last minute.
+ * Length of the intervals in which Serf aggregates its metrics. Serf keeps one minute of these
+ * metrics.
  */
 const INTERVAL_S = 10;
 /** Time allowed for an agent to print its metrics. */
@@ -54,7 +54,10 @@ export class SerfCluster implements IdleCluster {
     return new SerfCluster(agents);
   }
 
-  /** Measures whole metrics intervals only, so it first waits for the next interval to start. */
+  /**
+   * Serf aggregates its metrics in fixed intervals. This function measures only complete intervals,
+   * so it first waits for the next one to start.
+   */
   async measureIdle(seconds: number): Promise<IdleUsage[]> {
     const intervalMs = INTERVAL_S * 1000;
     await wait(intervalMs - (Date.now() % intervalMs));

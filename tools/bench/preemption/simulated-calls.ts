@@ -13,13 +13,13 @@ import { preemptionBoundMs } from './bound.ts';
  */
 const START_UP_MS = 30_000;
 /**
- * Upper limit of the uniformly distributed pause before a call. It equals one cycle of the bundled
- * district's plan.
+ * Maximum length of the random pause before each preemption call. It equals one signal cycle of the
+ * bundled example district. The pause is uniformly distributed.
  */
 const PAUSE_MS_MAX = 70_000;
 /**
- * Time that a preemption call stays active beyond the upper bound on its response time, so that a
- * late green is also measured.
+ * Each preemption call stays active this much longer than its maximum allowed response time, so
+ * that a late green is also measured.
  */
 const OVERRUN_MS = 5000;
 
@@ -27,7 +27,10 @@ export interface PreemptionSample {
   readonly intersection: string;
   readonly group: string;
   readonly boundMs: number;
-  /** Time from the command until the intersection's node has received the committed call. */
+  /**
+   * Time from the operator's command until the intersection's node has received the committed
+   * preemption call.
+   */
   readonly latencyMs: number;
   /**
    * Time from the command to the start of the preemption green. It is 0 if the signal group stayed
@@ -51,7 +54,7 @@ export const simulatePreemptions = async (
    * green have no entry.
    */
   const greenSinceMs = new Map<string, number>();
-  /** Time at which each node committed each call, keyed by `node/call id`. */
+  /** Time at which each node committed each preemption call, keyed by node id and call id. */
   const committedMs = new Map<string, number>();
   const simulation = createSimulation({
     seed,
@@ -73,7 +76,10 @@ export const simulatePreemptions = async (
   const random = simulation.random('preemptions');
   const samples: PreemptionSample[] = [];
 
-  /** Schedules a call and its evaluation, and returns the time at which the call ends. */
+  /**
+   * Schedules a preemption call and the measurement of its response time. Returns the time at which
+   * the call ends.
+   */
   const scheduleCall = (target: Intersection, group: string, atMs: number): number => {
     const { id: intersection, node } = target;
     const id = `${intersection}/${group}`;
@@ -108,8 +114,8 @@ export const simulatePreemptions = async (
 };
 
 /**
- * True if the green never started, or if the response time exceeded its upper bound plus the
- * command latency.
+ * True if the green never started, or if the response time exceeded the theoretical maximum plus
+ * the time to deliver the command.
  */
 export const exceedsBound = ({ responseMs, latencyMs, boundMs }: PreemptionSample): boolean =>
   !Number.isFinite(responseMs + latencyMs) || responseMs > latencyMs + boundMs;

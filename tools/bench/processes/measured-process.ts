@@ -11,7 +11,7 @@ const LAST_LINES_MAX = 5;
 
 /** Parses the sum of user and system CPU time, in milliseconds, from `/proc/PID/stat`. */
 export const parseCpuMs = (stat: string): number => {
-  // The program name is enclosed in parentheses and may contain any character.
+  // In `/proc/PID/stat`, the program name is enclosed in parentheses and may contain any character.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
 };
@@ -50,8 +50,8 @@ export class MeasuredProcess {
     }
     child.on('close', () => {
       running.delete(child);
-      // Abort the benchmark if a server exits unexpectedly, because no caller awaits its exit and
-      // would notice.
+      // Abort the benchmark if a server exits unexpectedly. No caller waits for the server to exit,
+      // so the failure would otherwise go unnoticed.
       if (!this.#isExitExpected)
         throw new Error([`${program} exited unexpectedly:`, ...lastLines].join('\n'));
     });

@@ -20,7 +20,8 @@ export const startNode = async (cli: string): Promise<StartupCost> => {
   const file = join(folder, 'district.json');
   writeFileSync(file, JSON.stringify(createBenchDistrict(1, discovery)));
   const options = ['--data', join(folder, 'store'), '--port', `${port}`];
-  // No external lamp driver is running, and the node does not need one to commit.
+  // No lamp driver is started for this benchmark, because the node can commit log entries without
+  // one.
   const args = [cli, 'node', file, 'n1', '--json', '--lamps', 'own', ...options];
   let onCommitted = () => {};
   const hasCommitted = new Promise<void>((resolve) => {

@@ -13,8 +13,7 @@ import { SIMULATION_V8_FLAGS } from '../../../cli/commands/simulate.ts';
 type Library = typeof import('../../../index.ts');
 
 /**
- * Virtual time by which 100 nodes have bootstrapped their cluster and committed all pending
- * commands.
+ * Virtual time allowed for 100 nodes to bootstrap their cluster and commit all pending commands.
  */
 const BOOTSTRAP_MS = 20_000;
 /** Duration of each idle run, in virtual time. */

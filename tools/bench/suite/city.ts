@@ -3,7 +3,7 @@ import { measureCentreCost } from '../city/centre-cost.ts';
 import { measureBorderDelays } from '../city/joined-districts.ts';
 import { type BenchRun, log } from './run.ts';
 
-/** Number of ten-second samples of the control centre. */
+/** Number of times that the control centre is measured. Each measurement takes ten seconds. */
 const CENTRE_SAMPLES = 6;
 const BORDER_SEEDS = 6;
 
@@ -21,7 +21,10 @@ export const benchCentre = async ({ current, table }: BenchRun): Promise<void> =
   }
 };
 
-/** Measures the mean vehicle delay at a district border, with and without cross-border forecasts. */
+/**
+ * Measures the mean vehicle delay at a district border, with and without the exchange of arrival
+ * forecasts between the districts.
+ */
 export const benchBorders = async ({ table }: BenchRun): Promise<void> => {
   for (const perHour of [300, 800]) {
     const label = `mean delay at a border, ${perHour} vehicles/h`;

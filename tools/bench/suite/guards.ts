@@ -13,7 +13,7 @@ export const benchGuards = async (fullRun: BenchRun): Promise<void> => {
   const run = { ...fullRun, options: { ...fullRun.options, peers: false } };
   const { current, baseline, table } = run;
   if (!baseline) {
-    table.note('The guards were skipped because they need --compare.');
+    table.note('The regression checks were skipped because they require --compare.');
     return;
   }
   const check = (guard: Guard, samples: Samples<number>) => {

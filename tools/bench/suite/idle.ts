@@ -11,7 +11,10 @@ import type { IdleCluster, IdleUsage } from '../processes/measured-cluster.ts';
 import { type BenchRun, log, selectPeers } from './run.ts';
 
 const SETTLE_MS = 5000;
-/** Duration of the measurement, long enough to include one full state sync of Serf. */
+/**
+ * Duration of the measurement, long enough to include one of Serf's periodic full state
+ * synchronisations.
+ */
 const IDLE_S = 30;
 
 /**

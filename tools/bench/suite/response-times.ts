@@ -14,8 +14,8 @@ import {
 import { type BenchRun, log } from './run.ts';
 
 /**
- * Simulates preemption calls in the bundled district, and compares the response times with the
- * upper bound.
+ * Simulates preemption calls in the bundled example district, and compares the response times with
+ * their theoretical upper bound.
  */
 export const benchPreemption = async ({ options, table }: BenchRun): Promise<void> => {
   const district = readDistrict(shippedDistrict);
@@ -32,7 +32,7 @@ export const benchPreemption = async ({ options, table }: BenchRun): Promise<voi
   const boundMs = Math.max(...district.intersections.map(preemptionBoundMs));
   addRow('all calls', samples, boundMs);
   const delayed = samples.filter(({ responseMs }) => responseMs > 0);
-  addRow('calls that had to wait', delayed, boundMs);
+  addRow('calls that had to wait for green', delayed, boundMs);
   for (const intersection of district.intersections) {
     const local = samples.filter((sample) => sample.intersection === intersection.id);
     addRow(intersection.id, local, preemptionBoundMs(intersection));
@@ -42,7 +42,7 @@ export const benchPreemption = async ({ options, table }: BenchRun): Promise<voi
     samples.map(({ latencyMs }) => latencyMs),
   );
   const late = samples.filter(exceedsBound).length;
-  table.note(`${late} of ${samples.length} preemption calls exceeded their bound.`);
+  table.note(`${late} of ${samples.length} preemption calls exceeded the maximum response time.`);
   if (late > 0) process.exitCode = 1;
 };
 

@@ -17,9 +17,9 @@ export interface BenchRun {
   readonly options: BenchOptions;
   readonly current: Revision;
   readonly baseline: Revision | undefined;
-  /** The current revision, followed by the baseline if there is one. */
+  /** The revisions to measure: the current one, followed by the baseline if there is one. */
   readonly revisions: readonly Revision[];
-  /** The lowest node discovery port that this benchmark run uses. */
+  /** The lowest port number that this benchmark run uses for node discovery. */
   readonly port: number;
   readonly table: FigureTable;
   readonly guardResults: GuardResult[];

@@ -19,7 +19,7 @@ export interface Cycle extends TimeRange {
 
 export interface Arrival {
   readonly atMs: number;
-  /** Time since the start of the cycle in which the vehicle arrived. */
+  /** The vehicle's arrival time, relative to the start of its signal cycle. */
   readonly inCycleMs: number;
   readonly isOnGreen: boolean;
 }

@@ -37,8 +37,8 @@ export class GreenEndReader {
     const ends = isReset ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
     for (const line of lines) {
       if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
-      // At a shared intersection, each green is granted with a fixed end time, so it counts as a
-      // force-off.
+      // At a shared intersection, the end time of each green is fixed in advance, so the
+      // termination counts as a force-off.
       const reason = isShared(intersection) ? 'forceOff' : (line.event.endedBy ?? 'forceOff');
       if (nodes.includes(line.node)) ends.push({ atMs: line.t, reason });
     }
@@ -48,7 +48,8 @@ export class GreenEndReader {
 }
 
 /**
- * Returns the termination reason of the green that ended at `endMs`, taken from the next report.
+ * Returns the reason why the green that ended at `endMs` was terminated. The reason is taken from
+ * the node's next report.
  */
 export const findEndReason = (ends: readonly GreenEnd[], endMs: number): EndReason | undefined => {
   const next = ends.find(({ atMs }) => atMs >= endMs);

@@ -67,8 +67,8 @@ export class PassageReader {
       const { lengthM, speedMps } = this.#approaches[approach] as Approach;
       const id = vehicles[k] as number;
       const previous = this.#tracked.get(id);
-      // A vehicle that reappears on a different approach must have left the previous one between
-      // two reports.
+      // If a vehicle is now on a different approach, it crossed the previous stop line between the
+      // last two traffic reports.
       if (previous && previous.approach !== approach) this.#recordDeparture(id, previous, ms);
       const vehicle =
         previous?.approach === approach ? previous : this.#startTracking(id, approach);

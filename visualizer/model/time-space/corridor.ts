@@ -6,7 +6,7 @@ import type { Intersection, Link } from '../../../protocol/district/district.ts'
 import type { Streets } from '../district-view.ts';
 import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 
-/** Cosine of the maximum bend at which a street still counts as straight. */
+/** Cosine of the largest change of direction at which a street still counts as straight. */
 const STRAIGHT_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
 
 /** A stop line on the path of through traffic. */
@@ -14,7 +14,10 @@ export interface Stop {
   readonly intersection: Intersection;
   /** Distance from the first intersection of the corridor. */
   readonly distanceM: number;
-  /** Travel time from the first stop line in this direction, at the link speeds. */
+  /**
+   * Travel time from the first stop line of this direction to this stop line, at the speeds
+   * specified for the links.
+   */
   readonly travelMs: number;
   /** The signal groups that control through traffic. */
   readonly groups: readonly string[];
@@ -33,7 +36,8 @@ export interface Corridor {
   readonly id: string;
   readonly stops: readonly { readonly intersection: Intersection; readonly distanceM: number }[];
   /**
-   * The directions of travel, up and down the time-space diagram. A one-way street has only one.
+   * The corridor's directions of travel, which are drawn upwards and downwards in the time-space
+   * diagram. A one-way street has only one direction.
    */
   readonly ways: readonly CorridorDirection[];
 }
@@ -195,8 +199,8 @@ interface ThroughMovement {
 }
 
 /**
- * Returns the signal groups that the incoming and outgoing links specify for through traffic. At
- * the ends of the corridor, falls back to the groups inferred from the map geometry.
+ * Returns the signal groups that control through traffic, as specified by the incoming and outgoing
+ * links. At the ends of the corridor, the signal groups are inferred from the map geometry instead.
  */
 const findThroughGroups = (
   intersection: Intersection,

@@ -18,7 +18,7 @@ import type { CorridorDirection } from './corridor.ts';
  */
 export const BAND_MS_MIN = 1000;
 
-/** The green intervals of a stop line, and the travel time to that stop line. */
+/** The green intervals at a stop line, and the travel time to it from the first stop line. */
 export interface StopLineGreens {
   readonly greens: readonly TimeRange[];
   readonly travelMs: number;
@@ -65,11 +65,11 @@ export const findLongestBands = (stopLines: readonly StopLineGreens[]): BandExte
 };
 
 export interface PlannedBand {
-  /** Number of stop lines that the band passes through. */
+  /** Number of stop lines that the green band passes through. */
   readonly stops: number;
   /**
-   * Width of the widest band in a cycle, in milliseconds. Zero if no band extends beyond the first
-   * stop line.
+   * Width of the widest green band in a cycle, in milliseconds. Zero if no band extends beyond the
+   * first stop line.
    */
   readonly widthMs: number;
 }
@@ -84,8 +84,8 @@ export const computePlannedBand = (way: CorridorDirection, plan: Plan): PlannedB
     travelMs,
   }));
   const { stops, bands } = findLongestBands(stopLines);
-  // Cap the bandwidth at one cycle. Otherwise a signal that is always green would give a band three
-  // cycles wide, the whole search range.
+  // Limit the bandwidth to one cycle. Otherwise a signal that is always green would produce a green
+  // band as wide as the search range, which is three cycles.
   const widths = bands
     .filter(({ fromMs, toMs }) => fromMs < cycleMs && toMs > 0)
     .map(({ fromMs, toMs }) => Math.min(cycleMs, toMs - fromMs));

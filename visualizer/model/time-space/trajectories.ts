@@ -17,8 +17,8 @@ export type Polylines = readonly (readonly Point[])[];
 interface LanePosition {
   readonly way: number;
   /**
-   * Distance along the corridor at which the lane's road starts. `sign` is 1 for travel up the
-   * diagram and -1 for travel down.
+   * Distance along the corridor to the start of the road that contains this lane. `sign` is 1 if
+   * traffic moves up the time-space diagram, and -1 if it moves down.
    */
   readonly fromM: number;
   readonly sign: 1 | -1;

@@ -115,8 +115,9 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
 };
 
 /**
- * Formats the size of a node's membership list. Returns a dash if the journal comes from an
- * observer, which records neither membership lists nor machine states.
+ * Formats the size of a node's membership list. Returns a dash if the journal was written by a
+ * passive observer such as `greenwave watch`, which records neither membership lists nor machine
+ * states.
  */
 const formatViewSize = ({ view, machines }: NodeView, runningCount: number): string => {
   const isObserverJournal = Object.keys(machines).length === 0 && runningCount > 1;

@@ -45,8 +45,8 @@ interface MapDimensions {
 }
 
 /**
- * Minimum intersection radius at which all nodes are labelled. Below it, only the selected node,
- * the leader and unhealthy nodes have a badge.
+ * Minimum on-screen intersection radius at which all nodes are labelled. At smaller sizes, only the
+ * selected node, the leader and unhealthy nodes are labelled.
  */
 const MIN_LABELLED_RADIUS_PX = 13;
 
@@ -116,8 +116,8 @@ const drawSignalHeads = (
       housingRadius * 0.5,
     );
     context.fill();
-    // Lamp states that are inferred from the stage are drawn smaller, because the real lamp may
-    // already be amber.
+    // Draw a lamp smaller if its state is only inferred from the current stage, because the real
+    // lamp may already be amber.
     const lampSize = isInferred ? lampRadius * 0.7 : lampRadius;
     drawLamp(context, position, { lamp, radius: lampSize, paint, isLit });
   }
@@ -140,7 +140,8 @@ const computeHeadPosition = (
   const distance = isPedestrian ? radius * 0.72 : radius * 1.12;
   const firstOffset = isPedestrian ? -lamp * 2.4 : lamp * 1.7;
   const lateralOffset = firstOffset - (isPedestrian ? lane : -lane) * lamp * 3.3;
-  // Traffic drives on the right, so incoming lanes are on the left as seen from the centre.
+  // Traffic drives on the right, so incoming lanes are on the left as seen from the centre of the
+  // intersection.
   return {
     x: centre.x + towards.x * distance - towards.y * lateralOffset,
     y: centre.y - towards.y * distance - towards.x * lateralOffset,
@@ -195,7 +196,7 @@ const drawLabels = (
     isSelected ||
     node.node === leader ||
     roleOf(node) !== 'backup';
-  // Position the badges beside the street, where they do not overlap any signal heads.
+  // Position the node labels beside the street, where they do not overlap any signal heads.
   const position = { x: centre.x + radius * 1.2, y: centre.y + radius * 0.62 };
   const badgedNodes = nodeViews.filter(hasBadge);
   badgedNodes.forEach((node, k) => {

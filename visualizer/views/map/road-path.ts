@@ -1,9 +1,9 @@
 /**
  * Maps vehicle positions on a road to pixel coordinates.
- *
- * Intersections are drawn enlarged, so roads must be drawn shorter than their true length. The
- * first part of each road is therefore drawn as the path across the upstream intersection, from
- * stop line to exit. The remainder is mapped linearly between that exit and the next stop line.
+ * Intersections are drawn enlarged, which leaves too little space to draw roads to scale. The first
+ * part of each road is therefore drawn as the path across the upstream intersection, from its stop
+ * line to its exit. The rest of the road is mapped linearly between that exit and the next stop
+ * line.
  */
 
 import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
@@ -21,8 +21,8 @@ import type { MapScene } from './scene.ts';
 /** Distance from the centre of an intersection to its exits, as a multiple of its radius. */
 const EXIT_DISTANCE_RADII = 0.9;
 /**
- * Length of road that is mapped onto the path across an intersection, as a fraction of that path's
- * drawn length.
+ * Sets how much of a road's length is drawn as the path across an intersection. The value is a
+ * fraction of the length that this path has on the map.
  */
 const CROSSING_LENGTH_RATIO = 0.5;
 const MIN_CROSSING_LENGTH_M = 15;
@@ -33,7 +33,7 @@ export interface Pose extends Vector {
 }
 
 export interface RoadPath {
-  /** Scale of the straight section, in pixels per metre. */
+  /** Drawing scale of the road's straight section, in pixels per metre. */
   readonly scale: number;
   /** Width of one lane, in pixels. */
   readonly laneWidth: number;

@@ -30,7 +30,8 @@ export interface MapScene {
 }
 
 /**
- * Distance between intersections to assume for scaling if the district has only one intersection.
+ * Distance between intersections that is assumed when scaling the map of a district with only one
+ * intersection.
  */
 const DEFAULT_BLOCK_LENGTH_M = 160;
 
@@ -65,8 +66,8 @@ export const buildMapScene = ({ intersections, links }: Streets): MapScene => {
 };
 
 /**
- * Returns the lower quartile of the nearest-neighbour distances, so that a few remote intersections
- * do not enlarge all signals.
+ * Returns the lower quartile of the distances between neighbouring intersections. Signals are drawn
+ * in proportion to this value, so a few remote intersections must not increase it.
  */
 const estimateBlockLengthM = (layouts: readonly IntersectionLayout[]): number => {
   const distances = layouts

@@ -18,7 +18,10 @@ const FRAME = { left: 40, right: 8, top: 8, bottom: 24 } as const;
 const MINUTE_MS = 60_000;
 /** Minimum range of a bar chart's vertical axis, so that short bars do not fill the chart. */
 const MIN_AXIS_RANGE_S = 20;
-/** Cycles longer than this quantile are clipped, so that one outlier does not flatten the chart. */
+/**
+ * Quantile of the cycle lengths at which the chart is clipped, so that one very long cycle does not
+ * compress the others.
+ */
 const CLIP_QUANTILE = 0.95;
 
 interface Props {

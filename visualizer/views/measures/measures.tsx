@@ -24,7 +24,10 @@ import './measures.css';
 const MINUTES = [5, 15, 60] as const;
 /** Refresh interval of the charts, which matches the interval of traffic reports. */
 const REFRESH_INTERVAL_MS = 1000;
-/** An event log may timestamp the termination reason up to this long before the green ends. */
+/**
+ * In a controller event log, the reason for a green's termination may be timestamped up to this
+ * long before the green ends.
+ */
 const REASON_TOLERANCE_MS = 1000;
 
 export const MeasuresPane = ({ model }: PaneProps) => {
@@ -169,7 +172,7 @@ const Legend = ({ hasTraffic }: { hasTraffic: boolean }) => (
       </>
     )}
     <span>
-      <i class="green" /> green, by time since the previous green ended
+      <i class="green" /> green interval (time since the end of the previous green)
     </span>
     {Object.entries(END_REASON_LABELS).map(([reason, text]) => (
       <span key={reason}>

@@ -13,7 +13,7 @@ interface Props {
   readonly isInChain: boolean;
 }
 
-/** Vertical drop of the line for a lost message. */
+/** Vertical distance between the start and the end of the line that represents a lost message. */
 const LOST_DROP_PX = 14;
 const CROSS_PX = 4.5;
 

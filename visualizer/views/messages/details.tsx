@@ -12,7 +12,9 @@ import { collectExchanges, type Exchange } from './exchange.ts';
  * effects that are delayed by a slow disk write.
  */
 const LOOKAHEAD_MS = 5_000;
-/** Time window before the displayed time in which to search for the selected message. */
+/**
+ * The selected message is searched for in the journal up to this long before the displayed time.
+ */
 const LOOKBACK_MS = 60_000;
 const MAX_LINES = 30_000;
 const MAX_EFFECTS_PER_NODE = 80;
@@ -96,7 +98,8 @@ interface CauseProps {
 }
 
 const Cause = ({ cause, onSelect, lines }: CauseProps) => {
-  if (cause === undefined) return <p class="faint">A timer, an input or an operator.</p>;
+  if (cause === undefined)
+    return <p class="faint">Triggered by a timer, an input or an operator.</p>;
   const sendLine = lines.find(
     (line) => line.kind === 'said' && `${line.node} ${line.id}` === cause,
   );
@@ -195,8 +198,8 @@ const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange })
 };
 
 /**
- * Finds a message by key, even if it is not in the diagram or was sent after the displayed time.
- * The latter happens when the user selects a later effect of another message.
+ * Finds a message by its key, even if it is not in the diagram or was sent after the displayed
+ * time. The user can select such a later message from the list of another message's effects.
  */
 export const findExchange = (key: string, playback: PlaybackFrame): Exchange | undefined => {
   const { history, t } = playback;

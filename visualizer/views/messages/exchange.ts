@@ -36,7 +36,7 @@ export interface Exchange {
   readonly repeated: readonly Arrival[];
   /** The expected receivers that had not received the message by the last journal line. */
   readonly missed: readonly string[];
-  /** True once the loss timeout has elapsed, so that the missed deliveries count as lost. */
+  /** True once the message is old enough that all outstanding deliveries count as lost. */
   readonly isOver: boolean;
 }
 
@@ -59,7 +59,7 @@ export const messageKeyOf = ({ kind, node, peer, id }: MessageLine): string =>
   kind === 'said' ? `${node} ${id}` : `${peer} ${id}`;
 
 export interface ExchangeQuery {
-  /** The state of the district before the first line. */
+  /** The state of the district before the first journal line. */
   readonly district: DistrictView;
   readonly lines: readonly JournalLine[];
   /**
@@ -84,8 +84,8 @@ export const collectExchanges = ({
     // Journals written by earlier versions have no message ids.
     else if (line.id !== undefined && includesType(line.type)) addLine(partials, line, presence);
   }
-  // Drop a message if the journal covers its sender but has no record of the send. Such a message
-  // was sent before the requested range.
+  // Omit a received message if the sender's journal is available but does not record sending it.
+  // Such a message was sent before the requested time range.
   const inRange = [...partials.values()].filter(
     ({ hasSendLine, from }) => hasSendLine || !presence.hasJournal(from),
   );

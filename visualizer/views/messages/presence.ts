@@ -23,7 +23,7 @@ export interface PresenceTracker {
   expectedReceiversOf(message: { readonly node: string; readonly peer: string }): string[];
   /** Returns true if this journal records the messages that the node sends. */
   hasJournal(node: string): boolean;
-  /** The node starts and stops observed so far. */
+  /** The start and stop events of nodes that have been read from the journal so far. */
   readonly changes: readonly PresenceChange[];
 }
 
@@ -58,8 +58,8 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
 };
 
 /**
- * Returns a node id and whether that node is running, or undefined if the journal line does not
- * indicate this.
+ * Returns the id of the node that a journal line refers to, and whether that node is running.
+ * Returns undefined if the line contains no such information.
  */
 const readPresence = (line: JournalLine): Omit<PresenceChange, 'atMs'> | undefined => {
   const { node } = line;

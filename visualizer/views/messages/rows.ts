@@ -28,7 +28,10 @@ export const deliveryKey = (key: string, node: string): string => `${key} ${node
 
 const ROW_PX = 20;
 const TOP_PX = 14;
-/** Extra spacing after idle periods, as pairs of minimum idle time (ms) and spacing (pixels). */
+/**
+ * Extra vertical space in the sequence diagram after a period without messages. Each pair is the
+ * minimum length of the period (ms) and the space (pixels).
+ */
 const IDLE_GAPS: readonly (readonly [number, number])[] = [
   [1000, 34],
   [100, 18],
@@ -91,15 +94,15 @@ interface RowPositions {
 }
 
 /**
- * Assigns diagram rows to events that share a timestamp and returns the bottom row. The events are
- * in send order, so causes are positioned above their effects.
+ * Assigns diagram rows to events that share a timestamp, and returns the y coordinate of the lowest
+ * row. The events are sorted by send time, so each cause is drawn above its effects.
  */
 const assignRows = (
   events: readonly Event[],
   top: number,
   { sendY, receiveY }: RowPositions,
 ): number => {
-  /** The next free row for a send event, by node. */
+  /** For each node, the y coordinate of the next diagram row that is free for a send event. */
   const nextFreeY = new Map<string, number>();
   let lowest = top;
   for (const { node, exchange, isSend } of events) {

@@ -27,7 +27,7 @@ export interface LeaderMark {
 
 export interface SequenceScene {
   readonly columns: readonly string[];
-  /** Number of nodes that are omitted because they do not fit. */
+  /** Number of nodes that are omitted because they do not fit in the sequence diagram. */
   readonly omittedCount: number;
   readonly exchanges: readonly Exchange[];
   readonly rows: Rows;
@@ -91,7 +91,8 @@ const pickColumns = (
   selectedNode: string | undefined,
 ): { columns: string[]; omittedCount: number } => {
   const all = [...district.nodes.keys()];
-  // An observer also receives messages, although it is not a node of the district.
+  // A passive observer such as `greenwave watch` also receives messages, although it is not a node
+  // of the district.
   for (const { kind, node } of lines) {
     if (kind === 'heard' && !all.includes(node)) all.push(node);
   }

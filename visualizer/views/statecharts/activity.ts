@@ -21,11 +21,10 @@ export const listActiveStates = (value: unknown): ReadonlySet<string> => {
 
 /**
  * Returns the transitions that may have been taken between two state values.
- *
  * A journal records a machine's new state but not the trigger, so all candidates are returned.
- * `eventType` is the most recent event that the machine handles and that preceded the state change.
- * If there is none, delayed and eventless transitions are preferred. `always` transitions are taken
- * immediately, so their intermediate states never appear in a journal.
+ * `eventType` is the type of the last event before the state change, among the types that the
+ * machine handles. If it is undefined, delayed and eventless transitions are preferred. `always`
+ * transitions are taken immediately, so their intermediate states never appear in a journal.
  */
 export const inferTransitions = (
   chart: Chart,

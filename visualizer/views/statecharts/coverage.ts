@@ -19,8 +19,9 @@ export interface CoverageReport {
 }
 
 /**
- * Coverage status of a statechart element. `partly` means that it is covered but one outcome of its
- * guard is not. `excused` means that no test can cover it, for a recorded reason.
+ * Test coverage of a statechart element. `partly` means that the element is covered, but one
+ * outcome of its guard is not. `excused` means that no test can cover the element, and that the
+ * reason is documented.
  */
 export type CoverageStatus = 'whole' | 'partly' | 'excused' | 'missing';
 const WORST_FIRST: readonly CoverageStatus[] = ['missing', 'partly', 'excused', 'whole'];

@@ -25,7 +25,10 @@ export interface TextLine {
   readonly kind: 'trigger' | 'guard' | 'actions' | 'note';
 }
 
-/** The content of a layout node: a state, an initial-state marker or an `any` pseudo-node. */
+/**
+ * The content of a node in the layout graph: a state, an initial-state marker, or a pseudo-state
+ * labelled `any` that represents any child state.
+ */
 export type NodeContent =
   | { readonly kind: 'state'; readonly state: ChartState; readonly lines: readonly TextLine[] }
   | { readonly kind: 'initial'; readonly of: string }
@@ -64,8 +67,8 @@ export const LAYOUT_OPTIONS = {
   'elk.json.edgeCoords': 'ROOT',
   'elk.edgeRouting': 'ORTHOGONAL',
   'elk.edgeLabels.inline': 'true',
-  // Break cycles by depth-first search from the initial states, so that the layout reverses only
-  // the edges that lead back towards them.
+  // Break cycles in the graph by depth-first search from the initial states. Only the edges that
+  // lead back towards an initial state are then drawn against the layout direction.
   'elk.layered.cycleBreaking.strategy': 'DEPTH_FIRST',
   'elk.layered.nodePlacement.strategy': 'NETWORK_SIMPLEX',
   'elk.spacing.nodeNode': '22',

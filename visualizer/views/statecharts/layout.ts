@@ -78,7 +78,10 @@ const computeLayout = async (chart: Chart, showsDetails: boolean): Promise<Layou
   };
 };
 
-/** Returns the relative scale at which a layout fits into a typical pane. */
+/**
+ * Returns the scale factor at which a layout fits into a typical pane. The value is used only to
+ * compare layouts.
+ */
 const computeFitScale = ({ width = 1, height = 1 }: ElkNode): number =>
   Math.min(PANE_ASPECT_RATIO / width, 1 / height);
 

@@ -20,8 +20,8 @@ export const buildRoundedPath = (points: readonly Point[]): string => {
 };
 
 /**
- * Returns the point that lies one corner radius from `bend` in the direction of `other`, limited to
- * half the distance between them.
+ * Returns the point on the line from `bend` to `other` at which a rounded corner ends. Its distance
+ * from `bend` is the corner radius, but at most half the length of the line.
  */
 const stepTowards = (bend: Point, other: Point): Point => {
   const length = Math.hypot(other.x - bend.x, other.y - bend.y);

@@ -116,7 +116,8 @@ const LayoutLoader = ({ chart, showsDetails, children }: LayoutLoaderProps) => {
       isCurrent = false;
     };
   }, [chart, showsDetails]);
-  // When details are toggled, the old layout remains visible until the new one is ready.
+  // When the user shows or hides guards and actions, the old layout remains visible until the new
+  // one is ready.
   if (!result || result.chart !== chart) return <p class="empty">Computing layout …</p>;
   if (result.error !== undefined)
     return <p class="empty bad">Cannot lay out the chart: {result.error}</p>;

@@ -224,8 +224,9 @@ const BandwidthLabels = ({ scene, x, y, wayIndex, frame }: BandProps & { frame: 
 };
 
 /**
- * Returns the label lines of an intersection: its distance along the corridor and its offset. If
- * the intersection is not following the plan, its control mode replaces the offset.
+ * Returns the lines of an intersection's label: its distance along the corridor and its signal
+ * offset. If the intersection is not following the plan, the label shows its control mode instead
+ * of the offset.
  */
 const describeIntersection = (district: DistrictView, id: string, distanceM: number): string[] => {
   const node = [...district.nodes.values()].find(({ intersection }) => intersection === id);

@@ -34,7 +34,10 @@ export const GroupStrips = ({ intersection, scene, changes, size }: Props) => {
   return (
     <section class="group-strips" aria-label={`Signal timing of ${id}`}>
       <h2>
-        {id} <span class="faint">signal timing by signal group, planned above actual</span>
+        {id}{' '}
+        <span class="faint">
+          signal timing by signal group (upper bar: planned, lower bar: actual)
+        </span>
       </h2>
       <svg width={frame.width} height={height} role="img" aria-label={`Signal groups of ${id}`}>
         <Hatching />

@@ -9,8 +9,8 @@ import type { LampChange, TimeRange } from '../../../simulation/traffic/lamp-str
 import type { History } from '../../model/history.ts';
 
 /**
- * A difference between wall-clock and monotonic time up to this limit is attributed to a wall-clock
- * correction.
+ * If the wall clock and the monotonic clock disagree about the time of a lamp change by at most
+ * this much, the wall clock is assumed to have been corrected.
  */
 const MAX_CLOCK_CORRECTION_MS = 1_000;
 
@@ -34,8 +34,8 @@ export class LampRecording {
     const extendsPrevious = span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
     const canResume = history === this.#history && extendsPrevious;
     if (!canResume) this.#reset(history, span);
-    // Re-read the lines at the last timestamp, because out-of-order lines are assigned that
-    // timestamp.
+    // Read the journal lines at the last timestamp again, because lines that arrived out of order
+    // since the previous call were given that timestamp.
     this.#add(history, { fromMs: canResume ? toMs - 1 : span.fromMs, toMs: span.toMs });
     for (const changes of this.#changes.values()) {
       const first = changes.findLastIndex(({ atMs }) => atMs <= span.fromMs);
@@ -64,8 +64,8 @@ export class LampRecording {
   }
 
   /**
-   * Returns the time of a lamp change, based on the monotonic clock where possible. An amber then
-   * keeps its true duration even if the wall clock was corrected while it was lit.
+   * Returns the time of a lamp change, based on the monotonic clock where possible. An amber
+   * interval then keeps its true duration even if the wall clock was corrected during it.
    */
   #computeChangeTime({ intersection, t, nowMs }: LampLine, last: LampChange | undefined): number {
     const previousMonotonicMs = this.#monotonicMs.get(intersection);

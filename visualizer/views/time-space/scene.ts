@@ -29,16 +29,19 @@ import {
 
 /** Cycle length to assume if there is no plan. */
 const DEFAULT_CYCLE_S = 60;
-/** Margin after the displayed time if there is no plan, as a fraction of the cycle. */
+/**
+ * If no signal plan is known, the diagram extends past the displayed time by this fraction of a
+ * cycle.
+ */
 const MARGIN_RATIO = 0.05;
 
 /**
- * If the journal ends more than this long before the displayed time, its latest lines have not
- * arrived yet and the lamp states in the gap are unknown.
+ * Maximum gap between the last journal line and the displayed time. A longer gap means that lines
+ * are still in transit, so the lamp states in the gap are unknown.
  */
 const MAX_JOURNAL_GAP_MS = 2000;
 
-/** The active plan and its timing, converted to the journal's clock. */
+/** The active signal plan, with its cycle timing converted to journal timestamps. */
 export interface Schedule extends Timetable {
   readonly sinceMs: number;
 }
@@ -50,7 +53,7 @@ export interface StopScene {
 }
 
 export interface BandScene extends TimeRange {
-  /** True if the band both starts and ends within the displayed time range. */
+  /** True if the green band both starts and ends within the displayed time range. */
   readonly isWhole: boolean;
   /**
    * True if a vehicle at the trailing edge of the green band has passed the last stop line, so the
@@ -62,12 +65,14 @@ export interface BandScene extends TimeRange {
 export interface WayScene {
   readonly way: CorridorDirection;
   readonly stops: readonly StopScene[];
-  /** Number of stop lines that the bands pass through. */
+  /** Number of consecutive stop lines that the green bands pass through. */
   readonly reach: number;
   readonly bands: readonly BandScene[];
-  /** The planned band, or undefined if no plan is known. */
+  /** The green band that the signal plan provides, or undefined if no plan is known. */
   readonly planned: PlannedBand | undefined;
-  /** Bandwidth of the most recent complete band through all stop lines. */
+  /**
+   * Measured width of the most recent complete green band through all stop lines, in milliseconds.
+   */
   readonly measuredMs: number | undefined;
 }
 
@@ -85,7 +90,10 @@ export interface TimeSpaceScene {
   readonly ways: readonly WayScene[];
 }
 
-/** Returns the active plan with its timing, or undefined if the plan or cluster time is unknown. */
+/**
+ * Returns the active signal plan with its cycle timing. Returns undefined if the plan or the
+ * cluster time (the leader's clock) is unknown.
+ */
 export const findSchedule = (district: DistrictView): Schedule | undefined => {
   const { plan } = district;
   const nodes = [leaderOf(district), ...district.nodes.values()];
@@ -106,7 +114,10 @@ export const computeDisplaySpan = (
   return { fromMs: nowMs - cycles * cycleMs, toMs: nowMs + cycleMs * (plan ? 1 : MARGIN_RATIO) };
 };
 
-/** Returns the earliest time for which lamp data is needed to compute the first bands. */
+/**
+ * Returns the earliest time for which lamp states are needed to compute the green bands at the
+ * start of the displayed range.
+ */
 export const computeRecordingStartMs = ({ fromMs }: TimeRange, { ways }: Corridor): number =>
   fromMs - Math.max(0, ...ways.map(({ stops }) => stops.at(-1)?.travelMs ?? 0));
 
@@ -166,7 +177,8 @@ const buildWayScene = (
   const scenes = bands.map((band) => ({
     ...band,
     isWhole: band.fromMs > dataSpan.fromMs && band.toMs + lastMs < dataSpan.toMs,
-    // A band that ends where the journal ends may continue in lines that have not arrived yet.
+    // A green band that reaches the end of the journal may be incomplete, because later journal
+    // lines have not arrived yet.
     isPast: band.toMs + lastMs < observedUntilMs,
   }));
   const last = scenes.findLast(({ isWhole, isPast }) => isWhole && isPast);

@@ -17,8 +17,8 @@ interface Props {
   /** Converts a time to an x coordinate in pixels. */
   readonly x: (ms: number) => number;
   /**
-   * The y coordinate of the boundary between the actual and planned bars. If `isUp` is true, the
-   * planned bar is above the boundary.
+   * The y coordinate of the edge between the bar for the actual lamp state and the bar for the
+   * planned green. If `isUp` is true, the planned green is drawn above this edge.
    */
   readonly y: number;
   readonly isUp: boolean;

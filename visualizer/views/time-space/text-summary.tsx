@@ -35,7 +35,10 @@ export const BandSummary = ({ scene }: { scene: TimeSpaceScene }) => (
   </ul>
 );
 
-/** Returns the planned bandwidth through all stop lines, or 0 if there is no such band. */
+/**
+ * Returns the width of the planned green band through all stop lines, or 0 if the plan has no such
+ * band.
+ */
 const fullBandwidthMs = ({ planned, way }: WayScene): number =>
   planned?.stops === way.stops.length ? planned.widthMs : 0;
 

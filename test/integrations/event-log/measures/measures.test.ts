@@ -58,8 +58,8 @@ describe('arrival_on_green', () => {
       8:00:20 8 2
       8:00:21 82 1
       8:00:24 10 2`;
-    // The actuation before the first green is not an arrival on green, but the actuation at the
-    // exact start of green is.
+    // A detector actuation before the first green does not count as an arrival on green. An
+    // actuation exactly at the start of green does.
     expect(rowsOf(arrivalOnGreen, log, detectors)).toEqual([
       { TimeStamp, Phase: 2, Total_Actuations: 4, Percent_AOG: 0.5 },
     ]);
@@ -105,7 +105,7 @@ describe('split_failures', () => {
       8:00:23.5 82 2
       8:00:27.5 81 2
       8:01:00 1 4`;
-    // The detectors are occupied for 8 of 10 s of green, and 4 of the first 5 s of red.
+    // The detectors are occupied for 8 s of the 10 s green, and for 4 s of the first 5 s of red.
     expect(rowsOf(splitFailures, log, detectors)).toEqual([
       { ...row, Green_Occupancy: 0.8, Red_Occupancy: 0.8, Split_Failure: 1 },
     ]);
@@ -149,7 +149,7 @@ describe('phase_wait', () => {
       8:00:30 1 4
       8:01:00 43 4
       8:02:40 1 4`;
-    // The waits are 20 s and 100 s, and the cycle length is 60 s.
+    // The phase waits 20 s for its first green and 100 s for its second. The cycle length is 60 s.
     const row = { TimeStamp, Phase: 4, AvgPhaseWait: 60 };
     expect(rowsOf(phaseWait, log)).toEqual([{ ...row, TotalSkips: 1 }]);
     // In free operation, the measure assumes a cycle length of 140 s.
@@ -170,7 +170,8 @@ describe('phase_wait', () => {
       8:03:10 1 3, 1 4`;
     const phases = rowsOf(phaseWait, log).map(({ Phase }) => Phase);
     expect(phases).toEqual([1, 4]);
-    // If a preemption has no end event, no phase waits are excluded from the measure.
+    // A preemption without an end event is ignored, so the measure includes the waiting times of
+    // all phases.
     expect(rowsOf(phaseWait, log.replace('104 1', '105 1'))).toHaveLength(4);
   });
 });
@@ -184,7 +185,8 @@ test('ped_delay is the mean time from the first button press to the walk signal'
     8:00:37 22 4
     8:00:40 90 4
     8:01:30 21 4`;
-  // The delays are 30 and 50 s. A button press during the walk signal is not counted.
+  // The two pedestrian delays are 30 s and 50 s. A button press during the walk signal is not
+  // counted.
   expect(rowsOf(pedDelay, log)).toEqual([{ TimeStamp, Phase: 4, AvgPedDelay: 40, Samples: 2 }]);
 });
 
@@ -196,8 +198,8 @@ test('full_ped counts walk services, actuations and unique actuations, and estim
     8:14:00 90 4
     8:20:00 67 4, 90 4
     8:30:00 1 2`;
-  // An actuation does not count as unique if it is the first in the log or follows the previous one
-  // within 15 s. The hourly totals of unique actuations are 3, 1 and 0. The estimate adds 1.1063
+  // A button press is not counted if it is the first in the log or follows the previous press
+  // within 15 s. This leaves 3, 1 and 0 presses in the three hours. The volume estimate adds 1.1063
   // pedestrians per hour who cross without pressing the button.
   const [quarter, hour] = [1.1063 / 4, 0.7167 * 3 + 0.0599 * 9];
   const rows = rowsOf(fullPed, log);

@@ -1,4 +1,7 @@
-/** The `timeline` measure builds intervals from pairs of start and end event codes. */
+/**
+ * Tests the performance measure named `timeline`, which builds intervals from pairs of start and
+ * end events in a controller's event log.
+ */
 import { expect, test } from 'vitest';
 import { timeline } from '../../../../integrations/event-log/measures/timeline.ts';
 import { rowsOf } from './hand-written-log.ts';

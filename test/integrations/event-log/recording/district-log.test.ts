@@ -46,7 +46,9 @@ let district: District;
 let events: LogEvent[];
 const changes: Change[] = [];
 const arrivals: Arrival[] = [];
-/** The signal group of each lane that has exactly one group. */
+/**
+ * Maps each lane to its signal group. Lanes that do not have exactly one signal group are omitted.
+ */
 const groupByLane = new Map<string, string>();
 
 const run = async () => {

@@ -1,4 +1,4 @@
-/** Lamp state changes are converted to log events. */
+/** Tests how lamp state changes are converted to controller event log entries. */
 import { expect, test } from 'vitest';
 import { createLampEvents } from '../../../../integrations/event-log/recording/lamp-events.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';

@@ -37,7 +37,7 @@ test('a stored summary with a timestamp in the future is dated at the current ti
   const ahead = summary('north', { atMs: NOW_MS + 365 * 24 * 60 * MINUTE });
   state.apply(createDelivery('summary', ahead, { from: 'north' }));
   expect(state.districts[0]?.seenMs).toBe(NOW_MS);
-  // A later live summary is still accepted.
+  // The stored summary with a future timestamp must not block newer summaries from the district.
   state.apply(createDelivery('summary', summary('north', { term: 9 })));
   expect(state.districts[0]?.summary?.term).toBe(9);
 });
@@ -125,8 +125,8 @@ test('a gap in an event log is reported once, with its start and end', () => {
   expect(state.apply(logChunk(2000, 3000))).toBeUndefined();
   const missing = { kind: 'logMissing', sinceMs: 3000, atMs: 5000 };
   expect(state.apply(logChunk(5000, 6000))).toMatchObject({ news: { happenings: [missing] } });
-  // The gap in the events is reported only once: neither a duplicate chunk nor the next chunk
-  // reports it again.
+  // The control centre reports the missing events only once. Neither a duplicate batch of events
+  // nor the next batch triggers another report.
   expect(state.apply(logChunk(5000, 6000))).toBeUndefined();
   expect(state.apply(logChunk(6000, 7000))).toBeUndefined();
 });

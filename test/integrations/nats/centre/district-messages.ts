@@ -38,7 +38,7 @@ export const event = (district: string, id: string, atMs = NOW_MS): CityEvent =>
   text: 'a command was committed',
 });
 
-/** Builds a map with intersections at the given points, linked in sequence. */
+/** Builds a district map with intersections at the given points, each linked to the next. */
 export const map = (district: string, points: readonly [number, number][]): DistrictMap => ({
   ...header(district),
   intersections: points.map(([x, y], k) => ({ id: `x${k + 1}`, x, y })),
@@ -51,7 +51,10 @@ interface DeliveryOptions {
    * the message.
    */
   readonly on?: string;
-  /** The district whose stream stored the message. If omitted, the message is delivered live. */
+  /**
+   * The district whose JetStream stream stored the message. If omitted, the message is delivered
+   * directly, without being stored.
+   */
   readonly from?: string;
   readonly nowMs?: number;
 }

@@ -70,7 +70,8 @@ test('districts of any size do not overlap when laid out in rows', () => {
   const sizes = fc.array(fc.tuple(metres, metres), { minLength: 2, maxLength: 40 });
   fc.assert(
     fc.property(sizes, (all) => {
-      // All districts overlap at the origin, so none can keep its original position on the map.
+      // The coordinates of all districts overlap at the origin, so the layout must move every
+      // district.
       const maps = all.map(([width, height], k) =>
         map(`d${k}`, [
           [-10, -10],

@@ -97,7 +97,8 @@ test('vehicles are counted as they leave the lane, over complete intervals', () 
   const { startMs, byDetector } = counts.count(61_000, 60_000);
   expect(startMs).toBe(0);
   expect(byDetector.get(1)).toEqual({ vehicles: 0, occupancy: 0 });
-  // Each vehicle occupies the stop line detector for two steps, at 8 m and 4 m from the line.
+  // Each vehicle occupies the stop line detector for two consecutive readings, at 8 m and 4 m from
+  // the line.
   expect(byDetector.get(2)).toMatchObject({ vehicles: 6, speedKmh: 36, occupancy: 20 });
 });
 

@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const contents = (file: string) =>
   ['.rou.xml', '.net.xml'].map((ending) =>
-    // netgenerate writes the time and its options into a comment.
+    // Ignore the XML comment in which netgenerate records the current time and its options.
     readFileSync(file.replace('.sumocfg', ending), 'utf8').replace(/<!--[\s\S]*?-->/g, ''),
   );
 

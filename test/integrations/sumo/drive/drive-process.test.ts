@@ -1,7 +1,7 @@
 /**
- * Runs `greenwave drive` with real SUMO on a generated network, with and without injected faults,
- * and on a shared scenario if one is available. Safety is checked on the lamp states that were
- * actually shown.
+ * Runs `greenwave drive` with real SUMO on a generated network, with and without injected faults.
+ * Also runs a scenario from outside the repository, if one is available. Safety is checked on the
+ * lamp states that were actually shown.
  */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -69,7 +69,7 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
     const outcome = await runScenario(config, { control: 'adaptive' });
     expect(outcome).toMatchObject({ unsafe: 0, findings: [], vehicles: own.vehicles });
     expect(outcome.meanDelayS).toBeLessThan(own.meanDelayS * 0.8);
-    // Reducing vehicle delay lowers emissions, but cannot eliminate them.
+    // Adaptive control reduces delay, so CO₂ emissions must fall, but by less than half.
     expect(outcome.co2Kg).toBeLessThan(own.co2Kg);
     expect(outcome.co2Kg).toBeGreaterThan(own.co2Kg / 2);
     expect(outcome.arrivalsOnGreenPercent).toBeGreaterThan(50);
@@ -100,7 +100,7 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
 
   test('runs one planning step per traffic light per second, and reports the planner’s share of the run time', async () => {
     const { planning, wallS, sumoS } = await runScenario(config, { control: 'adaptive', endS: 60 });
-    // The readings from the last second are not delivered to any node.
+    // The sensor readings from the last second of the run are not delivered to any node.
     expect(planning.steps).toBe(4 * 59);
     expect(planning.medianMs).toBeGreaterThan(0);
     expect(planning.maxMs).toBeGreaterThanOrEqual(planning.p99Ms);

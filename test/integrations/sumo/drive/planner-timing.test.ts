@@ -5,8 +5,8 @@ import { PlannerTimer } from '../../../../integrations/sumo/drive/planner-timing
 import { concerns } from '../../../../machines/node.ts';
 
 /**
- * Times planning steps of the given durations, each followed by an event that is not a planning
- * step.
+ * Feeds the timer with planner runs of the given durations. Each run is followed by an unrelated
+ * event.
  */
 const timeSteps = (tookMs: readonly number[]) => {
   let now = 5;

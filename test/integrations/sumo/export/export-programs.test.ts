@@ -98,7 +98,8 @@ describe('Synchro timing', () => {
     const { programs } = await synchroExport();
     expect(findAllConflicts(streets, programs)).toEqual([]);
     const [, second] = programs;
-    // All movements from the west share a circular green, on which the left turn yields.
+    // All movements from the west share one circular green signal (no arrow), so the left turn is
+    // permissive.
     expect(shownBy(second as SumoProgram, 11)).toEqual(['G 0–55', 'y 55–58.5']);
     expect(shownBy(second as SumoProgram, 13)).toEqual(['g 0–55', 'y 55–58.5']);
   });

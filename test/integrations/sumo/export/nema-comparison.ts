@@ -7,7 +7,10 @@ type Row = ReadonlyMap<string, string>;
 const valueIn = (text: string, name: string): string =>
   new RegExp(`[ "]${name}"?(?: value)?="([^"]*)"`).exec(text)?.[1] ?? '';
 
-/** Returns a node's rows in the `Phases` or `Timeplans` table, by record name. */
+/**
+ * Returns the rows for one intersection in the UTDF table `Phases` or `Timeplans`, keyed by record
+ * name.
+ */
 const rowsOf = (utdf: string, table: string, id: string): ReadonlyMap<string, Row> => {
   const [, part = ''] = utdf.split(`[${table}]`);
   const [body = ''] = part.split('\n[');

@@ -20,7 +20,10 @@ const folder = mkdtempSync(join(tmpdir(), 'greenwave-nema-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
-/** Exports the programs of a UTDF file for a network, and returns them with the warnings. */
+/**
+ * Converts the timing plans of a Synchro UTDF file to signal programs for a SUMO network. Returns
+ * the programs and any warnings.
+ */
 const exportNema = async (utdf: string, network: string) => {
   const checked = checkDistrict(importUtdf(readFileSync(utdf, 'utf8'), { name: 'x' }).district);
   if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));

@@ -64,8 +64,8 @@ describe('importing a network', () => {
       ['S-r', 'W-s'],
       ['S-l', 'W-s'],
     ]);
-    // According to the right-of-way matrix, the left turn `S-l` yields to three more signal groups,
-    // but it is not permissive in any stage of the network.
+    // The junction's right-of-way matrix says that the left turn `S-l` yields to three more signal
+    // groups, but no stage of the network gives that turn a permissive green.
     expect(west.yields).toEqual([
       ['E-l', 'W-r'],
       ['E-l', 'W-s'],

@@ -20,7 +20,7 @@ import { findSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 
 const RUN_S = 300;
-/** Time by which every intersection has synchronised with its program. */
+/** Time by which every intersection has synchronised with the cycle of its signal program. */
 const IN_STEP_S = 60;
 
 /** The state of each traffic light in each second. */
@@ -61,7 +61,7 @@ export interface StateComparison {
    */
   readonly differing: Readonly<Record<string, number>>;
   readonly unsafe: number;
-  /** The locations of all import warnings. */
+  /** The location in the network that each import warning refers to. */
   readonly warned: readonly string[];
 }
 

@@ -60,7 +60,8 @@ test('a recorded response with mutated bytes is either parsed or rejected', () =
 });
 
 test('a recorded response that is truncated or has trailing bytes is rejected', () => {
-  // The response that follows a rejected subscription is optional, so truncating it can be valid.
+  // After rejecting a subscription, SUMO may send an optional extra response. Truncated input that
+  // lacks this response can therefore still be valid.
   const whole = anyRecorded.filter(({ commands }) => commands !== recorded.refusedWatch.commands);
   check(
     fc.property(whole, fc.nat(), fc.uint8Array({ maxLength: 8 }), (one, cut, more) => {
