@@ -16,7 +16,7 @@ export const formatLogCommand = (command: Command): string => {
     case 'plan.adopt':
       return `plan ${command.plan.id}, cycle ${command.plan.cycleS} s`;
     case 'timescale.open':
-      return `opens the timescale of term ${command.term}`;
+      return `sets the leader’s clock as the time reference for term ${command.term}`;
     case 'right.enter':
       return `${command.node} registers at its shared intersection`;
     case 'right.grant':

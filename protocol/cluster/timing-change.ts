@@ -99,7 +99,7 @@ export const listTimingChanges = (from: Timing, to: Timing): string[] =>
 /** Describes when the new value of a key takes effect. */
 export const describeEffectiveTime = (key: keyof Timing): string => {
   if ((RIGHT_OF_WAY_KEYS as readonly string[]).includes(key)) {
-    return 'takes effect with the timescale of the next leader';
+    return 'takes effect when the next leader starts its term';
   }
   return key === 'leaseMs'
     ? 'takes effect with the next lease round; a new leader waits for the longest lease ever configured'

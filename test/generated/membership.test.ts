@@ -362,8 +362,8 @@ given('a node that was superseded too often', `
 given('a node; contract.changed, timing 3000 5000 320 8 300 40 500 1200 150 5000', `
   in offline
   membership.contract → stays
-    says membership.refused {peer: a, reason: "a different cluster configuration: timing.retryMs:
-      500 here, 600 there", code: contractMismatch}
+    says membership.refused {peer: a, reason: a different cluster configuration: timing.retryMs: 600
+      instead of 500, code: contractMismatch}
     says wire.send of 588 characters, digest 45fff81dbedfa989
     refused.a = 1
 `);

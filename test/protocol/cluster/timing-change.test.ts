@@ -67,6 +67,6 @@ describe('a configuration change', () => {
     expect(describeEffectiveTime('beatMs')).toMatch(/next starts the timer/);
     expect(describeEffectiveTime('leaseMs')).toMatch(/longest lease ever configured/);
     for (const key of RIGHT_OF_WAY_KEYS)
-      expect(describeEffectiveTime(key)).toMatch(/timescale of the next leader/);
+      expect(describeEffectiveTime(key)).toMatch(/when the next leader starts its term/);
   });
 });
