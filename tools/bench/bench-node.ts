@@ -49,7 +49,8 @@ export type BenchReport =
       readonly planned: number;
     }
   | { readonly kind: 'loaded'; readonly seconds: number; readonly latenciesMs: number[] }
-  | { readonly kind: 'bytes'; readonly id: string; readonly bytesSent: number }
+  /** The number of bytes sent. The field keeps the name that baseline revisions use. */
+  | { readonly kind: 'bytes'; readonly id: string; readonly said: number }
   /**
    * The CPU time used and the number of events dispatched on the event bus since the process
    * started.
@@ -183,7 +184,7 @@ const runLoad = (plan: Plan, count: number, inFlight: number) => {
 
 process.on('message', (request: BenchRequest) => {
   if (request.kind === 'load') runLoad(request.plan, request.count, request.inFlight);
-  else if (request.kind === 'bytes') sendReport({ kind: 'bytes', id, bytesSent });
+  else if (request.kind === 'bytes') sendReport({ kind: 'bytes', id, said: bytesSent });
   else {
     const { user, system } = process.cpuUsage();
     sendReport({ kind: 'cost', id, cpuMicros: user + system, events });

@@ -180,7 +180,7 @@ export class Cluster implements MeasuredCluster, IdleCluster {
     for (const id of this.ids) {
       const report = this.waitForReport('bytes', (bytes) => bytes.id === id);
       this.send(id, { kind: 'bytes' });
-      sent.set(id, (await report).bytesSent);
+      sent.set(id, (await report).said);
     }
     return sent;
   }
