@@ -71,4 +71,4 @@ export type WorkerResponse =
       readonly atMs: number;
       readonly problem?: string;
     }
-  | { readonly kind: 'looked'; readonly ticket: number; readonly context: unknown };
+  | { readonly kind: 'queryResult'; readonly ticket: number; readonly context: unknown };

@@ -148,7 +148,7 @@ export class SimulationSource implements Source {
         reason: `The simulation stopped after an invariant violation: ${message.violation}`,
       });
       this.close();
-    } else if (message.kind === 'looked') {
+    } else if (message.kind === 'queryResult') {
       this.#pendingQueries.get(message.ticket)?.(message.context);
       this.#pendingQueries.delete(message.ticket);
     } else {

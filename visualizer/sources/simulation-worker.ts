@@ -53,19 +53,19 @@ const handleMessage = async (message: WorkerRequest): Promise<void> => {
   }
   if (message.kind === 'look') {
     const { ticket, node, machine } = message;
-    send({ kind: 'looked', ticket, context: run.contextOf(node, machine) });
+    send({ kind: 'queryResult', ticket, context: run.contextOf(node, machine) });
     return;
   }
   if (message.kind === 'forecast') {
-    send({ kind: 'looked', ticket: message.ticket, context: run.forecastOf(message.node) });
+    send({ kind: 'queryResult', ticket: message.ticket, context: run.forecastOf(message.node) });
     return;
   }
   if (message.kind === 'read') {
-    send({ kind: 'looked', ticket: message.ticket, context: run.contentsOf(message.key) });
+    send({ kind: 'queryResult', ticket: message.ticket, context: run.contentsOf(message.key) });
     return;
   }
   if (message.kind === 'readAll') {
-    send({ kind: 'looked', ticket: message.ticket, context: run.allContents() });
+    send({ kind: 'queryResult', ticket: message.ticket, context: run.allContents() });
     return;
   }
   const { ticket, action } = message;

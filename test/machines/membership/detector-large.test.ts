@@ -67,10 +67,10 @@ const leaderBeat = (from: string) =>
     commit: 0,
   } as const);
 
-/** Advances the clock while the leader and the nodes in `living` send heartbeats on schedule. */
+/** Advances the clock while the leader and the nodes in `alive` send heartbeats on schedule. */
 const runWithHeartbeats = (
   runner: Detector,
-  living: readonly string[],
+  alive: readonly string[],
   ms: number,
   leader = nonNeighbour,
 ) => {
@@ -79,7 +79,7 @@ const runWithHeartbeats = (
     runner.pass(beatMs);
     if (leader !== '') runner.send(leaderBeat(leader));
     const peer = watched[turn % watched.length] as string;
-    if (living.includes(peer)) runner.send(receivedFrom(peer, pulse));
+    if (alive.includes(peer)) runner.send(receivedFrom(peer, pulse));
   }
   return runner.emitted.slice(first).map(({ event }) => event);
 };

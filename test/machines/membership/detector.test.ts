@@ -38,15 +38,15 @@ const startMonitoring = (peers: readonly string[], beats = 10, lateMs = () => 0)
 type Detector = ReturnType<typeof startMonitoring>;
 
 /**
- * Advances the clock while only the peers in `living` send heartbeats. Returns the emitted events,
+ * Advances the clock while only the peers in `alive` send heartbeats. Returns the emitted events,
  * each with its time since the start of the call.
  */
-const runWithHeartbeats = (runner: Detector, living: readonly string[], ms: number) => {
+const runWithHeartbeats = (runner: Detector, alive: readonly string[], ms: number) => {
   const from = runner.nowMs;
   const first = runner.emitted.length;
   for (let at = beatMs; at <= ms; at += beatMs) {
     runner.pass(beatMs);
-    for (const peer of living) runner.send(receivedFrom(peer, beat(peer)));
+    for (const peer of alive) runner.send(receivedFrom(peer, beat(peer)));
   }
   runner.pass(from + ms - runner.nowMs);
   return runner.emitted.slice(first).map(({ atMs, event }) => ({ ms: atMs - from, event }));

@@ -36,11 +36,11 @@ test('forty nodes agree on the membership within seconds of crashes, a partition
   city.kill('n17', { silent: true });
   city.kill('n30');
   await city.run(14_000);
-  const living = city.ids.filter((id) => !dead.includes(id));
-  expect(viewsOf(city, living)).toEqual([living.sort().join(' ')]);
+  const alive = city.ids.filter((id) => !dead.includes(id));
+  expect(viewsOf(city, alive)).toEqual([alive.sort().join(' ')]);
 
-  const there = living.slice(0, 15);
-  const here = living.filter((id) => !there.includes(id));
+  const there = alive.slice(0, 15);
+  const here = alive.filter((id) => !there.includes(id));
   city.partition([here, there]);
   await city.run(28_000);
   expect(viewsOf(city, here)).toEqual([here.join(' ')]);
