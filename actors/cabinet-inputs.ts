@@ -1,9 +1,8 @@
 /**
  * Applies operator overrides to the cabinet's inputs. The machines receive a forced input like any
  * other input, so they need no special handling for overrides, and all input rules still apply.
- *
- * When an override ends, the input reverts to the cabinet's current value. A push button that is
- * forced on is pressed again after each green.
+ * When an override ends, the input reverts to the cabinet's current value. While a pedestrian push
+ * button is forced to active, a new call is placed after each green.
  */
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Fact, Only } from '../protocol/cluster/event.ts';
@@ -51,8 +50,8 @@ export class CabinetInputs {
   }
 
   /**
-   * Emits an event for each input that an operator override forces on. Called after a reconnect,
-   * when the cabinet also reports its active inputs again.
+   * Emits an event for each cabinet input that an operator override has forced to active. Called
+   * after a reconnect, when the cabinet also reports its own active inputs again.
    */
   resendForced(): void {
     for (const [name, on] of this.#forced) if (on) this.#emit(name, true);

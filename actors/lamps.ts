@@ -1,12 +1,10 @@
 /**
  * Connects a node to the lamp driver of its intersection. The driver is a separate process, and the
  * caller provides the connection.
- *
- * The machines receive `lamps.ready` only after `membership.settled`, which confirms that no other
- * node uses the same id. Until then the node sends no commands. Otherwise a duplicate of a running
+ * The machines are notified that the driver is ready only after the node has confirmed that no
+ * other node uses its id. Until then the node sends no commands. Otherwise a duplicate of a running
  * node, with a newer incarnation, would take over the lamps before detecting that it is a
- * duplicate. This delays every start by half a second.
- *
+ * duplicate. This check delays every start by half a second.
  * Rejected alternative: running the driver inside the node's process by default, because the driver
  * would exit with the node. Test benches, and controllers with their own safety monitor, may still
  * provide an in-process driver.
@@ -23,7 +21,8 @@ import { CabinetInputs } from './cabinet-inputs.ts';
  */
 export interface LampHandlers {
   /**
-   * Reports that the driver is connected. Call it again whenever the clock error bound changes.
+   * Reports that the driver is connected. Call this handler again whenever the error bound of the
+   * clock offset changes.
    *
    * @param clockSync `boundMs` is the maximum error of the node's estimate of the driver's clock.
    */
@@ -37,8 +36,8 @@ export interface LampHandlers {
    */
   lost(reason: string, code?: 'descriptionMismatch'): void;
   /**
-   * Reports the lamp state of all signal groups. Call it once when the driver is ready, and then on
-   * every change. The node does not start a sequence before the first call.
+   * Reports the lamp states of all signal groups. Call this handler once when the driver is ready,
+   * and then on every change. The node sends no lamp sequence before the first call.
    */
   shown(lamps: Lamps): void;
   /**
@@ -70,9 +69,9 @@ export interface LampHandlers {
 /** A node's connection to its lamp driver, as returned by {@link OpenLamps}. */
 export interface LampPort {
   /**
-   * Sends a lamp sequence to the driver. All timestamps refer to the node's clock. If the node's
-   * estimate of the driver's clock may be wrong by more than `sequence.boundMs`, this method sends
-   * nothing and reports the actual error bound through the `ready` handler.
+   * Sends a lamp sequence to the driver. All timestamps refer to the node's clock. If the error
+   * bound of the estimated clock offset exceeds `sequence.boundMs`, this method sends nothing and
+   * reports the current error bound through the `ready` handler.
    */
   show(sequence: Omit<ShowLampsRequest, 'type'>): void;
   /**
@@ -125,8 +124,8 @@ export const lampsActor = (
       digest: digestOf(intersection),
     };
     /**
-     * True once the node has confirmed that no other node uses its id. If a node with a duplicate
-     * id sent lamp commands before this check, its newer incarnation would make the driver reject
+     * True once the node has confirmed that no other node uses its id. Lamp commands must wait for
+     * this check. Otherwise the driver would see the duplicate node's newer incarnation and reject
      * the original node.
      */
     let isSettled = false;
@@ -163,9 +162,9 @@ export const lampsActor = (
           emitReady();
         }
         if (event.type === 'orders.changed') inputs.setOverrides(event.orders);
-        // Do nothing until the duplicate id check has passed (`membership.settled`): this node has
-        // sent no commands yet, and a duplicate must not release the lamps that the original node
-        // controls.
+        // Do nothing until the node has confirmed that no other node uses its id. Until then it has
+        // sent no lamp commands, and a duplicate node must not end the original node's control of
+        // the lamps.
         if (event.type === 'lamps.leave' && isSettled) port.leave();
         if (event.type !== 'lamps.show') return;
         const { flash, ticket, boundMs } = event;

@@ -68,8 +68,9 @@ export const reportFailures = (wiring: NodeWiring, options: ResolvedNodeOptions)
 };
 
 /**
- * Requests a restart from the caller. Invokes the `yielded` callback if the node is joining another
- * cluster, or the `outlived` callback if a newer incarnation has superseded it.
+ * Asks the caller to restart the node, through one of two callbacks. One is used when the node
+ * merges into another cluster (`yielded`), and the other when a newer incarnation has superseded it
+ * (`outlived`).
  */
 export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
   // The restart callbacks stop the node, so defer them until the bus has delivered the current

@@ -117,8 +117,8 @@ export interface NodeOptions {
 export type BusListener = (event: Emitted & { at: number }, by?: string) => void;
 
 /**
- * Selects the data that {@link GreenwaveNode.survey} requests in addition to each node's signal
- * status.
+ * Options for the status query {@link GreenwaveNode.survey}. They select which data is requested in
+ * addition to each node's signal status.
  */
 export interface SurveyOptions {
   /** Requests active alarms and operator overrides, which arrive as `node.alarms` events. */
@@ -170,12 +170,12 @@ export interface GreenwaveNode {
   read(): Promise<Reading>;
   /**
    * Requests the signal status of all nodes and subscribes to status changes. The responses arrive
-   * as `phases.tell` events; see `watch`. The request can be lost, so repeat it periodically.
+   * as signal status events (`phases.tell`), which can be received with the `watch` method. The
+   * request can be lost, so repeat it periodically.
    *
    * @param forMs The duration of the subscription.
    * @param options Additional data to request.
-   * @example
-   * node.survey(60_000, { forecasts: true });
+   * @example node.survey(60_000, { forecasts: true });
    */
   survey(forMs: number, options?: SurveyOptions): void;
   /** @deprecated Use `survey(forMs, { alarms, forecasts })`. */
@@ -206,16 +206,17 @@ export interface GreenwaveNode {
    */
   acknowledge(about: string, by: string): void;
   /**
-   * Multicasts a forecast of the vehicles that are approaching from another district to all nodes.
+   * Multicasts a traffic forecast to all nodes. The forecast describes vehicles that are
+   * approaching from another district.
    */
   tell(forecast: Forecast): void;
   /**
-   * The node's active alarms. The `standing` method lists them. The `raise` and `end` methods let
-   * the caller raise and clear alarms for faults that the node cannot detect, such as a failed
-   * disk.
+   * The node's active alarms. This object has methods to list them (`standing`), raise one
+   * (`raise`) and clear one (`end`). The caller can use them to report faults that the node cannot
+   * detect, such as a failed disk.
    */
   readonly alarms: Pick<AlarmTracker, 'standing' | 'raise' | 'end'>;
-  /** Returns the number of rejected messages by reason (`why`) and source. */
+  /** Returns the number of rejected messages, grouped by reason and source. */
   rejections(): ReturnType<RejectionLog['counts']>;
 }
 

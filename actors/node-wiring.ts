@@ -95,8 +95,8 @@ export class NodeWiring {
   };
 
   /**
-   * Publishes an event that depends on the clock. Checks for a host suspension first, so that the
-   * machines receive `clock.jumped` before the event.
+   * Publishes a time-sensitive event. Checks for a host suspension first, so that the machines are
+   * notified of any clock jump before they receive the event.
    */
   readonly sendTimeSensitive: Publish = (event, by) => {
     this.suspension?.look();

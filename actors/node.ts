@@ -99,6 +99,7 @@ const readUnderLease = async (wiring: NodeWiring, requests: RequestClient): Prom
   const { problems, transient } = await requests.request({ type: 'lease.ask' });
   const replica = wiring.stateOf('replica')?.context as Replica | undefined;
   if (problems.length > 0 || !replica) return { problems, transient };
-  // The replica has already applied every log entry up to the index in the lease response.
+  // The local state machine has already applied every log entry up to the read index that the
+  // leader's lease check returned.
   return { state: replica.state, index: replica.commit };
 };

@@ -21,7 +21,7 @@ type ClientRequest =
   | Omit<AppendRequest, 'owner' | 'ticket'>
   | Omit<LeaseReadRequest, 'owner' | 'ticket'>;
 
-/** The `owner` value of requests that originate outside the machines. */
+/** The requester id for requests that come from outside the node's state machines. */
 const OPERATOR = 'operator';
 
 export class RequestClient {

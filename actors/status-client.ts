@@ -6,7 +6,10 @@ export const createStatusClient = (
   wiring: NodeWiring,
   district: string,
 ): Pick<GreenwaveNode, 'survey' | 'acknowledge'> => {
-  /** The reply address. Requests are dropped until the transport is open. */
+  /**
+   * The address to which other nodes send their replies. It is unknown until the transport is open,
+   * so earlier requests are dropped.
+   */
   let reply: { host: string; port: number } | undefined;
   wiring.watch((event) => {
     if (event.type === 'wire.opened') reply = { host: event.host, port: event.port };

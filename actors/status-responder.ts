@@ -1,6 +1,6 @@
 /**
- * Tracks a node's alarms, forecasts its signals, and responds to queries for both. The responder is
- * not a machine, because it only reports: no control decision depends on it.
+ * Tracks a node's alarms, forecasts its signal changes, and responds to queries for alarms and
+ * forecasts. The responder is not a state machine, because no control decision depends on it.
  */
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';

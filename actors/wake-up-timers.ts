@@ -10,14 +10,15 @@ import type { Deliver } from './bus/bus.ts';
 import type { Clock } from './bus/clock.ts';
 
 /**
- * The current time in three forms: minutes since midnight, the day names that plan schedules match,
- * and milliseconds since the Unix epoch.
+ * The current time in three forms: minutes since midnight, the day identifiers used by timetables
+ * (such as the day of the week), and milliseconds since the Unix epoch.
  */
 type TimeOfDay = { readonly minute: number; readonly wallMs: number } & Partial<Days>;
 
 /**
- * Creates the clock actor, which responds to `clock.wake` with `clock.due` and to `clock.ask` with
- * the time of day. A new `clock.wake` replaces a pending timer with the same id.
+ * Creates the clock actor. A machine sets a timer with `clock.wake` and receives `clock.due` when
+ * it fires. Setting a timer replaces any pending timer with the same id. A machine can also request
+ * the time of day with `clock.ask`.
  */
 export const clockActor = (clock: Clock, timeOfDay: () => TimeOfDay, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {

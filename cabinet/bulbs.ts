@@ -22,8 +22,8 @@ export interface Switch {
   readonly bulb: Bulb;
   readonly isOn: boolean;
   /**
-   * True if this operation lights a bulb that lets traffic proceed (green or red-amber). Skip the
-   * operation if an earlier one failed.
+   * True if this operation switches on an output that lets traffic proceed (green or red-amber).
+   * Such an operation must be skipped if an earlier operation failed.
    */
   readonly isGo: boolean;
 }
@@ -37,13 +37,13 @@ export interface Switch {
 export const bulbsOfHead = ({ kind }: Pick<Group, 'kind'>): readonly Bulb[] =>
   kind === 'pedestrian' ? ['red', 'green'] : ['red', 'amber', 'green'];
 
-/** Returns true if this lamp state is displayed by flashing a bulb. */
+/** Returns true if this is a flashing signal state. */
 export const isFlashing = (lamp: Lamp, { kind }: Pick<Group, 'kind'>): boolean =>
   lamp === 'flashingRed' || lamp === 'flashingAmber' || (lamp === 'amber' && kind === 'pedestrian');
 
 /**
- * Returns the bulbs that are lit for `lamp`. For a flashing lamp, `isOnPhase` selects the on or off
- * half of the flash cycle.
+ * Returns the bulbs that must be lit to display a signal state. For a flashing state, `isOnPhase`
+ * selects the on or off half of the flash cycle.
  */
 export const bulbsFor = (
   lamp: Lamp,
@@ -72,8 +72,8 @@ export const bulbsFor = (
 };
 
 /**
- * Returns the lamp state that road users perceive from the lit bulbs. The most permissive bulb
- * takes precedence.
+ * Returns the signal indication that road users see when the given bulbs are lit. If several bulbs
+ * are lit, the most permissive one determines the result.
  */
 export const perceiveLamp = (lit: readonly Bulb[]): Lamp => {
   if (lit.includes('green')) return 'green';
@@ -107,7 +107,10 @@ const computeSwitchRank = (bulb: Bulb, isOn: boolean, isGo: boolean): number => 
   return bulb === 'red' ? 3 : 1;
 };
 
-/** Describes how the lit bulbs differ from the requested bulbs. Returns undefined if they match. */
+/**
+ * Describes how the output feedback differs from the commanded outputs. Returns undefined if they
+ * match.
+ */
 export const describeMismatch = (
   heads: readonly Group[],
   requested: Bulbs,

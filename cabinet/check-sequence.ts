@@ -1,8 +1,8 @@
 /**
- * Validates a lamp sequence before it is executed. The sequence must be consistent in itself, with
- * the current lamp states, and with the accepted sequences of other nodes. The actual lamps are
- * checked again at every change. Validating in advance gives the node an immediate error that names
- * the signal groups and times involved.
+ * Validates a lamp sequence before it is executed. The sequence must be internally consistent, and
+ * compatible with the current lamp states and with the sequences accepted from other nodes. The
+ * actual lamps are checked again at every change. Validating in advance gives the node an immediate
+ * error that names the signal groups and times involved.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -26,8 +26,8 @@ import {
 } from './timeline.ts';
 
 /**
- * Maximum time that a sequence may extend into the future, so that the last sequence of a dead node
- * eventually ends.
+ * Limits how far into the future a lamp sequence may extend. This guarantees that the last sequence
+ * sent by a failed node eventually ends.
  */
 export const MAX_HORIZON_MS = 300_000;
 
@@ -146,7 +146,8 @@ const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => 
   if (ALLOWED_TRANSITIONS[lamp] && claim !== 'none') {
     return [{ lamp, claim, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
   }
-  // Flashing is always followed by the start-up all-red interval, which `SignalHeads` enforces.
+  // Flashing needs no clearance check here, because the driver always enforces the start-up all-red
+  // interval after flashing.
   const redFromMs = lamp === 'red' ? dueMs : nowMs;
   const previous: LampInterval = {
     lamp: 'amber',
@@ -158,8 +159,8 @@ const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => 
 };
 
 /**
- * Returns the time until which a red signal group stays red. If the remainder of its scheduled
- * green is shorter than the minimum green, the signal group skips that green.
+ * Returns the time at which a signal group's current red ends. A scheduled green is skipped if its
+ * remaining time is shorter than the minimum green.
  */
 const computeSkippedGreenEndMs = (
   group: Group,
@@ -206,9 +207,9 @@ const validateIntervals = (
 type ExpandedSchedule = GroupSchedule & { readonly intervals: readonly LampInterval[] };
 
 /**
- * Describes the first time at which signal group `b` lets traffic proceed while the conflicting
- * signal group `a` still lets traffic proceed or is in its red clearance. Returns undefined if
- * there is no such time.
+ * Finds the first time at which signal group `b` lets traffic proceed before the conflicting signal
+ * group `a` has turned red and completed its red clearance. Returns a description of that conflict,
+ * or undefined if there is none.
  */
 const findConflict = (
   table: ConflictTable,

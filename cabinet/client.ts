@@ -1,8 +1,8 @@
 /**
- * The node's client for its lamp driver. It reconnects automatically, estimates the driver's clock
- * from the best recent round trip (Cristian 1989), and converts times from the node's clock to the
- * driver's clock when it sends. A sequence that cannot be sent immediately is dropped rather than
- * queued, because a late sequence is useless.
+ * The client through which a node talks to its lamp driver. It reconnects automatically and
+ * estimates the driver's clock from the best recent round trip (Cristian 1989). Timestamps in
+ * outgoing commands are converted from the node's clock to the driver's clock. A sequence that
+ * cannot be sent immediately is dropped rather than queued, because a late sequence is useless.
  */
 import { connect, type Socket } from 'node:net';
 import {
@@ -45,8 +45,8 @@ export interface LampsClientHandlers {
    */
   readonly onRegistered: (line: LampsEntered) => void;
   /**
-   * Called after each clock synchronisation except the first. The estimate that `clockOffset`
-   * returns may then be more accurate.
+   * Called after each clock synchronisation except the first, because the clock offset estimate may
+   * have become more accurate.
    */
   readonly onClockSync: () => void;
   /** Called when the driver accepts or rejects a sequence. */
@@ -108,7 +108,7 @@ export interface LampsClient {
    * is disconnected or the clock offset is not known yet.
    */
   flash(override: NodeFlash): boolean;
-  /** Announces that this incarnation will send no more commands. */
+  /** Notifies the lamp driver that this incarnation of the node will send no more commands. */
   leave(): void;
   /** Flushes pending lines and closes the connection permanently. */
   close(): void;
@@ -125,7 +125,10 @@ class LampsConnection implements LampsClient {
   #clocks = new ClockComparison();
   #socket: Socket | undefined;
   #isRegistered = false;
-  /** The driver's `lamps.entered` reply, buffered until the clock offset is known. */
+  /**
+   * The lamp driver's reply to the node's registration. It is buffered until the clock offset is
+   * known.
+   */
   #pendingRegistration: LampsEntered | undefined;
   #isClosed = false;
   #failures = 0;

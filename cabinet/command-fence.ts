@@ -10,8 +10,8 @@ import { isNewerSequence, type LastSequence } from '../protocol/cluster/incarnat
 import type { Intersection } from '../protocol/district/district.ts';
 
 /**
- * Sentinel counter value for an incarnation that has shut down. No command can have a higher
- * counter, so all its later commands are rejected.
+ * Sentinel value for the command counter of a node incarnation that has shut down. No command can
+ * have a higher counter, so all later commands from that incarnation are rejected.
  */
 const LEFT_COUNTER = Number.MAX_SAFE_INTEGER;
 

@@ -9,15 +9,17 @@ import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 
 /**
- * The priority that a lamp gives to road users: `none` (stop), `protected` (exclusive use of the
- * road) or `yielding` (proceed after giving way). `cautious` applies to all groups when an operator
- * override makes the lamps flash amber or go dark, so that road signs determine priority.
+ * The traffic priority that a lamp state gives to road users: `none` (stop), `protected` (exclusive
+ * use of the road) or `yielding` (proceed after giving way). The value `cautious` means that road
+ * signs determine priority. It applies to all signal groups while an operator override makes the
+ * lamps flash amber or go dark.
  */
 export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
 
 /**
- * The traffic priority of each lamp state. Traffic must still yield on amber after a permissive
- * green, so `claimOf` also considers the previous priority.
+ * Maps each lamp state to the priority that it gives to road users. Amber is a special case: after
+ * a permissive green, traffic must still yield, so the priority also depends on the previous lamp
+ * state.
  */
 const CLAIMS: Record<Lamp, Claim> = {
   red: 'none',
@@ -32,15 +34,18 @@ const CLAIMS: Record<Lamp, Claim> = {
   dark: 'none',
 };
 
-/** Returns the traffic priority of a lamp state, given the priority of the preceding lamp state. */
+/**
+ * Returns the priority (stop, yield or protected) that a lamp state gives to road users. The result
+ * can depend on the priority of the preceding lamp state.
+ */
 export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
   lamp === 'amber' && previous === 'yielding' ? 'yielding' : CLAIMS[lamp];
 
 export const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
 /**
- * The current lamp state of a signal group, with the times of earlier changes that limit when it
- * may change next.
+ * The current lamp state of a signal group, and the timestamps of its earlier changes. The
+ * timestamps determine when the next change is allowed.
  */
 export interface HeadState {
   readonly lamp: Lamp;
@@ -56,28 +61,28 @@ export interface HeadState {
    */
   readonly dueMs: number;
   /**
-   * The scheduled start of the current uninterrupted green. New sequences are checked for minimum
-   * green relative to this time.
+   * The scheduled start time of the current green. When a new lamp sequence is validated, the
+   * minimum green is measured from this time.
    */
   readonly greenSinceMs: number;
   /** The time at which the green was actually lit. The minimum green is enforced from this time. */
   readonly greenLitMs: number;
   /**
-   * The traffic priority that the signal group had before it turned red. It determines whether a
-   * red clearance is required.
+   * The traffic priority (protected or yielding, for example) that the signal group had before it
+   * turned red. This priority determines whether a red clearance is required.
    */
   readonly previousClaim: Claim;
   /**
-   * After a protected green turns permissive, the time until which vehicles that entered during the
-   * protected green may still be in the junction. Conflict checks treat the signal group as
-   * protected until then.
+   * The time until which conflict checks still treat a green as protected after it has turned
+   * permissive. Until then, vehicles that entered on the protected green may still be in the
+   * junction.
    */
   readonly insideUntilMs?: number;
 }
 
 /**
- * A signal group and its claim (the priority that its lamps give to road users) at one point in
- * time.
+ * A signal group and the traffic priority (stop, yield or protected) that its lamps give to road
+ * users at one point in time.
  */
 export interface GroupClaim {
   readonly group: string;
@@ -101,8 +106,8 @@ export const computeStartUpRedMs = ({ groups }: Intersection): number =>
   Math.max(...groups.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 
 /**
- * Returns the maximum time that a driver needs to shut down: the minimum green of a green that has
- * just started, plus amber and red clearance.
+ * Returns the maximum time that a lamp driver needs to shut down: the sum of the minimum green,
+ * amber and red clearance times.
  */
 export const computeMaxShutdownMs = ({ groups }: Intersection): number =>
   Math.max(
@@ -113,14 +118,15 @@ export const computeMaxShutdownMs = ({ groups }: Intersection): number =>
 
 export interface ConflictTable {
   /**
-   * Returns true if two signal groups may not have the given traffic priorities at the same time.
+   * Returns true if two signal groups would conflict when their lamps give road users these
+   * priorities (such as protected or yielding) at the same time.
    */
   readonly hasConflict: (a: GroupClaim, b: GroupClaim) => boolean;
 }
 
 /**
- * Builds the conflict table of an intersection. If a pair is listed in both `conflicts` and
- * `yields`, `yields` takes precedence.
+ * Builds the conflict table of an intersection. If a pair of signal groups is listed both as
+ * conflicting (`conflicts`) and as yielding (`yields`), it is treated as yielding.
  */
 export const createConflictTable = ({ conflicts, yields }: Intersection): ConflictTable => {
   const conflicting = indexPairs(conflicts);

@@ -14,11 +14,11 @@ import type { Driver } from './driver.ts';
 
 export interface ConnectedClient {
   readonly socket: Socket;
-  /** The client's registrations as a node (`lamps.enter`), keyed by intersection id. */
+  /** For each intersection id, the node identity under which this client has registered. */
   readonly registrations: Map<string, LampsEnter>;
   /**
-   * The intersections whose lamp changes the client has subscribed to, explicitly or by setting an
-   * input.
+   * The intersections for which the client receives lamp changes. A client subscribes either
+   * explicitly or by setting a cabinet input.
    */
   readonly subscriptions: Set<string>;
   /** The nonce that the client must sign to clear a latch. */
@@ -35,8 +35,9 @@ export interface OperatorAuthenticator {
 }
 
 /**
- * Authorises a request to clear a latch. Returns `refused` with a reason, a `nonce` that the client
- * must sign first, or an empty object if the request is allowed.
+ * Authorises a request to clear a latched fault. The result contains either a rejection reason
+ * (`refused`) or a `nonce` that the client must sign first. An empty result means that the request
+ * is allowed.
  */
 export const authoriseClear = (
   client: ConnectedClient,

@@ -8,9 +8,9 @@
 export interface DriverClock {
   now(): number;
   /**
-   * Returns the same time as `now`, but without side effects. `now` may also check for a host
-   * suspension and change the lamps as a result, so use `read` while lamps are being switched. If
-   * `read` is omitted, `now` is used.
+   * Returns the current time without side effects, for use while lamps are being switched. In
+   * contrast, `now()` may detect a host suspension and change the lamps. If this optional method is
+   * omitted, `now()` is used instead.
    */
   read?(): number;
   setTimeout(callback: () => void, ms: number): unknown;
@@ -32,9 +32,9 @@ export class DriverTimer {
   }
 
   /**
-   * Schedules the timer for the earliest of `instants` after `nowMs`, replacing any earlier
-   * schedule. `nowMs` is the time of the last lamp update, so a deadline that passed during that
-   * update still fires.
+   * Sets the timer to the earliest of the given deadlines that is later than `nowMs`, replacing the
+   * previous setting. `nowMs` is the time at which the last lamp update began, so a deadline that
+   * passed during that update still fires.
    */
   set(nowMs: number, instants: readonly (number | undefined)[]): void {
     this.clear();

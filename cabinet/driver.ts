@@ -1,18 +1,16 @@
 /**
  * The lamp driver of one intersection. It runs outside the nodes and has final authority over the
  * lamps. It executes timed sequences on its own clock, so a node that crashes, hangs or resumes
- * with stale commands cannot leave a lamp stuck or light it again. It never lights a combination
- * that the conflict table forbids, regardless of the sender. Without commands it shows red and then
- * flashes.
- *
+ * with stale commands cannot leave a lamp on or switch it back on. The driver never shows a
+ * combination that the conflict table forbids, regardless of the sender. Without commands it shows
+ * red and then flashes.
  * Safety depends only on `SignalHeads`, which changes lamps based on their actual states and
  * durations. This file only determines the target states and when to evaluate them again. An
- * independent safety checker inspects every change before it reaches the lamps; an unsafe change is
- * not shown and latches the intersection. The driver also shares no code with the machines, because
- * it guards against their bugs.
- *
- * After a fault all heads flash red, never amber: unreliable lamps must not give anyone priority.
- *
+ * independent safety checker inspects every change before it reaches the lamps. An unsafe change is
+ * blocked and latches the intersection in flashing mode. The driver shares no code with the state
+ * machines, because it guards against their bugs.
+ * After a fault all signal heads flash red, never amber, because unreliable lamps must not give
+ * anyone priority.
  * The drivers of a shared intersection do not communicate with each other. A connection between
  * them would need a second protocol, with the same failure modes as the protocol between the nodes.
  */
@@ -51,25 +49,25 @@ export interface DriverOptions {
   readonly clock: DriverClock;
   readonly latch: Latch;
   /**
-   * Switches the lamps. Called with red at start-up, and then on every change. `byOrder` is true if
-   * the lamps are flashing or dark because of an operator override.
+   * Switches the lamps. Called at start-up with all lamps red, and then on every change. `byOrder`
+   * is true if the lamps are flashing or dark because of an operator override.
    */
   readonly show: (lamps: Lamps, nowMs: number, byOrder: boolean) => void;
   /**
-   * Called with messages for the operator, for example about a latch, a suspension or a skipped
-   * green.
+   * Called with messages for the operator, for example about a latched fault, a host suspension or
+   * a skipped green.
    */
   readonly report: (message: string) => void;
   /**
-   * Returns the current lamp fault, if the hardware can detect faults. A latch cannot be cleared
-   * while a fault is present.
+   * Returns the current lamp fault, if the hardware can detect faults. An operator cannot clear the
+   * fault latch while the hardware still reports a fault.
    */
   readonly fault?: () => string | undefined;
 }
 
 /** The result of an operator's command to clear a latch. */
 export interface ClearLatchResult {
-  /** The fault that latched the driver. Absent if the driver was not latched. */
+  /** The fault that had latched the driver in flashing mode. Absent if no fault was latched. */
   readonly reason?: string;
   /** The reason why the latch could not be cleared. */
   readonly refused?: string;
@@ -95,8 +93,8 @@ export interface DriverStatus {
 export interface Driver {
   readonly intersection: Intersection;
   /**
-   * Starts executing a sequence. If the sequence is rejected, returns the reason and continues with
-   * the previous one. Never throws.
+   * Starts executing a lamp sequence. If the sequence is rejected, returns the reason and continues
+   * with the previous sequence. Never throws.
    */
   accept(command: SequenceCommand): { refused?: string };
   /**
@@ -123,11 +121,14 @@ export interface Driver {
    */
   isBusy(): boolean;
   /**
-   * Checks the lamp states that the cabinet has read back from the hardware, and latches if they
-   * conflict.
+   * Checks the lamp states reported by the hardware's output feedback. If they conflict, latches
+   * the driver in flashing mode.
    */
   checkSensedLamps(lamps: Lamps): void;
-  /** Latches the driver because the lamps do not follow their commands. */
+  /**
+   * Latches the driver in flashing mode because the output feedback differs from the commanded
+   * state.
+   */
   fail(reason: string): void;
   /**
    * Discards all lamp sequences after a host suspension, during which the monotonic clock did not
@@ -135,8 +136,8 @@ export interface Driver {
    */
   handleSuspension(byMs: number): void;
   /**
-   * Clears the latch after an operator has inspected the lamps. The driver restarts with steady
-   * red.
+   * Clears the latched fault after an operator has inspected the lamps. The driver then restarts
+   * with steady red.
    */
   clear(): MaybePromise<ClearLatchResult>;
   /**
@@ -148,7 +149,10 @@ export interface Driver {
   isStopping(): boolean;
 }
 
-/** Creates a lamp driver. It starts with all-red, or with flashing red if a latch is stored. */
+/**
+ * Creates a lamp driver. The driver starts with all signals red, or with flashing red if a latched
+ * fault was persisted by an earlier run.
+ */
 export const createDriver = (options: DriverOptions): Driver => new LampDriver(options);
 
 class LampDriver implements Driver {
@@ -166,8 +170,8 @@ class LampDriver implements Driver {
   /** The fault that latched the driver in flashing mode. */
   #latchReason = '';
   /**
-   * Defined only while the persisted fault latch is being deleted. Records whether a new lamp fault
-   * occurred during the deletion.
+   * Records whether a new lamp fault occurred while the persisted fault latch was being deleted.
+   * Undefined when no deletion is in progress.
    */
   #clearing: { hasFailed: boolean } | undefined;
   /** The active operator override that makes the lamps flash or go dark. */
@@ -246,8 +250,8 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Ends the greens of the signal groups that `node` controls. The greens of other nodes continue,
-   * because `node` may be unaware of them.
+   * Ends the greens of the signal groups that `node` controls. Greens commanded by other nodes
+   * continue, because `node` may not know about them.
    */
   #endGreensOf(node: string): void {
     const ending = this.#heads.endGreens();
@@ -290,8 +294,8 @@ class LampDriver implements Driver {
     if (conflict) this.#enterLatch(`sensed conflicting lamps: ${conflict}`, readClock(this.#clock));
   }
 
-  // A bulb may fail in the middle of a lamp change. Avoid `clock.now()` here, because it could
-  // detect a suspension and start a nested lamp change.
+  // The hardware may report a fault in the middle of a lamp change. Do not call `clock.now()` here,
+  // because it could detect a host suspension and start a nested lamp change.
   fail(reason: string): void {
     if (this.#mode === 'latched') this.#report(`lamp fault while latched: ${reason}`);
     this.#enterLatch(reason, readClock(this.#clock));
@@ -414,8 +418,8 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Shows the operator override if there is one, otherwise the intersection's configured fail-safe
-   * flash.
+   * Shows the mode that an operator override has selected (flashing or dark). Without an override,
+   * shows the intersection's configured fail-safe flash pattern.
    */
   #flash(nowMs: number): void {
     if (this.#override) this.#heads.applyOverride(nowMs, this.#override.lamps);
@@ -424,8 +428,8 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Outputs the state of the signal heads unless the safety checker rejects it. Returns false if
-   * the driver is latched.
+   * Sends the new lamp states to the hardware, unless the safety checker rejects them. Returns
+   * false if a fault has latched the driver in flashing mode.
    */
   #checkAndSwitch(nowMs: number): boolean {
     const lamps = this.lamps();
@@ -438,7 +442,7 @@ class LampDriver implements Driver {
     const [violation] = this.#safetyChecker.verdict().unsafe;
     if (violation) this.#enterLatch(`blocked an unsafe lamp change: ${violation.message}`, nowMs);
     else this.#switch(lamps, nowMs);
-    // Switching the lamps may reveal a hardware fault, which latches the driver.
+    // Switching the lamps may reveal a hardware fault, which latches the driver in flashing mode.
     return !this.#isLatched();
   }
 
@@ -483,8 +487,8 @@ class LampDriver implements Driver {
   }
 
   /**
-   * Switches to flashing red immediately after a host suspension. The granted green time may have
-   * expired during the suspension, and another lamp driver may already show a conflicting green.
+   * Switches to flashing red immediately after a host suspension. The right-of-way lease may have
+   * expired during the suspension, so another lamp driver may already show a conflicting green.
    * Amber is skipped, because it would still let traffic enter.
    */
   #flashRedImmediately(nowMs: number): void {

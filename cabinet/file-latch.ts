@@ -1,7 +1,7 @@
 /**
- * Persists a latch in a file, so that it survives power cuts and driver restarts. After inspecting
- * the lamps, an operator clears the latch with `greenwave clear`, whether or not a driver is
- * running.
+ * Persists a lamp driver's fault latch in a file, so that it survives power cuts and driver
+ * restarts. After inspecting the lamps, an operator clears the latch with `greenwave clear`,
+ * whether or not a driver is running.
  */
 import { mkdir, open, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -11,8 +11,8 @@ export const latchFile = (folder: string, intersection: string): string =>
   join(folder, `${encodeURIComponent(intersection)}.latch`);
 
 /**
- * Reads the stored fault that latched the driver, or returns undefined if there is none. If the
- * file is unreadable, the driver is considered latched.
+ * Reads the persisted fault that latched the driver in flashing mode, or returns undefined if there
+ * is none. An unreadable file is treated as a latched fault.
  */
 export const readLatch = async (file: string): Promise<string | undefined> => {
   try {

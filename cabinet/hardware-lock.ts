@@ -26,7 +26,7 @@ const LOCK_TIMEOUT_MS = 10_000;
  * descriptor and the exit code of `flock`.
  */
 const LOCK_SCRIPT = 'for fd do flock -n "$fd" || { echo "$fd $?"; exit; }; done';
-/** The first file descriptor of a child process after its standard streams. */
+/** The lowest file descriptor number that follows a child process's standard streams. */
 const FIRST_INHERITED_FD = 3;
 /**
  * The `open` flag that takes an exclusive lock (`fcntl.h` on macOS and the BSDs), or 0 on other
@@ -93,8 +93,8 @@ const createLockConflictError = async (path: string, served: string): Promise<Ca
 };
 
 /**
- * Opens each distinct file once. On platforms where `open` takes the lock, returns the path of the
- * first file that is already locked.
+ * Opens each distinct file once. On platforms where `open` also acquires the lock, returns the path
+ * of the first file that was already locked.
  */
 const openAll = async (
   paths: readonly string[],

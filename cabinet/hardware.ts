@@ -27,15 +27,15 @@ export interface Hardware {
    */
   sense(): Bulbs;
   /**
-   * Paths of existing files that represent the bulbs, such as the device file of a relay board. A
-   * running driver keeps them open and locked, so that no second driver on this host can switch the
-   * same bulbs.
+   * Paths of existing files that control the outputs, such as the device file of a relay board. A
+   * running lamp driver keeps these files open and locked, so that no other driver on this host can
+   * switch the same outputs.
    */
   readonly files?: readonly string[];
 }
 
 /**
- * Creates an in-memory `Hardware` whose bulbs always follow their commands.
+ * Creates an in-memory `Hardware` whose output feedback always matches the commanded state.
  *
  * @param intersection - The intersection whose bulbs to simulate.
  * @returns Hardware that reads back the bulbs that were last switched on.

@@ -38,8 +38,8 @@ import {
 } from './timeline.ts';
 
 /**
- * The lamp mode (flashing or dark) that an operator override can select instead of normal
- * operation.
+ * The mode that an operator can select with an override instead of normal signal operation:
+ * flashing or dark.
  */
 export type OverrideDisplay = 'amber' | 'dark' | 'red';
 
@@ -50,13 +50,14 @@ interface Head {
   readonly group: Group;
   shown: HeadState;
   /**
-   * The time until which a green is held past its scheduled end; see `computeEarliestGreenEndMs`.
+   * The time until which a green is extended beyond its scheduled end, so that it reaches the
+   * minimum green duration.
    */
   heldUntilMs?: number;
   /**
-   * The time at which an interrupted green was scheduled to start. The driver interrupts a green
-   * with amber and red when it changes from protected to permissive. Undefined if no green is
-   * interrupted.
+   * When a green changes from protected to permissive, the driver interrupts it with amber and red.
+   * This field holds the scheduled start time of that green, and is undefined when there is no
+   * interruption.
    */
   interruptedGreenSinceMs?: number | undefined;
 }
@@ -75,8 +76,8 @@ export class SignalHeads {
   readonly table: ConflictTable;
   readonly #heads: ReadonlyMap<string, Head>;
   /**
-   * The fail-safe flash pattern: as configured, or all red if the configured pattern has a conflict
-   * or several nodes command the signal groups.
+   * The flash pattern for fail-safe mode. The configured pattern is used, unless it contains a
+   * conflict or several nodes control the intersection. In those cases all signal groups flash red.
    */
   readonly #failSafeLamps: Lamps;
   readonly #overrideLamps: Record<OverrideDisplay, Lamps>;
@@ -104,8 +105,8 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the current time and the maximum delay with which a green still counts as starting on
-   * time.
+   * Returns the current time and the start tolerance: how late a green may start and still count as
+   * on time.
    */
   startTiming(nowMs: number): StartTiming {
     return { nowMs, startToleranceMs: this.#startToleranceMs };
@@ -116,8 +117,8 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the current lamp state and the scheduled lamp states of each signal group, assuming
-   * that the new schedules (`commanded`) replace the current ones (`accepted`).
+   * Returns the current and the scheduled lamp states of each signal group, as they would be if the
+   * newly received schedules replaced the current ones.
    */
   buildSchedules(
     commanded: Timelines,
@@ -135,7 +136,10 @@ export class SignalHeads {
     });
   }
 
-  /** Describes the first conflicting pair in `lamps`, or returns undefined if there is none. */
+  /**
+   * Returns a description of the first pair of signal groups whose lamp states conflict, or
+   * undefined if there is no conflict.
+   */
   describeConflict(lamps: Lamps): string | undefined {
     const claims = Object.entries(lamps).map(([group, lamp]) => {
       const shown = this.#heads.get(group)?.shown;
@@ -175,8 +179,8 @@ export class SignalHeads {
   }
 
   /**
-   * Resets the permitted start delay of greens to its default, once a green has started on time and
-   * no other green is waiting to start.
+   * Resets the tolerance for late green starts to its default value. This happens when a green has
+   * started on time and no other green is waiting to start.
    */
   #resetToleranceIfOnTime(nowMs: number, getTarget: TargetLookup): void {
     const heads = [...this.#heads.values()];
@@ -189,8 +193,9 @@ export class SignalHeads {
   }
 
   /**
-   * Records the time (`litMs`) at which the hardware completed the lamp change requested at
-   * `nowMs`. Safety intervals are measured from `litMs`.
+   * Records when the hardware finished switching the lamps (`litMs`) for a change that was
+   * requested at `nowMs`. Minimum green, amber and red clearance are measured from the completion
+   * time.
    */
   recordSwitchTime(nowMs: number, litMs: number): void {
     for (const head of this.#heads.values()) {
@@ -202,8 +207,8 @@ export class SignalHeads {
   }
 
   /**
-   * Returns the signal groups that are still red although their green is due, and no longer have
-   * enough time for their minimum green.
+   * Returns the signal groups whose green is overdue and can no longer start, because the remaining
+   * time is shorter than the minimum green.
    */
   findSkippedGreens(nowMs: number, getTarget: TargetLookup): string[] {
     return [...this.#heads.values()]
@@ -225,7 +230,10 @@ export class SignalHeads {
     );
   }
 
-  /** Returns the next time at which a red clearance, an amber or an extended green ends. */
+  /**
+   * Returns the next time at which a red clearance, an amber or a green that was extended to its
+   * minimum duration ends.
+   */
   nextDeadlineMs(nowMs: number): number | undefined {
     const instants = [...this.#heads.values()].flatMap((head) => [
       head.shown.lamp === 'amber' ? amberEndMs(head) : clearanceEndMs(head),
@@ -238,8 +246,8 @@ export class SignalHeads {
   }
 
   /**
-   * Switches all signal groups to flashing. Pass `described` for the configured flash pattern, or
-   * `red` for all-red flash if the lamps are unreliable.
+   * Switches all signal groups to flashing. The `pattern` argument selects either the configured
+   * flash pattern or all-red flash, which is used after a lamp fault.
    */
   flash(nowMs: number, pattern: 'described' | 'red'): void {
     for (const head of this.#heads.values()) {
@@ -278,8 +286,8 @@ export class SignalHeads {
       if (nowMs < head.heldUntilMs) return;
       if (isInterrupted) this.#interruptGreen(head);
       const amber = claimOf('amber', claimAt(head.shown, nowMs));
-      // If the sequence did not schedule this amber, record the current time as its scheduled
-      // start.
+      // If the lamp sequence does not contain this amber, use the current time in place of a
+      // scheduled start time.
       const amberDueMs = target.lamp === 'amber' ? due : nowMs;
       head.shown = {
         ...head.shown,
@@ -367,8 +375,9 @@ export class SignalHeads {
 }
 
 /**
- * Returns the traffic priority of a signal group for conflict checks. The signal group counts as
- * protected while vehicles that entered on a protected green may still be in the junction.
+ * Returns the priority (stop, yield or protected) that conflict checks use for a signal group. The
+ * signal group counts as protected while vehicles that entered on a protected green may still be in
+ * the junction.
  */
 const claimAt = ({ claim, insideUntilMs = 0 }: HeadState, nowMs: number): Claim =>
   claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
@@ -383,9 +392,9 @@ const computeResumeMs = (head: Head): number =>
 const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
 /**
- * Returns the earliest time at which a green may end. The minimum green is counted from when the
- * lamp was actually lit, which may be slightly later than scheduled. At a shared intersection a
- * green ends on schedule instead, because the time granted for it expires then.
+ * Returns the earliest time at which a green may end. The minimum green is measured from when the
+ * lamp was actually lit, which may be slightly later than scheduled. At a shared intersection the
+ * green ends on schedule instead, because the right-of-way lease that allows it expires then.
  */
 const computeEarliestGreenEndMs = (
   { group, shown }: Head,
@@ -393,8 +402,7 @@ const computeEarliestGreenEndMs = (
 ): number => {
   const { greenLitMs, greenSinceMs } = shown;
   const minGreenEndMs = greenLitMs + durationsOf(group).minGreenMs;
-  // A green that is terminated early after a host suspension is not extended to the full minimum
-  // green.
+  // If a host suspension forces a green to end early, the minimum green time is not enforced.
   return Math.min(minGreenEndMs, (target?.fromMs ?? minGreenEndMs) + greenLitMs - greenSinceMs);
 };
 
@@ -415,9 +423,9 @@ const buildFailSafeFlash = ({ groups, nodes }: Intersection, table: ConflictTabl
 };
 
 /**
- * Returns the lamp states for an operator override to flashing amber. Uses the configured flash
- * pattern if there is one, for countries that forbid flashing amber on conflicting approaches.
- * Otherwise all vehicle signals flash amber and pedestrian signals are dark.
+ * Returns the lamp states to show when an operator override selects flashing amber. By default, all
+ * vehicle signals flash amber and pedestrian signals are dark. A configured flash pattern takes
+ * precedence, because some countries forbid flashing amber on conflicting approaches.
  */
 const buildOverrideFlash = ({ groups }: Intersection): Lamps => {
   const isConfigured = groups.some(({ flash }) => flash !== undefined);

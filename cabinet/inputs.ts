@@ -51,8 +51,8 @@ export class CabinetInputs {
   }
 
   /**
-   * Returns the active preemptions, for a node that has just connected. Earlier pedestrian calls
-   * are not replayed, so pedestrians have to press the button again.
+   * Returns the active preemptions, to be sent to a node that has just connected. Earlier
+   * pedestrian calls are not replayed, so pedestrians have to press the button again.
    */
   listActive(): InputChange[] {
     const { intersection } = this.#options;

@@ -1,7 +1,7 @@
 /**
- * Outputs lamp states to the hardware and toggles flashing lamps. It compares the lit bulbs with
- * the requested bulbs after every change and several times per second. It only reports mismatches
- * and does not check for conflicts.
+ * Writes lamp states to the hardware and toggles flashing lamps. After every change, and several
+ * times per second, it compares the output feedback with the commanded state. It only reports
+ * mismatches and does not check for conflicts.
  */
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
@@ -13,14 +13,15 @@ import type { Hardware } from './hardware.ts';
 /** Duration of the on phase, and of the off phase, of a flashing lamp. */
 export const FLASH_HALF_PERIOD_MS = 500;
 /**
- * Interval between checks that the lit bulbs match the requested ones. A shorter interval is used
- * after a mismatch.
+ * Interval at which the output feedback is compared with the commanded state. A shorter interval is
+ * used after a mismatch.
  */
 export const BULB_POLL_INTERVAL_MS = 250;
 const MISMATCH_POLL_INTERVAL_MS = 50;
 /**
- * Maximum time for a bulb to respond after it is switched. A longer mismatch is a fault. Cabinet
- * conflict monitors wait at least this long and at most 450 ms (NEMA TS 2 §4).
+ * Maximum time for which the output feedback may differ from the commanded state after a switch. A
+ * longer mismatch is a fault. Cabinet conflict monitors tolerate a fault for at least this long and
+ * at most 450 ms (NEMA TS 2 §4).
  */
 export const FAULT_THRESHOLD_MS = 200;
 
@@ -29,8 +30,8 @@ export interface LampOutputOptions {
   readonly clock: DriverClock;
   readonly hardware: Hardware;
   /**
-   * Called when the bulbs do not follow their commands. `lamps` contains the lamp states that road
-   * users perceive, if the bulbs can be read.
+   * Called when the output feedback differs from the commanded state. If the feedback can be read,
+   * `lamps` contains the signal indications that road users actually see.
    */
   readonly onFault: (reason: string, lamps?: Lamps) => void;
 }
@@ -71,7 +72,10 @@ export class LampOutput {
     this.#update(this.#options.clock.now());
   }
 
-  /** Returns the current bulb fault, including one observed during the last flash cycle. */
+  /**
+   * Returns the current output fault, if any. A fault that was observed during the last flash cycle
+   * still counts as current.
+   */
   fault(): string | undefined {
     const nowMs = this.#options.clock.now();
     this.#detectFault(nowMs);
@@ -105,8 +109,8 @@ export class LampOutput {
   }
 
   /**
-   * Switches the bulbs and reads them back. Returns a fault on a hardware error, or if a mismatch
-   * has lasted too long.
+   * Switches the outputs and reads their feedback. Returns a fault if the hardware reports an
+   * error, or if the feedback has differed from the commanded state for too long.
    */
   #detectFault(nowMs: number): Fault | undefined {
     const mismatch = this.#switchAndCompare(nowMs);
@@ -138,8 +142,8 @@ export class LampOutput {
   }
 
   /**
-   * Returns the lamp state that road users perceive for a signal group. This is the commanded state
-   * if the correct bulbs are lit.
+   * Returns the indication that road users actually see for a signal group, based on the output
+   * feedback. It equals the commanded state if there is no fault.
    */
   #perceivedLamp(group: string, sensed: Bulbs): Lamp {
     const bulbs = sensed[group] ?? [];

@@ -13,11 +13,11 @@ import { hostClock } from './host-clock.ts';
 import { FAULT_THRESHOLD_MS } from './lamp-output.ts';
 
 /**
- * Lamp states that together cover every bulb combination of a signal head. `dark` also tests the
- * off phase of a flashing lamp.
+ * The signal states to test. Together they cover every combination of outputs that a signal head
+ * uses. The `dark` state also covers the off phase of flashing.
  */
 const LAMPS: readonly Lamp[] = ['redAmber', 'green', 'amber', 'dark', 'red'];
-/** Interval between checks while waiting for the bulbs to follow a command. */
+/** Polling interval while waiting for the output feedback to match the commanded state. */
 const POLL_INTERVAL_MS = 10;
 
 /**

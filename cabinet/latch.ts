@@ -1,7 +1,7 @@
 /**
- * The latch stores the fault that keeps a driver flashing until an operator has inspected the
- * lamps. Without it, a driver that had detected conflicting lamps would light them again after a
- * restart.
+ * The fault latch, which keeps a lamp driver in flashing mode until an operator has inspected the
+ * lamps. Without the latch, a driver that had detected conflicting lamps would switch them on again
+ * after a restart.
  */
 
 /** Stores the fault that latched a lamp driver, so that the latch survives a driver restart. */

@@ -19,7 +19,10 @@ import { readSocketLines } from './lines.ts';
 const POLL_INTERVAL_MS = 2_000;
 /** Timeout for a driver's reply to a `lamps.process` query. */
 const REPLY_TIMEOUT_MS = 1_000;
-/** Poll interval and timeout with which a starting driver waits for the previous driver to exit. */
+/**
+ * The polling interval and the timeout that a new lamp driver uses while waiting for the previous
+ * driver to exit.
+ */
 const SHUTDOWN_POLL_INTERVAL_MS = 250;
 const SHUTDOWN_TIMEOUT_MS = 60_000;
 
@@ -164,8 +167,8 @@ export class MonitoredSocket {
 }
 
 /**
- * Recreates the socket directory and verifies its owner. Another user could have created the
- * deleted directory and could then replace the socket.
+ * Recreates the socket directory and verifies its owner. After the directory was deleted, another
+ * user could have recreated it, and would then be able to replace the socket.
  */
 const ensureSocketDirectory = async (folder: string): Promise<void> => {
   await mkdir(folder, { recursive: true, mode: 0o700 });
@@ -197,8 +200,8 @@ const removeStaleSocket = async (path: string, served: string): Promise<void> =>
 };
 
 /**
- * Waits while the lamp driver at `path` shuts down and ends its greens. A driver shuts down when it
- * is asked to stop, or after the node that started it has exited.
+ * Waits until the lamp driver at `path` has ended its greens and shut down. A driver shuts down on
+ * request, or after the node that started it has exited.
  */
 export const waitForPreviousDriver = async (
   path: string,

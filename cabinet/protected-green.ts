@@ -1,12 +1,12 @@
 /**
- * Handles a protected green that turns permissive. Vehicles that entered under protection are still
- * in the junction when the movement that they must now yield to starts. The signal group therefore
- * passes through amber and red, and the other movement waits until the junction is clear.
- *
- * Nodes plan this transition themselves, but sequences from earlier versions continue the green
- * instead. The driver then inserts the amber anyway. Subsequent greens start later and keep their
- * minimum duration. New sequences are still validated against the node's plan, so that a node is
- * not rejected because of a delay that it cannot know about.
+ * Handles a green that changes from protected to permissive. When the opposing movement starts,
+ * vehicles that entered on the protected green may still be in the junction. The signal group
+ * therefore passes through amber and red, and the opposing movement waits until the junction is
+ * clear.
+ * Current nodes schedule this transition themselves, but nodes of earlier versions schedule a
+ * continuous green. The driver then inserts the amber itself. Subsequent greens start later and
+ * keep their minimum duration. New sequences are still validated against the node's original
+ * schedule, so that they are not rejected because of a delay that the node cannot know about.
  */
 import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../protocol/district/district.ts';
@@ -21,14 +21,14 @@ import {
 import { type TargetState, targetStateAt } from './timeline.ts';
 
 /**
- * Minimum red time before a green resumes after the driver has interrupted it, regardless of the
- * signal group's red clearance.
+ * Minimum red time when the driver interrupts a green that changes from protected to permissive. It
+ * applies even if the signal group's red clearance is shorter.
  */
 export const MIN_RED_BEFORE_RESUME_MS = 1_000;
 
 /**
- * Another signal group of the intersection, with its current traffic priority and its target lamp
- * state.
+ * Another signal group of the same intersection, with the priority that it currently gives to road
+ * users and the lamp state that it is scheduled to show.
  */
 export interface OtherGroup {
   readonly group: string;
@@ -68,8 +68,8 @@ export const computeClearanceMs = (group: Group): number => {
 
 /**
  * Returns the state that a signal group would have if the driver had not interrupted its green with
- * amber and red. The green started at `greenSinceMs` and follows the schedule in `accepted`. New
- * lamp sequences are validated against this state.
+ * amber and red. New lamp sequences are validated against this state. `greenSinceMs` is the start
+ * of the green, and `accepted` is the signal group's current schedule.
  */
 export const computePlannedState = (
   shown: HeadState,

@@ -57,18 +57,18 @@ export interface CabinetOptions {
   /** Returns milliseconds since the Unix epoch. The value must never decrease. */
   readonly timestamp: () => number;
   /**
-   * Authenticates the operators who may clear latches. If it is omitted or there is no operator
-   * key, any client that is not a node may clear them.
+   * Authenticates operators who request to clear a latched fault. If this option is omitted or no
+   * operator key is configured, any client other than a node may clear latched faults.
    */
   readonly operators?: OperatorAuthenticator | undefined;
   /**
-   * Loads the persisted latch of an intersection. Called only after the previous driver process has
-   * stopped controlling the lamps.
+   * Loads the persisted fault latch of an intersection. Called only after the previous driver
+   * process has stopped controlling the lamps.
    */
   readonly latchOf: (intersection: string) => MaybePromise<Latch>;
   /**
-   * Returns the hardware of an intersection, or undefined if it has none on this host. Throws a
-   * `CabinetError` if bulbs are missing.
+   * Returns the hardware of an intersection, or undefined if the intersection has no hardware on
+   * this host. Throws a `CabinetError` if some of its outputs are missing.
    */
   readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
   /**
@@ -82,8 +82,8 @@ export interface CabinetOptions {
 }
 
 /**
- * A message from a lamp driver to the operator. `kind` is `refused` for a rejected command or line,
- * and `error` for anything else, such as a latch or a host suspension.
+ * A message from a lamp driver to the operator. `kind` is `refused` for a rejected command or
+ * protocol message, and `error` for anything else, such as a latched fault or a host suspension.
  */
 export interface Report {
   readonly kind: 'error' | 'refused';
@@ -105,9 +105,9 @@ export interface Cabinet {
 }
 
 /**
- * Starts listening, then starts the drivers. Waits for a previous driver that is still shutting
- * down. Throws a `CabinetError` if another driver listens at the address or controls the same
- * bulbs.
+ * Starts listening, then starts the drivers. If a previous driver is still shutting down, waits for
+ * it first. Throws a `CabinetError` if another driver listens at the same address or controls the
+ * same outputs.
  */
 export const openCabinet = async (
   address: SocketAddress,
@@ -164,8 +164,8 @@ class CabinetServer implements Cabinet {
       if (!hardware) continue;
       this.#files.push(...(hardware.files ?? []));
       const onFault = (reason: string, lamps: Lamps = {}) => {
-        // Check for conflicting lamps first, so that a conflict takes precedence as the recorded
-        // cause of the latch.
+        // Check for conflicting lamps first, so that a conflict is recorded as the cause of the
+        // latched fault in preference to other faults.
         this.drivers.get(id)?.checkSensedLamps(lamps);
         this.drivers.get(id)?.fail(reason);
       };
@@ -219,8 +219,8 @@ class CabinetServer implements Cabinet {
         this.#send(client, { type: 'lamps.showing', intersection, ...line });
       }
     }
-    // Switch the hardware only after notifying the clients. A bulb failure triggers another change
-    // synchronously, and clients must receive the two changes in order.
+    // Notify the clients before switching the hardware. A hardware fault synchronously triggers a
+    // second lamp change, and clients must receive the two changes in order.
     this.#outputs.get(intersection)?.show(lamps, nowMs);
   }
 
@@ -313,7 +313,10 @@ class CabinetServer implements Cabinet {
     this.#send(client, { type: 'lamps.showing', intersection, t, nowMs, lamps, ...byOrder });
   }
 
-  /** Sets an input and subscribes the client to the intersection's lamp changes. */
+  /**
+   * Sets a cabinet input (a preemption or a pedestrian call) and subscribes the client to the
+   * intersection's lamp changes.
+   */
   #handleInput(client: ConnectedClient, line: LampsInput): void {
     const { intersection } = line;
     const refused = this.#inputs.get(intersection)?.set(line);

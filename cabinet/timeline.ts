@@ -1,9 +1,8 @@
 /**
- * Looks up a signal group's target lamp state in its timeline (its list of lamp states with end
- * times). Commands can arrive early or late, so a driver never executes a timeline from its first
- * step; it always looks up the state for the current time.
- *
- * A timeline describes one signal group rather than the whole intersection, because at a shared
+ * Looks up the target lamp state of a signal group in its schedule, which is a list of lamp states
+ * with end times. Commands can arrive early or late, so the driver does not execute a schedule from
+ * its first entry. Instead, it always looks up the state for the current time.
+ * A schedule covers one signal group rather than the whole intersection, because at a shared
  * intersection each node schedules only its own signal groups.
  */
 
@@ -12,13 +11,14 @@ import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { isGreen } from './conflict-table.ts';
 
 /**
- * Maximum start delay for which a green still counts as on time. Timers always fire slightly late.
+ * How late a green may start and still count as on time. A tolerance is needed because timers
+ * always fire slightly late.
  */
 export const START_TOLERANCE_MS = 250;
 /**
- * The permitted start delay of a green when one driver controls the whole intersection. That driver
- * can extend a late green to the minimum green and delay the following greens. A busy host whose
- * timers are always late therefore does not skip greens.
+ * How late a green may start when a single driver controls the whole intersection. Such a driver
+ * can extend a late green to the minimum green time and delay the following greens. Greens are
+ * therefore not skipped on a busy host whose timers always fire late.
  */
 export const SINGLE_DRIVER_START_TOLERANCE_MS = 1_000;
 
@@ -36,18 +36,18 @@ export interface TargetState {
    */
   readonly fromMs: number;
   /**
-   * The start of the current green, or of the green that follows the current red-amber. That green
-   * lasts until `greenUntilMs`.
+   * The start time of the current green or, during red-amber, of the upcoming green. That green
+   * ends at `greenUntilMs`.
    */
   readonly greenFromMs: number;
   readonly greenUntilMs: number;
-  /** The next green that follows a red, if there is one. */
+  /** The next scheduled green that is preceded by red, if any. */
   readonly nextGreen?: { readonly lamp: Lamp; readonly fromMs: number } | undefined;
 }
 
 /**
- * Returns the lamp state that is scheduled for `nowMs`. Returns red if the schedule (`timeline`) is
- * missing or has ended.
+ * Returns the lamp state that is scheduled for `nowMs`. Returns red if the signal group has no
+ * schedule or its schedule has ended.
  */
 export const targetStateAt = (timeline: Timeline | undefined, nowMs: number): TargetState => {
   const steps = timeline ?? [];
@@ -57,7 +57,8 @@ export const targetStateAt = (timeline: Timeline | undefined, nowMs: number): Ta
     const fromMs = steps.at(-1)?.untilMs ?? nowMs;
     return { lamp: 'red', fromMs, greenFromMs: fromMs, greenUntilMs: fromMs };
   }
-  // Consecutive steps may have the same lamp state, so find the first of them.
+  // Consecutive schedule entries may have the same lamp state, so find the first entry with this
+  // state.
   let first = index;
   while (steps[first - 1]?.lamp === step.lamp) first -= 1;
   const fromMs = steps[first - 1]?.untilMs ?? nowMs;
@@ -94,8 +95,7 @@ export const isTimelineFinished = (timeline: Timeline | undefined, nowMs: number
   nextChangeMs(timeline, nowMs) === undefined;
 
 /**
- * The current time, and the maximum delay with which a green still counts as having started on
- * time.
+ * The current time and the start tolerance: how late a green may start and still count as on time.
  */
 export interface StartTiming {
   readonly nowMs: number;
@@ -103,8 +103,9 @@ export interface StartTiming {
 }
 
 /**
- * Returns the effective start of a green that was scheduled for `fromMs` and starts now: `fromMs`
- * if the delay is within the tolerance, otherwise the current time.
+ * Returns the start time to record for a green that was scheduled for `fromMs` but is starting only
+ * now. The result is the scheduled time if the delay is within the tolerance, and the current time
+ * otherwise.
  */
 export const computeEffectiveStartMs = (
   fromMs: number,

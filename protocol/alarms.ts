@@ -1,7 +1,7 @@
 /**
- * Active alarms. Each node maintains its own list and writes a journal line when an alarm is
- * raised, acknowledged or ended. The district's list is built from those lines with the same
- * function.
+ * Active alarms. Each node maintains its own alarm list and writes a journal line when an alarm is
+ * raised, acknowledged or cleared. The district-wide list is built from those journal lines, using
+ * the same update function as the nodes.
  *
  * An alarm is identified by the node that raised it, its kind and its subject. If a node fails,
  * several peers each raise an alarm, because none of them can know whether the others have done so.
@@ -17,8 +17,8 @@ export const alarmTable = {
   /** The node and its lamp driver have different configurations for the intersection. */
   lampsMismatched: 'urgent',
   /**
-   * The store cannot be written or read. The node either stops voting or rejoins with a new voter
-   * identity.
+   * The node's store cannot be written or read. The node then either stops voting or rejoins the
+   * cluster as a new voter.
    */
   storeFailed: 'urgent',
   /** The leader lacks committed entries that this node has. */
@@ -45,8 +45,8 @@ export const ALARMS_MAX = 100;
 export const REASON_CHARS_MAX = 300;
 
 /**
- * Fields that describe an alarm. `alarm` is the kind; it is a free string because later releases
- * may add kinds. `about` is the affected intersection, sensor or peer.
+ * Fields that describe an alarm. `alarm` is the alarm kind, which may be any string because later
+ * software versions may add kinds. `about` is the affected intersection, sensor or peer.
  */
 export const alarmFields = {
   alarm: Type.String({ maxLength: 64 }),

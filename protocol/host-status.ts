@@ -1,9 +1,10 @@
 /**
- * The status that nodes and lamp drivers report to `greenwave metrics` on their host: gauges, and
- * counters since the start of the process. The status contains no rates; the reader computes them.
+ * The status that nodes and lamp drivers report to `greenwave metrics` on their host. It consists
+ * of gauges and of counters that start at zero when the process starts. Rates are computed by the
+ * client.
  *
- * The reader may belong to a different release. It ignores unknown fields, and new fields must be
- * optional.
+ * The client may run a different software version, so it ignores unknown fields, and new fields
+ * must be optional.
  */
 import { alarmSchema } from './alarms.ts';
 import { recordOf, type Static, Type } from './schema.ts';
@@ -46,7 +47,7 @@ export const nodeStatusSchema = Type.Object({
   sensors: count,
   failedSensors: count,
   elections: count,
-  /** Number of stages that turned green, by control mode. */
+  /** Number of green starts, counted separately for each control mode. */
   greens: recordOf(count),
   /** Number of greens that ended, by reason: `gapOut`, `maxOut` or `forceOff`. */
   greenEnds: recordOf(count),

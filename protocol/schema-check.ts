@@ -6,15 +6,19 @@ import { Check, Compile, Errors, Settings } from './typebox.ts';
 
 export interface SchemaCheck<T = unknown> {
   readonly isValid: (value: unknown) => value is T;
-  /** Returns at most `max` errors. Items far beyond the size limit of an array are not examined. */
+  /**
+   * Returns at most `max` validation errors. If an array is much longer than its schema allows, its
+   * last items are not validated.
+   */
   readonly errors: (value: unknown, max?: number) => readonly TLocalizedValidationError[];
 }
 
 const DEFAULT_ERRORS_MAX = 8;
 
 /**
- * Browsers use TypeBox's interpreter. `Compile` probes for `eval` even with `useAcceleration` off,
- * and a content security policy reports that probe as a violation.
+ * In browsers, validation uses TypeBox's interpreter. TypeBox's `Compile` function tests whether
+ * `eval` is available even if `useAcceleration` is off, and this test violates the content security
+ * policy.
  */
 const canCompile = 'process' in globalThis;
 
@@ -39,7 +43,10 @@ const createValidator = (schema: TSchema): ((value: unknown) => boolean) => {
   return (value) => validator.Check(value);
 };
 
-/** TypeBox takes the error limit from its global settings, so the previous limit is restored. */
+/**
+ * TypeBox reads the error limit from its global settings, so the previous setting must be restored
+ * after validation.
+ */
 const findErrors = (schema: TSchema, value: unknown, max: number) => {
   const { maxErrors } = Settings.Get();
   Settings.Set({ maxErrors: max });

@@ -32,21 +32,21 @@ export const groupForecastSchema = Type.Object({
   greenEnd: Type.Optional(expectedChangeSchema),
 });
 /**
- * The forecast for one signal group. `greenStart` is the next start of green. `greenEnd` is the
- * start of amber after the current green or, if the group is not green, after the next one. An
- * absent field means that no forecast is available.
+ * The forecast for one signal group. `greenStart` is the next start of green. `greenEnd` is the end
+ * of the current green, or of the next green if the signal group is not currently green. A green
+ * ends when amber starts. A field is absent if no forecast is available.
  */
 export type GroupForecast = Static<typeof groupForecastSchema>;
 
 /**
- * A forecast whose earliest and latest times differ by at most this much is displayed as an exact
- * time.
+ * A forecast is displayed as an exact time if its earliest and latest times differ by no more than
+ * this tolerance.
  */
 const EXACT_RANGE_MS = 1000;
 
 /**
- * Formats a forecast change: `9 s` for an exact time, `about 9 s` for the likely time, or `after 9
- * s` if only the earliest time is available.
+ * Formats the forecast time of a signal change: `9 s` for an exact time, `about 9 s` for the likely
+ * time, or `after 9 s` if only the earliest time is available.
  */
 export const formatExpectedChange = ({
   earliestMs,

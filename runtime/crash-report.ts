@@ -27,7 +27,7 @@ interface CrashHandlerOptions {
   /** The name of the process, used in the crash report and in the error message. */
   readonly name: string;
   readonly folder: string;
-  /** Puts whatever this process controls, such as lamps, into a safe state. */
+  /** Puts the outputs that this process controls, such as lamps, into a safe state. */
   readonly enterSafeState?: (reason: string) => void;
   /** Receives a message that describes the crash and gives the path of the crash report. */
   readonly report: (message: string) => void;
@@ -61,7 +61,8 @@ export const handleCrashes = ({
   const crash = (how: Crash['how'], error: unknown) => {
     // Ignore errors here, so that they cannot prevent the process from exiting.
     if (isExiting) process.exit(CRASH_EXIT_CODE);
-    // The first error may cause further errors before the crash report is written.
+    // Handle only the first uncaught error. It may cause further errors before the crash report is
+    // written.
     if (hasCrashed) return;
     hasCrashed = true;
     const reason = error instanceof Error ? error.message : String(error);

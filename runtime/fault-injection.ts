@@ -32,7 +32,10 @@ export type InjectedFaults = Static<typeof faultsSchema>;
 interface FaultChannel {
   /** The clock that the node must use. Injected drift applies to this clock. */
   readonly clock: Clock;
-  /** Wraps the transport of one incarnation so that injected network faults apply to it. */
+  /**
+   * Wraps the node's transport so that injected network faults apply to it. Called once per
+   * incarnation of the node.
+   */
   readonly through: (transport: Transport) => Transport;
 }
 
@@ -117,8 +120,8 @@ export class SkewedClock implements Clock {
       handle.timer = this.#base.setTimeout(onTimeout, remainingMs / this.#rate);
     };
     const onTimeout = () => {
-      // The clock may have slowed down since the timer was set. A remaining delay below the timer
-      // resolution of 1 ms is ignored.
+      // Rearm the timer if it fired early, which happens if the simulated clock slowed down after
+      // the timer was set. Fire anyway if less than 1 ms (the timer resolution) remains.
       const remainingMs = dueMs - this.now();
       if (remainingMs < 1) fire();
       else arm(remainingMs);

@@ -9,12 +9,15 @@ import { emptyStoredState, type Store, volatileStore } from '../actors/storage.t
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { newIncarnation, newStoreId, openLevelStore } from './store/level-store.ts';
 
-/** The state that an incarnation passes on to its successor. */
+/** The state that is carried over when a node restarts as a new incarnation. */
 export interface PreviousIncarnation {
   readonly store: Store;
   /** The cluster that the node joins after the restart, replacing its current cluster. */
   readonly group?: string;
-  /** A newer incarnation of this node that peers have seen. The next incarnation must exceed it. */
+  /**
+   * The number of a newer incarnation of this node that peers have seen. The node must restart with
+   * a higher incarnation number.
+   */
   readonly supersededBy?: number;
 }
 
@@ -23,7 +26,8 @@ export type OpenStore = (previous?: PreviousIncarnation) => Promise<Store>;
 
 /**
  * Returns a function that opens the node's store in the directory `data`. If no directory is given,
- * every restart gets a new in-memory store, which retains only the cluster to join.
+ * every restart creates a new in-memory store, and only the id of the cluster to join is carried
+ * over.
  */
 export const createStoreOpener =
   (data: string | undefined, report: (message: string, alarm?: AlarmKind) => void): OpenStore =>
@@ -38,11 +42,14 @@ export const createStoreOpener =
 /** The callbacks, passed as node options, through which the running node requests a restart. */
 export interface RestartOptions {
   /**
-   * Must be called when the node has left its cluster to join another one. `group` is the id of the
-   * new cluster.
+   * The node calls this function after leaving its cluster to join another one. The argument is the
+   * id of the new cluster.
    */
   readonly yielded: (group: string) => void;
-  /** Must be called when peers have seen a newer incarnation of this node; `by` is its number. */
+  /**
+   * The node calls this function when peers have seen a newer incarnation of it. The argument is
+   * the number of that incarnation.
+   */
   readonly outlived: (by: number) => void;
   /**
    * The number of times the node has restarted because peers had seen a newer incarnation of it.

@@ -8,7 +8,8 @@ import type WebSocket from 'ws';
 import type { InspectorFeed, InspectorOutput } from '../actors/observability/inspector-feed.ts';
 
 /**
- * The default port of `@statelyai/inspect`, so that its receivers connect without configuration.
+ * The default port of `@statelyai/inspect`. Using it lets that library's WebSocket receivers
+ * connect without configuration.
  */
 export const INSPECTOR_PORT = 8080;
 export const INSPECTOR_URL = `ws://127.0.0.1:${INSPECTOR_PORT}`;

@@ -11,8 +11,8 @@ import { isNewerSequence, type LastSequence } from '../protocol/cluster/incarnat
 
 /**
  * Safety margin added to the measured error bound between the node's clock and the lamp driver's
- * clock. It allows for slow responses on a busy host. A smaller bound is reported to the node only
- * if it improves by at least this margin.
+ * clock, to allow for slow responses on a busy host. The node is notified of a decrease in the
+ * error bound only if the decrease is at least this margin.
  */
 const BOUND_MARGIN_MS = 10;
 
@@ -47,7 +47,10 @@ export const lampsAt =
     const readiness = new Readiness(handlers);
     let counter = 0;
     let hasLeft = false;
-    /** The most recent command for which the node requested a confirmation. */
+    /**
+     * The most recent lamp command for which the node requested a confirmation from the lamp
+     * driver.
+     */
     let pending: { readonly counter: number; readonly ticket: number } | undefined;
     /**
      * Returns true, and notifies the node, if the driver has accepted a newer incarnation of this
@@ -101,8 +104,8 @@ export const lampsAt =
       if (ticket !== undefined) pending = { counter, ticket };
       const currentBoundMs = client.clockOffset()?.boundMs ?? 0;
       if (currentBoundMs > boundMs) {
-        // The lamp command was computed with a smaller clock error bound than the one now measured.
-        // Drop the command and report the new bound, so that the node recomputes its lamp sequence.
+        // The clock error bound has increased since the node computed this lamp command. Drop the
+        // command and report the new bound, so that the node recomputes its lamp sequence.
         readiness.updateBound(currentBoundMs);
       } else if (!send()) handlers.refused('the lamp driver is not connected');
     };
@@ -123,7 +126,10 @@ export const lampsAt =
 class Readiness {
   readonly #handlers: LampHandlers;
   #reported: 'nothing' | 'ready' | 'lost' | 'rejected' = 'nothing';
-  /** The clock error bound that was last reported to the node. */
+  /**
+   * The error bound between the node's clock and the lamp driver's clock, as last reported to the
+   * node.
+   */
   #boundMs = 0;
 
   constructor(handlers: LampHandlers) {
@@ -137,8 +143,8 @@ class Readiness {
   }
 
   /**
-   * Report the clock error bound when it becomes smaller. Otherwise a node that started on a busy
-   * host would keep its initial, large bound forever.
+   * Notify the node when the error bound between its clock and the lamp driver's clock decreases.
+   * Otherwise a node that started on a busy host would keep its large initial error bound forever.
    */
   onClockSync(measuredMs: number): void {
     const isBetter = addMargin(measuredMs) + BOUND_MARGIN_MS <= this.#boundMs;
@@ -156,8 +162,8 @@ class Readiness {
   }
 
   /**
-   * Reports that the driver's intersection configuration differs from the node's, even if the
-   * driver was already reported as unavailable.
+   * Reports that the lamp driver and the node have different intersection configurations. The
+   * mismatch is reported even if the driver has already been reported as unavailable.
    */
   markMismatched(reason: string): void {
     if (this.#reported === 'rejected') return;

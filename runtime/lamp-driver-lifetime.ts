@@ -6,10 +6,13 @@ import { hostClock } from '../cabinet/host-clock.ts';
 import { onStopSignal } from './io/process-io.ts';
 import type { RunningLamps } from './run-lamp-driver.ts';
 
-/** Interval at which a driver started with `--linger` checks whether it is still needed. */
+/**
+ * Interval at which a lamp driver with an idle timeout (`--linger`) checks whether it is still in
+ * use.
+ */
 const LINGER_POLL_INTERVAL_MS = 250;
 
-/** Resolves on a stop signal, or when the driver has not been needed for `lingerS` seconds. */
+/** Resolves on a stop signal, or when the lamp driver has been idle for `lingerS` seconds. */
 export const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): Promise<void> =>
   new Promise((resolve) => {
     let lastNeededMs = hostClock.now();

@@ -28,7 +28,10 @@ export interface LampDriverOptions {
   readonly file: string;
   readonly district: District;
   readonly intersection: Intersection;
-  /** The socket of an existing driver, or `own` for the intersection's default socket. */
+  /**
+   * The socket path of an existing lamp driver. The special value `own` selects the intersection's
+   * default socket.
+   */
   readonly socket: string | undefined;
   /** Additional arguments to pass to `greenwave lamps` when starting a new driver. */
   readonly driverArguments: readonly string[];

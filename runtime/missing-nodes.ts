@@ -9,7 +9,7 @@ import { nodesOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { multicastAdvice } from './multicast-advice.ts';
 
-/** Interval at which the node's peers and leader are checked. */
+/** Interval between checks of whether the node has found peers and a leader. */
 const POLL_INTERVAL_MS = 5_000;
 /**
  * How long a node may have no peers before a warning is reported. A normal start takes a few
@@ -39,7 +39,9 @@ export class MissingNodes {
   readonly #others: readonly string[];
   readonly #peers = new Set<string>();
   #leader: string | null = null;
-  /** The last time at which the node had a leader and was not isolated. */
+  /**
+   * The most recent time at which the node knew of a leader and was not isolated from its peers.
+   */
   #lastHealthyMs: number;
   #hasReported = false;
   #timer: unknown;
@@ -58,7 +60,7 @@ export class MissingNodes {
     this.#leader = null;
   }
 
-  /** Must be called with every event of the node. */
+  /** Processes one event of the node. The caller must pass every event to this method. */
   record(event: Emitted): void {
     if (event.type === 'membership.sighted' && event.phase !== 'observer') {
       this.#peers.add(event.peer);

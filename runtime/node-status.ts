@@ -28,18 +28,20 @@ export class NodeStatusCollector {
   readonly #greens = new Map<string, number>();
   readonly #greenEnds = new Map<string, number>();
 
-  /** Must be called with every event on the node's bus. */
+  /**
+   * Updates the counters. The caller must pass every event on the node's event bus to this method.
+   */
   record(event: BusEvent): void {
     if (event.type === 'wire.said') this.#sentBytes += event.bytes;
     else if ('bytes' in event) this.#receivedBytes += event.bytes;
     else if (event.type === 'election.elected') {
-      // Count each election only once. The node may report it again after learning of it from
-      // peers.
+      // Count at most one election per term, because the node may emit the event again when it
+      // learns of the election from its peers.
       if (event.term !== this.#electedTerm) this.#elections += 1;
       this.#electedTerm = event.term;
     } else if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'phases.changed') {
-      // `endedBy` gives the reason why the previous green ended. Ignore it for the very first
+      // Count the termination reason (`endedBy`) of the previous green. Skip this for the first
       // green, which has no predecessor.
       if (this.#mode !== undefined) increment(this.#greenEnds, event.endedBy ?? 'forceOff');
       this.#mode = event.mode;
@@ -47,7 +49,7 @@ export class NodeStatusCollector {
     }
   }
 
-  /** Returns the node's status at `nowMs`, a time on the node's clock. */
+  /** Returns the node's status at time `nowMs`, as measured by the node's clock. */
   of(node: GreenwaveNode, intersection: string | undefined, nowMs: number): NodeStatus {
     const replica = contextOf<Replica>(node, 'replica');
     const view = contextOf<Membership>(node, 'membership')?.view ?? [];

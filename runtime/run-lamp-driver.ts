@@ -36,9 +36,9 @@ export interface LampsOptions {
   /** The intersections to drive. Defaults to all intersections of the district. */
   readonly intersections?: readonly Intersection[];
   /**
-   * Returns the hardware that switches an intersection's bulbs. Without hardware, the lamp state is
-   * only reported to the `shown` callback. The function should throw a `CabinetError` if bulbs are
-   * missing.
+   * Returns the hardware backend that switches an intersection's lamps. Without a backend, lamp
+   * states are only passed to a callback (`shown`). The function should throw a `CabinetError` if
+   * the hardware lacks a required lamp.
    */
   readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
   /**
@@ -47,11 +47,14 @@ export interface LampsOptions {
    */
   readonly socket?: string;
   /**
-   * The directory for latch files, which keep an intersection latched to flashing across restarts.
-   * Defaults to a subdirectory of the user's state directory.
+   * The directory for the files that record latched faults, so that an intersection keeps flashing
+   * after a restart. Defaults to a subdirectory of the user's state directory.
    */
   readonly latch?: string;
-  /** The path of the node key file. If set, clearing a latch requires the operator key. */
+  /**
+   * The path of the key file that the nodes use. If set, clearing a latched fault requires the
+   * operator key.
+   */
   readonly keyFile?: string;
   /** Called whenever the lamps of an intersection change. */
   readonly shown?: (shown: Shown) => void;
@@ -64,7 +67,7 @@ export interface LampsOptions {
 
 /** A handle to the lamp drivers that {@link runLamps} started. */
 export interface RunningLamps {
-  /** Returns true if a node is connected, or if the lamps may still be allowing traffic to move. */
+  /** Returns true if a node is connected, or if a signal may still permit traffic to proceed. */
   isNeeded(): boolean;
   /**
    * Immediately latches all intersections to flashing red, until an operator clears the latch.
@@ -99,8 +102,8 @@ export interface RunningLamps {
  */
 export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => {
   const cabinets: Cabinet[] = [];
-  // Start a child process for disk access, or reuse the one that already writes this process's
-  // output.
+  // Disk I/O runs in a child process. Start that process, unless it is already running to write the
+  // log output.
   openIo('ignore');
   const { operators, unwatch } = watchOperatorKeys(options);
   const lateness = new TimerLag();
@@ -164,7 +167,10 @@ const deferErrors =
     }
   };
 
-/** Loads the keys that authorise clearing a latch, and reloads them when the key file changes. */
+/**
+ * Loads the keys that authorise an operator to clear a latched fault, and reloads them when the key
+ * file changes.
+ */
 const watchOperatorKeys = ({ district, keyFile, report }: LampsOptions) => {
   const operators = loadOptionalKeyring(district.name, keyFile === undefined ? {} : { keyFile });
   if (!operators || keyFile === undefined) return { operators, unwatch: () => {} };

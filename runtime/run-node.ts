@@ -97,6 +97,7 @@ export interface RunNodeOptions extends KeyOptions {
 /** Describes why a node exited without being stopped. */
 export interface ExitReason {
   /**
+   * The category of the exit:
    * - `failed`: the node failed.
    * - `duplicate`: another node is using the same id.
    * - `refused`: the store, the network or a key cannot be used.
@@ -159,8 +160,9 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const keyring = loadKeyring(district.name, address, options);
   const open = createStoreOpener(options.data, report);
   const store = await open();
-  // Record the operator key's id for `greenwave recover`, but only if the store exists. A missing
-  // store has already been reported as a failure, and leaves nothing to recover.
+  // Save the id of the operator key in the data directory, for `greenwave recover`. Skip this if
+  // the store does not exist: that failure has already been reported, and there is nothing to
+  // recover.
   if (options.data !== undefined && hasStore(options.data)) {
     pinOperatorKey(options.data, keyring, report);
   }

@@ -87,7 +87,7 @@ export class SensorSockets {
   readonly #nodes = new Map<string, Set<Socket>>();
   readonly #cleanups: (() => void)[] = [];
 
-  /** `report` receives warnings for the operator. */
+  /** @param report Callback that receives warnings for the operator. */
   constructor(district: District, report: (message: string) => void) {
     this.#district = district;
     this.#report = report;

@@ -17,7 +17,7 @@ import type { TimerLag } from '../cabinet/process-metrics.ts';
  */
 export const JUMP_MS_MIN = 20;
 const POLL_INTERVAL_MS = 100;
-/** The possible resolutions of the uptime: hundredths of a second, or whole seconds. */
+/** The operating system reports the uptime with a resolution of either 10 ms or 1 s. */
 const FINE_RESOLUTION_MS = 10;
 const COARSE_RESOLUTION_MS = 1000;
 
@@ -34,9 +34,10 @@ export interface Suspension {
 export const hostUptimeMs = (): number => uptime() * 1000;
 
 /**
- * Checks for a host suspension every 100 ms, and whenever the returned `look` function is called.
- * Calls `report` with the amount by which the monotonic clock fell behind the uptime (negative if
- * it ran ahead). `lateness` records how late the periodic checks run.
+ * Checks whether the host was suspended, every 100 ms and on demand through the returned handle.
+ * Calls `report` with the number of milliseconds by which the monotonic clock fell behind the
+ * host's uptime (negative if it ran ahead). Timer lag of the periodic checks is recorded in
+ * `lateness`.
  */
 export const watchSuspension = (
   clock: DriverClock,
@@ -50,8 +51,8 @@ export const watchSuspension = (
     const byMs = computeJump(baseline, now);
     if (byMs === 0) baseline = intersect(baseline, now);
     if (Math.abs(byMs) <= JUMP_MS_MIN) return;
-    // Update the baseline before reporting, because the callback reads the clock and triggers
-    // another check.
+    // Update the reference clock offset before reporting the jump, because the callback reads the
+    // clock, which triggers another check.
     baseline = now;
     report(byMs);
   };
@@ -68,7 +69,7 @@ export const watchSuspension = (
   return { look: check, stop: () => clock.clearTimeout(timer) };
 };
 
-/** Lower and upper bounds for the uptime minus the monotonic clock. */
+/** Lower and upper bounds on the difference between the host's uptime and its monotonic clock. */
 interface Difference {
   readonly minMs: number;
   readonly maxMs: number;
@@ -84,8 +85,9 @@ const measureDifference = (clock: DriverClock, uptimeMs: () => number): Differen
 };
 
 /**
- * Returns the smallest change in the offset between uptime and monotonic clock that is consistent
- * with both measurements. Returns 0 if their intervals overlap.
+ * Compares two measurements of the offset between the host's uptime and its monotonic clock, each
+ * given as an interval. Returns the smallest clock jump that explains both, or 0 if the intervals
+ * overlap.
  */
 const computeJump = (before: Difference, now: Difference): number => {
   if (now.minMs > before.maxMs) return now.minMs - before.maxMs;

@@ -133,8 +133,9 @@ export class Connection {
   }
 
   /**
-   * Restarts the timeout after which the peer is reported as unreachable. When the timeout expires,
-   * pending input is read first, because a pause of this process may have caused the delay.
+   * Restarts the timeout after which the peer is reported as unreachable. On expiry, pending input
+   * is read before the peer is reported, because the delay may have been caused by a pause of this
+   * process.
    */
   #restartTimeout(ms: number) {
     clearTimeout(this.#timeout);

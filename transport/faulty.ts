@@ -22,8 +22,8 @@ import type { Address, Handlers, Loss, Origin, Port, Transport } from './transpo
 export interface PeerFaults {
   readonly node: string;
   /**
-   * The peer's listening address. Link faults are applied to unicast messages for this peer only
-   * once the address is known.
+   * The peer's listening address. Until this address is known, no faults are injected into unicast
+   * messages to the peer.
    */
   readonly address?: Address;
   readonly isCut: boolean;
@@ -34,8 +34,8 @@ export interface PeerFaults {
 export interface LinkFaults {
   readonly peers: readonly PeerFaults[];
   /**
-   * The fraction of datagrams that are lost, and of unicast messages that are delayed by a
-   * retransmission.
+   * The packet loss ratio. A lost datagram is dropped, whereas a lost unicast message is delayed to
+   * simulate a retransmission.
    */
   readonly lossRatio: number;
   /** Upper bound of the random delay that is added to every message. */

@@ -60,13 +60,13 @@ export interface KeySet {
    */
   readonly operatorPublic?: KeyObject;
   /**
-   * The private key for signing: the operator key, or a delegated key with limited permissions if
-   * `grant` is set.
+   * The private signing key. It is the operator key or, if a delegation certificate is provided, a
+   * delegated key with limited permissions.
    */
   readonly operatorPrivate?: KeyObject;
   /**
-   * The operator-signed certificate that specifies which commands the delegated key
-   * `operatorPrivate` may sign (see `operator-grant.ts`).
+   * The operator-signed certificate that specifies which commands the delegated private key may
+   * sign (see `operator-grant.ts`).
    */
   readonly grant?: string;
 }
@@ -226,8 +226,8 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   }
 
   /**
-   * The operator's delegation certificate (`grant`) for this key. Verifiers need it to check texts
-   * signed with this key.
+   * The operator-signed delegation certificate for this key. Verifiers need the certificate to
+   * check signatures made with this key.
    */
   get grant(): string | undefined {
     return this.#keySet.grant;
@@ -312,7 +312,10 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   }
 }
 
-/** Builds the MAC field that replaces the closing brace of `text`. */
+/**
+ * Builds the JSON field that carries the MAC. The field is appended to the serialised message in
+ * place of its closing brace.
+ */
 const buildMacField = ({ id, mac }: Key, text: Uint8Array): string => {
   const tag = createHmac('sha256', mac).update(text).digest('base64url').slice(0, TAG_CHARS);
   return `${MAC_PREFIX}${id}.${tag}${MAC_SUFFIX}`;

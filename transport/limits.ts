@@ -16,9 +16,10 @@ export const QUEUE_BYTES_MAX = 8 * 1024 * 1024;
 export const DROPPABLE_QUEUE_BYTES_MAX = QUEUE_BYTES_MAX / 2;
 
 /**
- * Maximum number of datagrams passed to the kernel but not yet sent: one limit for low-priority
- * datagrams and one for all datagrams. If the limits are too low, bursts lose datagrams; if they
- * are too high, a stalled network card wastes memory.
+ * Limits on the number of datagrams that have been passed to the kernel but not yet sent. One limit
+ * applies to low-priority datagrams and the other to all datagrams. If the limits are too low,
+ * datagrams are lost during bursts. If they are too high, memory is wasted when the network card
+ * stalls.
  */
 export const PENDING_DROPPABLE_DATAGRAMS_MAX = 2_048;
 export const PENDING_DATAGRAMS_MAX = 8_192;

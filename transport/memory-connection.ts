@@ -73,8 +73,8 @@ export class MemoryConnection {
    * Handles the closing of the peer's port. The peer's host sends a reset if the link allows it.
    */
   handlePeerClose() {
-    // If the connection is not established yet, its simulated handshake will fail later with
-    // `refused`.
+    // If the connection is not established yet, its simulated handshake will fail later with a
+    // connection-refused error.
     if (this.#state !== 'established') return;
     const { links } = this.#options;
     const receiveReset = () => {
@@ -84,8 +84,8 @@ export class MemoryConnection {
   }
 
   /**
-   * Handles the repair of any link in the network. If this link works again, the blocked frames are
-   * retransmitted.
+   * Called whenever any link in the simulated network is restored. If this connection's link works
+   * again, the blocked frames are retransmitted.
    */
   handleLinkRepair() {
     if (!this.#canReachPeer() || !this.#canPeerReply()) return;

@@ -60,7 +60,10 @@ export type Receiver = Pick<Handlers, 'heard'>;
 
 /** A host on the simulated network. It can open several ports over time, but only one at a time. */
 export interface Host {
-  /** The host's index in creation order. It is used to break all ties. */
+  /**
+   * The host's index in creation order. It serves as the tie-breaker that keeps the simulation
+   * deterministic.
+   */
   readonly index: number;
   readonly address: Address;
   /** Preallocated `Origin` objects for the multicast and unicast messages that this host sends. */
@@ -84,7 +87,7 @@ export class MemoryLinks {
   readonly faults: Faults;
   readonly later: MemoryOptions['later'];
   readonly #random: () => number;
-  /** The directed links that are cut. */
+  /** The directed links that are currently disconnected. */
   readonly #cuts = new Set<number>();
   /** The additional latency of each directed link, in milliseconds. */
   readonly #delays = new Map<number, number>();
@@ -168,9 +171,9 @@ export class MemoryLinks {
   }
 
   /**
-   * Chooses a random latency for a destination host, and adds the host to the batch that is
-   * delivered with that latency. Batches with an index of `LATENCY_STEPS` or higher are delayed
-   * further to simulate reordering.
+   * Chooses a random latency for a destination host, and adds the host to the delivery batch for
+   * that latency. To simulate reordering, a host may instead be added to a separate batch that has
+   * an additional delay.
    */
   #addToBatch(host: Host, batches: (Host[] | undefined)[]) {
     const isReordered = this.chance(this.faults.reorderRatio);

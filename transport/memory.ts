@@ -56,8 +56,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Drops all messages from host `from` to host `to` until the link is restored with the `mend`
-   * method. The opposite direction is not affected.
+   * Drops all messages from host `from` to host `to` until the link is restored. The opposite
+   * direction is not affected.
    */
   cut(from: string, to: string): void {
     this.#links.cut(this.#getOrCreateHost(from), this.#getOrCreateHost(to));
@@ -98,7 +98,10 @@ export class MemoryNetwork {
     this.#notifyRepair();
   }
 
-  /** Removes every cut, delay, isolation and partition. */
+  /**
+   * Removes all injected network faults: disconnected links, added latency, isolated hosts and
+   * partitions.
+   */
   heal(): void {
     this.#links.restoreAll();
     for (const host of this.#hosts) host.side = 0;

@@ -17,9 +17,7 @@ import {
 } from './limits.ts';
 import type { Address } from './transport.ts';
 
-/**
- * The host's IP addresses are reloaded after this many checks of the multicast group membership.
- */
+/** The number of multicast membership checks after which the host's IP addresses are reloaded. */
 const POLLS_PER_REFRESH = 10;
 
 export interface MulticastOptions {
@@ -40,8 +38,8 @@ export class Multicast {
   #pollCount = 0;
   #socket: Socket | undefined;
   /**
-   * In the `rejoined` state, the socket is in the multicast group again, but recovery is reported
-   * only after a send succeeds. Otherwise a faulty interface would log a message every second.
+   * After the socket has rejoined the multicast group, recovery is reported only when a send
+   * succeeds. Otherwise a faulty interface would cause a log message every second.
    */
   #state: 'joined' | 'lost' | 'rejoined' | 'closed' = 'joined';
   #pollTimer: NodeJS.Timeout | undefined;

@@ -1,11 +1,9 @@
 /**
- * Operator grants. A grant is a certificate, signed with the operator key, that delegates limited
- * permissions to another key. It is attached to every message that the delegated key signs, so
- * nodes need no prior knowledge of that key.
- *
- * A list of keys on every node was rejected as an alternative: it would have to be redistributed
- * for each new gateway, and a node with an outdated list would reject commands that other nodes
- * accept.
+ * Delegation certificates. A certificate is signed with the operator key and delegates limited
+ * permissions to another key. The certificate is attached to every message that the delegated key
+ * signs, so nodes need no prior knowledge of that key.
+ * Rejected alternative: a list of keys on every node. The list would have to be redistributed for
+ * each new gateway, and a node with an outdated list would reject commands that other nodes accept.
  */
 import { createPublicKey, type KeyObject, sign, verify } from 'node:crypto';
 import { type OperatorLimits, operatorLimitsSchema } from '../protocol/cluster/operator-limits.ts';
@@ -73,8 +71,8 @@ export const formatGrantField = (text: string): string => `${GRANT_PREFIX}${text
  * The certificate is not verified and may be forged.
  */
 export const extractGrant = (message: Buffer): string | undefined => {
-  // A message without a `grant` field ends with the closing brace of its payload instead of a
-  // quotation mark.
+  // A message without a delegation certificate ends with the closing brace of its payload. A
+  // message with a certificate ends with a quotation mark.
   if (message.at(-1) !== 0x22) return undefined;
   const offset = message.lastIndexOf(GRANT_PREFIX);
   return offset < 0

@@ -17,8 +17,8 @@ export interface Address {
 }
 
 /**
- * The origin of a received message. `via` is `all` for multicast and `one` for unicast. `host` is
- * the sender's IP address.
+ * The origin of a received message: the delivery method (multicast or unicast) and the sender's IP
+ * address. The `via` field is `all` for multicast and `one` for unicast.
  */
 export interface Origin {
   readonly via: 'all' | 'one';
@@ -35,7 +35,10 @@ export interface Origin {
  */
 export type Loss = 'reset' | 'refused' | 'unreachable' | 'overflow';
 
-/** The callbacks of a port. They are never called during `open` or a send, or after `close`. */
+/**
+ * The callbacks of a transport endpoint. They are never called synchronously from `open` or a send
+ * method, and never after `close`.
+ */
 export interface Handlers {
   /**
    * Called once for each received message.

@@ -35,9 +35,9 @@ export const createRoutingTable = (
 const NO_RECEIVERS: readonly string[] = [];
 
 /**
- * Returns the receivers of an event, in delivery order. A `clock.due` or `storage.written` event is
- * delivered only to the machine that requested it, because each machine handles only its own timers
- * and writes.
+ * Returns the receivers of an event, in delivery order. Timer and write-completion events
+ * (`clock.due`, `storage.written`) are delivered only to the machine that set the timer or
+ * requested the write.
  */
 export const receiversOf = (
   routes: RoutingTable,

@@ -1,9 +1,8 @@
 /**
- * Tracks which received message caused each event on a node's bus. A message causes every event
- * that is emitted while it is handled, and every event that follows the completion of a write
- * requested during that time. Events triggered by a timer have no causing message. Only the journal
- * uses this information; the machines never see it.
- *
+ * Tracks which received message caused each event on a node's bus. An event is attributed to a
+ * message if it is emitted while the message is being handled, or on completion of a disk write
+ * requested during that handling. Events triggered by a timer are not attributed to any message.
+ * Only the journal uses this information; the machines never see it.
  * Rejected alternative: inferring causes from timestamps, which fails when two events occur within
  * the same millisecond. Recording causes increases the size of a journal by a quarter.
  */

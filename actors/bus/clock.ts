@@ -24,9 +24,12 @@ export type WatchSuspension = (onJump: (byMs: number) => void) => Suspension;
 
 /** A running detector for host suspensions. */
 export interface Suspension {
-  /** Checks for a suspension immediately. The node calls this before every time-sensitive event. */
+  /**
+   * Checks immediately whether the host has been suspended. The node calls this method before every
+   * time-sensitive event.
+   */
   look(): void;
-  /** Stops the detector. */
+  /** Stops checking for host suspensions. */
   stop(): void;
 }
 
@@ -76,9 +79,9 @@ const toUtcTime = (ms: number): LocalTime => {
 const DAY_MS = 86_400_000;
 
 /**
- * Returns the names by which a plan schedule can refer to `date` and to the day before: a day of
- * the week, `holiday` or a date. `date` has the format `2026-12-24`. Holiday dates may omit the
- * year.
+ * Returns the day identifiers that a timetable entry can match, for `date` and for the previous
+ * day. An identifier is a day of the week, `holiday` or a calendar date. `date` has the format
+ * `2026-12-24`. Holiday dates may omit the year.
  */
 export const getDayNames = (date: string, holidays: readonly string[]): Days => {
   const previousDate = new Date(Date.parse(date) - DAY_MS).toISOString().slice(0, 10);

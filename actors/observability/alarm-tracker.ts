@@ -53,8 +53,8 @@ export class AlarmTracker {
   }
 
   /**
-   * Acknowledges all active alarms of the intersection, sensor or node `about`. Returns true if
-   * there are any.
+   * Acknowledges all active alarms of the given intersection, sensor or node. Returns true if it
+   * has any active alarms.
    */
   acknowledge(about: string, by: string): boolean {
     const matching = this.#alarms.filter((active) => (active.about ?? active.node) === about);
@@ -110,8 +110,8 @@ export class AlarmTracker {
         this.end('nodeLost', event.peer);
         return;
       case 'replica.committed':
-        // Clear the `nodeLost` alarm of a peer that is removed from the district. The peer may have
-        // failed, restarted and left gracefully while this node was down.
+        // Clear the node-lost alarm of a peer that has been removed from the district. While this
+        // node was down, the failed peer may have restarted and left gracefully.
         if (event.command.kind === 'district.dismiss') this.end('nodeLost', event.command.node);
         return;
       case 'election.lost':
@@ -121,8 +121,8 @@ export class AlarmTracker {
         this.end('leaderless');
         return;
       case 'replica.refused':
-        // The leader also emits `replica.refused` when committed entries are lost, but only the
-        // follower that detected the loss raises the alarm.
+        // When committed log entries are lost, the leader emits this event too. Only the follower
+        // that detected the loss raises the alarm.
         if (event.code === 'entriesLost' && event.peer !== node) {
           this.raise('entriesLost', event.reason);
         }

@@ -1,9 +1,9 @@
 /**
- * Publishes a node's signal forecasts to subscribers: immediately on subscription, and then
- * whenever the lamps change or receive a new sequence. Forecasts are computed on demand, so a node
- * without subscribers pays for only one check per event.
- *
- * The publisher is not a machine, because it makes no decisions and no lamp depends on it.
+ * Publishes a node's signal forecasts to subscribers. A forecast is sent immediately on
+ * subscription, and then whenever the lamps change or a new lamp sequence starts. Forecasts are
+ * computed on demand, so without subscribers the only cost is one check per event.
+ * The publisher is not a state machine, because it makes no decisions and does not affect the
+ * lamps.
  */
 import {
   type Subscriber,

@@ -30,21 +30,22 @@ import {
 /** How long records are buffered before they are sent. */
 const BATCH_INTERVAL_MS = 100;
 /**
- * Maximum number of buffered records. A busy node produces fewer than this while one batch is
- * serialised.
+ * Maximum number of buffered inspection records. It exceeds the number that a busy node produces
+ * while one batch is being serialised.
  */
 const RECORDS_MAX = 2000;
 /**
- * After sending a batch, the inspector feed pauses for at least this multiple of the time that it
- * spent serialising the batch.
+ * After sending a batch, the inspector feed pauses for at least the batch's serialisation time
+ * multiplied by this factor.
  */
 const PAUSE_FACTOR = 5;
 
 /** The destination of inspection messages. */
 export interface InspectorOutput {
   /**
-   * The state of the inspector output: `shut` if no viewer is connected, or `full` if the buffer
-   * has overflowed and records are being dropped. Viewers are notified of dropped records later.
+   * The state of the inspector output. It indicates whether no viewer is connected (`shut`) or the
+   * buffer has overflowed (`full`). After an overflow, records are dropped and viewers are notified
+   * later.
    */
   readonly state: 'shut' | 'open' | 'full';
   send(messages: readonly string[]): void;
@@ -154,8 +155,8 @@ export class InspectorFeed {
   }
 
   /**
-   * Returns true if another record can be buffered. Otherwise counts the record as dropped, unless
-   * no viewer is connected.
+   * Returns true if another record can be buffered. If the buffer is full, the record is counted as
+   * dropped. If no viewer is connected, the record is ignored without being counted.
    */
   #hasRoom(): boolean {
     const { state } = this.#options.output;
@@ -208,8 +209,8 @@ export class InspectorFeed {
   }
 
   /**
-   * Records a received message as an event from the sender's `wire` actor to this node's `wire`
-   * actor.
+   * Records a received network message as an event sent from the peer's network actor to this
+   * node's network actor.
    */
   #recordArrival(event: InspectedEvent & { readonly from: string }): void {
     const target = this.#findActor('wire');
@@ -228,7 +229,10 @@ export interface ObservedActor extends ActorIdentity {
 
 export type InspectedEvent = { readonly type: string };
 
-/** A buffered actor start, event or snapshot. `t` is the wall-clock time. */
+/**
+ * A buffered inspection record, which describes the start of an actor, an event or a snapshot. `t`
+ * is the wall-clock time.
+ */
 export type InspectionRecord = { readonly target: ObservedActor; readonly t: number } & (
   | { readonly kind: 'actor'; readonly snapshot: SnapshotLike }
   | { readonly kind: 'event'; readonly event: InspectedEvent; readonly source: string | undefined }

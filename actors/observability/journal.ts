@@ -29,8 +29,8 @@ export interface JournalOptions {
 }
 
 /**
- * Creates a journal writer. Pass every bus event to `event`, and call `follow` for each machine
- * before it starts.
+ * Creates a journal writer. The caller must pass every bus event to its `event` method, and
+ * register each machine with its `follow` method before the machine starts.
  */
 export const createJournal = (options: JournalOptions) => {
   const { node, incarnation, trace, wall, write } = options;
@@ -41,9 +41,8 @@ export const createJournal = (options: JournalOptions) => {
     return cause === undefined ? {} : { cause };
   };
   /**
-   * Returns the payload of the message being sent. The network actor emits its sent notification
-   * (`wire.said`) while it is still handling the `wire.send` request, so that request is the
-   * current event.
+   * Returns the payload of the message being sent. The network actor reports a sent message while
+   * it is still handling the send request, so the payload can be read from the current bus event.
    */
   const getContentsField = () => {
     if (!options.hasContents || trace.currentEvent?.type !== 'wire.send') return {};
@@ -125,8 +124,8 @@ const refusalFields = ({ reason, code, peer }: Refusal): Refusal => ({
 });
 
 /**
- * Returns true if the event is a rejection, which the journal records twice: as a local event
- * (`fact`) and as a `refused` line.
+ * Returns true if the event reports a rejection. The journal records a rejection twice: once as an
+ * ordinary local event, and once as an entry of kind `refused`.
  */
 const isRefusal = (fact: Fact): fact is Fact & Refusal =>
   fact.type === 'membership.refused' ||

@@ -30,8 +30,8 @@ export const followsPhases = ({ value }: { readonly value: unknown }): boolean =
   SEQUENCED_STATES.has(typeof value === 'string' ? value : Object.keys(value ?? {})[0]);
 
 /**
- * Forecasts the node's signal groups at time `at` on the node's clock. Returns null while the lamps
- * are not following a predictable sequence.
+ * Forecasts the signal changes of the node's signal groups, starting from time `at` on the node's
+ * clock. Returns null while the lamps are not following a predictable sequence.
  */
 export const computeNodeForecast = (stateOf: StateOf, at: number): GroupForecast[] | null => {
   const phases = stateOf('phases');

@@ -35,7 +35,10 @@ import { SeenMacs } from './seen-macs.ts';
  */
 const DUPLICATE_RATE = { aSecond: 5, atOnce: 20 };
 
-/** Message types that are accepted from another node that uses this node's id. */
+/**
+ * The message types that this node accepts from a duplicate node (another process with the same
+ * node id).
+ */
 const DUPLICATE_ID_MESSAGES: ReadonlySet<string> = new Set([
   'membership.announce',
   'membership.challenge',
@@ -59,7 +62,7 @@ export interface AdmissionOptions {
   readonly keyed:
     | { readonly seal: MessageAuthenticator; readonly proof: FreshnessChallenge }
     | undefined;
-  /** Called for a duplicate message that was detected only after it had been decoded. */
+  /** Called when a message is found to be a duplicate after it has been decoded. */
   readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
 }
 
@@ -78,8 +81,8 @@ export class Admission {
   readonly #seenMacs = new SeenMacs();
   readonly #duplicateBudget: TokenBucket;
   /**
-   * The incarnation of each peer in the membership list. Messages from other incarnations are
-   * dropped.
+   * The current incarnation of each peer in the membership list. Messages from any other
+   * incarnation of a listed peer are dropped.
    */
   readonly #incarnations = new Map<string, number>();
   #group = '';
@@ -142,8 +145,8 @@ export class Admission {
   }
 
   /**
-   * Checks a message's length and authentication. Returns its author, or undefined if the message
-   * is rejected.
+   * Checks a message's length and authentication. Returns whether a node or an operator sent it, or
+   * undefined if the message is rejected.
    */
   #authenticate(bytes: Uint8Array, { via, host: source }: Origin): Authorship | undefined {
     const { rejections, keyed } = this.#options;
@@ -219,8 +222,8 @@ export class Admission {
   }
 
   /**
-   * Returns true if a message comes from another node that uses this node's id, and is not an echo
-   * of this node's own message.
+   * Returns true if a message comes from a duplicate node: another process with the same node id.
+   * Returns false for an echo of this node's own message.
    */
   #isDuplicateId(message: ReceivedMessage): boolean {
     const { node } = this.#options;
@@ -292,8 +295,8 @@ export class Admission {
 const RESTRICTED_KEYS_UNSUPPORTED = 'this node does not support restricted operator keys';
 
 /**
- * Returns the reason why a node key or a restricted operator key may not send this message, or
- * undefined if it may.
+ * Checks whether a message signed with a node key or a restricted operator key is permitted.
+ * Returns the reason for rejecting it, or undefined if it is permitted.
  */
 const findDenialReason = (
   message: ReceivedMessage,

@@ -1,25 +1,25 @@
 /**
  * Limits how far ahead the terms and log indices in received messages may be. Both counters only
- * increase: each election uses one term, and each entry uses one index. A value far ahead indicates
- * a fault or an attack, and accepting it would soon exhaust the counter's range.
- *
- * A node that was offline may legitimately be far behind. A value beyond the bound is therefore
- * rejected but raises the bound by one fixed step, at most once per second. A returning node
- * catches up quickly, while years of bogus values cannot exhaust the range. After a restart the
- * bound is based on the stored value, so a restart loses no progress and gains at most one step.
+ * increase: each election uses one term, and each log entry uses one index. A value far ahead
+ * indicates a fault or an attack, and accepting it would soon exhaust the counter's range.
+ * A node that was offline may legitimately be far behind. A value above the limit is therefore
+ * rejected, but it also raises the limit by a fixed increment, at most once per second. A returning
+ * node catches up quickly, while years of bogus values cannot exhaust the range. After a restart,
+ * the limit is computed from the stored term or index. A restart therefore loses no progress and
+ * raises the limit by at most one increment.
  */
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /**
- * Maximum amount by which a received term may exceed the node's own term. The limit can also grow
- * by this amount once per second. Real elections never use this many terms, and forged terms would
- * need four thousand years to exhaust the integer range.
+ * Maximum amount by which a received term may exceed the node's own term. The accepted range can
+ * also grow by this amount once per second. Real elections never use this many terms, and an
+ * attacker who forges terms would need four thousand years to exhaust the integer range.
  */
 export const TERM_STEP_MAX = 65_536;
 /**
- * Maximum amount by which a received log index may exceed the node's last index. The limit can also
- * grow by this amount once per second. No real log grows this fast, and forged indices would need
- * seventeen years to exhaust the integer range.
+ * Maximum amount by which a received log index may exceed the node's last log index. The accepted
+ * range can also grow by this amount once per second. No real log grows this fast, and an attacker
+ * who forges indices would need seventeen years to exhaust the integer range.
  */
 export const INDEX_STEP_MAX = 16_777_216;
 /** Minimum interval between two increases of the upper bound on accepted terms or log indices. */
@@ -48,8 +48,8 @@ export class CounterBound {
       this.#bound = Math.max(this.#bound, value + this.#step);
       this.#raisedAtMs = this.#now();
     }
-    // Raise the upper limit on received terms or log indices before the node reaches it, so that
-    // the next legitimate message is not rejected.
+    // Raise the upper limit on accepted terms or log indices before the node's own value reaches
+    // the limit. Otherwise the next legitimate message would be rejected.
     if (value > this.#bound - this.#step / 2) this.#raise();
   }
 
@@ -84,8 +84,8 @@ interface LogFields {
 }
 
 /**
- * Returns the highest term of any log entry that a message refers to. A correct sender is in that
- * term or a later one, because a node enters a term before it stores an entry of that term.
+ * Returns the highest term of any log entry that a message refers to. A correct sender's current
+ * term is never lower, because a node enters a term before it stores an entry of that term.
  */
 export const latestTermOf = (message: ReceivedMessage): number => {
   const { lastTerm = 0, prevTerm = 0, indexTerm = 0, entries = [] } = message as LogFields;

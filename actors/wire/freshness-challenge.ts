@@ -1,19 +1,19 @@
 /**
- * A challenge-response protocol against replay attacks, for districts with keys. When a message
- * arrives from an unknown sender incarnation, the node multicasts a random nonce. The sender
- * multicasts its response and then repeats its last announcement, because the first one was
- * ignored.
- *
- * All work is bounded, because any attacker who can replay old messages can trigger challenges.
- * Rejected alternatives: checking the age of the header's `timestamp`, because wall clocks may be
- * wrong; and persisting the counters of all senders, which costs one disk write per message.
+ * A challenge-response protocol that prevents replay attacks when authentication is enabled. When a
+ * message arrives from an unknown incarnation of a sender, the node multicasts a random nonce. The
+ * sender multicasts its response and then repeats its last membership announcement, because the
+ * original announcement was ignored.
+ * All work is bounded, because any attacker who can replay old messages can trigger challenges. Two
+ * alternatives were rejected. Checking the age of the header's `timestamp` is unreliable, because
+ * wall clocks may be wrong. Persisting the counters of all senders costs one disk write per
+ * message.
  */
 import { type Message, NONCES_MAX } from '../../protocol/cluster/event.ts';
 import type { Clock } from '../bus/clock.ts';
 
 /**
- * How long a response to a challenge is accepted. A longer timeout would allow a replayed response
- * to pass.
+ * Time limit for the response to an anti-replay challenge. With a longer limit, a replayed response
+ * could be accepted.
  */
 const RESPONSE_TIMEOUT_MS = 5_000;
 /** Minimum interval between two challenges, across all senders. */
@@ -21,8 +21,9 @@ const CHALLENGE_INTERVAL_MS_MIN = 200;
 /** Maximum backoff interval between challenges to a sender that does not respond. */
 const CHALLENGE_INTERVAL_MS_MAX = 5_000;
 /**
- * If the backoff between unanswered challenges grows to this interval, the node assumes that the
- * sender's messages are replays or that the sender cannot receive challenges.
+ * The interval between unanswered challenges grows with each retry. When it reaches this value, the
+ * node assumes that the sender's messages are replays, or that the sender cannot receive
+ * challenges.
  */
 const UNRESPONSIVE_BACKOFF_MS = 1_600;
 /** Maximum number of unverified senders to track. The oldest is evicted first. */
@@ -37,7 +38,10 @@ export interface ChallengeOptions {
   readonly clock: Clock;
   readonly nonce: () => string;
   readonly send: (message: Message) => void;
-  /** Returns the node's last announcement, which is sent again after responding to a challenge. */
+  /**
+   * Returns the node's most recent membership announcement. The node sends it again after
+   * responding to a challenge.
+   */
   readonly announcement: () => Message | undefined;
 }
 
@@ -138,8 +142,9 @@ export class FreshnessChallenge {
     const nonces = [...this.#receivedNonces];
     this.#receivedNonces.clear();
     send({ type: 'wire.proof', district, nonces });
-    // Delay the announcement slightly. Networks reorder closely spaced datagrams, and peers ignore
-    // an announcement that arrives before the challenge response.
+    // Delay the membership announcement slightly. Networks may reorder datagrams that are sent in
+    // quick succession, and peers ignore an announcement that arrives before the challenge
+    // response.
     this.#announcementTimer = clock.setTimeout(() => {
       const lastAnnouncement = announcement();
       if (lastAnnouncement) send(lastAnnouncement);

@@ -1,7 +1,7 @@
 /**
- * Separates high-priority messages, which other nodes are waiting for, from low-priority messages,
- * which are repeated anyway. Under overload, low-priority messages are dropped first, both when
- * sending and when receiving.
+ * Classifies messages by priority. A message has high priority if other nodes are waiting for it,
+ * and low priority if it will be sent again anyway. Under overload, low-priority messages are
+ * dropped first, both when sending and when receiving.
  */
 
 /**

@@ -10,11 +10,14 @@
 import { isHighPriority } from './message-priority.ts';
 
 /**
- * Per-peer limit for low-priority messages: ten times the rate of the busiest node in the largest
- * district.
+ * Per-peer rate limit for low-priority messages. It is ten times the message rate of the busiest
+ * node in the largest district.
  */
 const LOW_PRIORITY_RATE = { aSecond: 500, atOnce: 1_000 };
-/** Per-peer limit for high-priority messages, set above the maximum throughput of the log. */
+/**
+ * Per-peer rate limit for high-priority messages. It is higher than the message rate that log
+ * replication can reach.
+ */
 const HIGH_PRIORITY_RATE = { aSecond: 20_000, atOnce: 40_000 };
 /**
  * Shared rate limit for all senders that are not in the membership list. It is sufficient for a
@@ -69,8 +72,8 @@ export interface Rate {
 }
 
 /**
- * A token bucket that refills continuously. `aSecond` is the refill rate in tokens per second, and
- * `atOnce` is the burst size.
+ * A token bucket that refills continuously. It is configured with a refill rate in tokens per
+ * second and a burst size.
  */
 export class TokenBucket {
   readonly #rate: Rate;

@@ -100,8 +100,8 @@ export class RejectionLog {
 }
 
 /**
- * Maximum number of duplicate messages to journal per second, so that a sender cannot flood the
- * journal.
+ * Maximum number of duplicate messages that are written to the journal per second, so that a sender
+ * cannot flood the journal.
  */
 const REPORTS_MAX = 20;
 const REPORT_WINDOW_MS = 1000;
@@ -122,7 +122,10 @@ export class ReportLimit {
     return this.#count <= REPORTS_MAX;
   }
 
-  /** Returns and resets the number of reports that were suppressed in the previous interval. */
+  /**
+   * Returns the number of log messages that were suppressed in the previous interval, and resets
+   * that count.
+   */
   takeOmitted(): number {
     const omitted = this.#omitted;
     this.#omitted = 0;

@@ -14,14 +14,14 @@ type ReceivedMessage = DecodedMessage['message'];
 type Freshness = 'new' | 'repeated' | 'unproven' | 'neither';
 
 /**
- * A running node sends at least one new message within this timeout, which spans a few heartbeat
- * intervals.
+ * Timeout after which a sender is considered idle. It covers a few heartbeat intervals, so a
+ * running node always sends a new message before it expires.
  */
 const IDLE_TIMEOUT_MS = 1_000;
 
 /**
- * Narrows the TypeScript type of a message whose `type` field the caller has already checked. The
- * result has all fields except the arrival time (`at`).
+ * Narrows the TypeScript type of a message after the caller has checked its `type` field. The
+ * resulting type omits the arrival time (`at`).
  */
 export const messageAs = <K extends InboundMessage['type']>(message: object): InboundMessageOf<K> =>
   message as InboundMessageOf<K>;
@@ -38,8 +38,8 @@ export class ReplayCheck {
   readonly #challenge: FreshnessChallenge | undefined;
 
   /**
-   * The `proof` argument sends replay challenges to unknown senders. It is undefined if the node
-   * has no authentication keys.
+   * Creates the replay check. The challenge handler (`proof`) sends anti-replay challenges to
+   * unknown senders. It is undefined if the node has no authentication keys.
    */
   constructor(now: () => number, proof: FreshnessChallenge | undefined) {
     this.#windows = new ReplayWindows(now);
@@ -67,9 +67,9 @@ export class ReplayCheck {
         this.#respondIfChallenged(message, proof);
         return accepted;
       }
-      // If a sender's messages all have old counters, either they are replays, or an attacker has
-      // forged a very high counter that would block the real sender forever. In both cases,
-      // challenge the sender as if it were unknown.
+      // A sender may appear to send only old message counters for two reasons: its messages are
+      // being replayed, or an attacker has forged a very high counter, which would block the real
+      // sender forever. In both cases, challenge the sender as if it were unknown.
       if (!this.#windows.isIdle(senderKey, IDLE_TIMEOUT_MS)) return 'repeated';
     }
     this.#respondIfChallenged(message, proof);

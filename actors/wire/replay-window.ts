@@ -1,8 +1,9 @@
 /**
- * Detects duplicate messages by the counter of each sender incarnation. Messages sent over
- * datagrams and connections can arrive out of order, so the node keeps a sliding window of counters
- * (RFC 4303, section 3.4.3) instead of only the highest one. An incarnation uses one counter across
- * all clusters that it joins, so a message from one cluster cannot be replayed in the next.
+ * Detects duplicate messages by their sequence counters, separately for each incarnation of each
+ * sender. Messages sent over datagrams and connections can arrive out of order, so the node keeps a
+ * sliding window of counters (RFC 4303, section 3.4.3) instead of only the highest one. A sender
+ * does not reset its counter when it joins another cluster, so a message from one cluster cannot be
+ * replayed in the next.
  */
 const WINDOW_SIZE = 1024;
 /** Maximum number of incarnations to track. The least recently active one is evicted first. */
@@ -85,7 +86,7 @@ export class ReplayWindows {
   }
 
   /**
-   * Starts a new replay window for a sender incarnation that has proved that it is running. Only
+   * Starts a new replay window for a sender incarnation that has just been verified as live. Only
    * message counters above `counter` are accepted, because lower ones may be replays.
    */
   begin(senderKey: string, counter: number): void {

@@ -1,6 +1,6 @@
 /**
  * Caches the MACs of recent valid messages. Networks and attackers duplicate datagrams, and a cache
- * lookup costs a tenth of verifying the MAC again.
+ * lookup is ten times cheaper than verifying the MAC again.
  */
 import {
   MAC_FIELD_CHARS,

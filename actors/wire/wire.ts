@@ -1,12 +1,12 @@
 /**
  * The network actor, which connects a node to a transport. It decodes incoming bytes into events
- * and encodes outgoing messages. `admission.ts` rate-limits, verifies and decodes all input before
- * a machine receives it. Rejected messages are counted and logged, and never cause an exception.
- *
- * A multicast message that does not fit in a datagram is sent to each known peer over TCP.
- * Fragmentation was rejected, because losing one fragment loses the whole message. Under load,
- * short replication messages also use TCP. Otherwise a datagram would overtake the preceding batch,
- * and the follower would drop it, request both again and fall behind.
+ * and encodes outgoing messages. All input is rate-limited, verified and decoded (`admission.ts`)
+ * before a machine receives it. Rejected messages are counted and logged, and never cause an
+ * exception.
+ * A multicast message that does not fit in a datagram is sent to each known peer over TCP. Messages
+ * are not fragmented, because losing one fragment would lose the whole message. Under load, short
+ * replication messages also use TCP. Otherwise a datagram would overtake the preceding batch of log
+ * entries. The follower would then drop the datagram, request both messages again and fall behind.
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node.ts';
@@ -50,25 +50,25 @@ export const wireEvents = [
 /** Maximum number of peer addresses to store. */
 const ADDRESSES_MAX = 2000;
 /**
- * Threshold for high replication load: the total number of log entries in consecutive batches that
- * were too large for a datagram. Cluster bootstrap stays below this threshold.
+ * Replication load counts as high once this many log entries have been sent in consecutive batches
+ * that were too large for a datagram. Cluster bootstrap does not reach this threshold.
  */
 const LOAD_ENTRIES_MIN = 32;
 /**
- * High replication load is considered over once every batch of log entries has fitted in a datagram
- * for this long.
+ * The node assumes that replication load has returned to normal if no batch of log entries has
+ * exceeded the datagram size for this many milliseconds.
  */
 const LOAD_TIMEOUT_MS = 200;
 /**
  * Under high load, short replication messages are sent over TCP instead of multicast, but only if
- * there are at most this many peers. With more peers, the separate TCP sends cost more than they
- * save.
+ * the number of peers does not exceed this limit. With more peers, one TCP send per peer is too
+ * expensive.
  */
 const LOAD_PEERS_MAX = 16;
 /**
  * The message types that an observer may send. An observer is not a cluster member, but it may
- * fetch the state, request the time, propose commands and forward forecasts from other districts.
- * None of these messages counts towards a quorum.
+ * fetch the replicated state, request the cluster time, propose commands and forward traffic
+ * forecasts from other districts. None of these messages counts towards a quorum.
  */
 const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'wire.challenge',
@@ -138,20 +138,23 @@ class Wire {
   readonly #admission: Admission;
   readonly #challenge: FreshnessChallenge | undefined;
   /**
-   * The node's last announcement, which is sent again after the node responds to a replay
-   * challenge.
+   * The node's most recent membership announcement. The node sends it again after responding to an
+   * anti-replay challenge.
    */
   #announcement: Message | undefined;
   #counter = 0;
   /**
-   * State for detecting high replication load. `entries` counts the log entries recently sent in
-   * batches that were too large for a datagram. The count resets at `untilMs`, and each oversized
-   * batch postpones the reset.
+   * Used to detect high replication load. `entries` is the number of log entries recently sent in
+   * batches that were too large for a datagram. It is reset at `untilMs` unless another such batch
+   * is sent before then.
    */
   #load = { entries: 0, untilMs: 0 };
   #port: Port | undefined;
   #isClosed = false;
-  /** True after the node has reset its store. The node then sends no more messages. */
+  /**
+   * True after the node has erased its persistent store. From then on, this incarnation sends no
+   * messages.
+   */
   #isMuted = false;
   readonly #duplicateReports = new ReportLimit();
 
@@ -292,7 +295,7 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter } = admitted;
-    // `decode` may share one message object among several nodes, so the message is copied.
+    // Copy the message, because in a simulation several nodes may share the same decoded object.
     const received = withTimestamp(message, at);
     (received as { counter?: number }).counter = counter;
     this.#options.deliver(received as InboundMessage);

@@ -81,8 +81,8 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   )
   .option(
     '--held-out <seed>',
-    'generate congested scenarios in the directory before the benchmark; the seed is any ' +
-      'string',
+    'generate congested scenarios in the directory before the benchmark, using any ' +
+      'string as the random seed',
   )
   .option('--towns <number>', 'number of scenarios to generate', integerInRange(1, 99), 30)
   .addOption(
@@ -110,7 +110,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   )
   .option(
     '--red-clearance <seconds>',
-    'red clearance time, or `network` to use each signal’s own',
+    'red clearance time, or `network` to keep the times in the SUMO network',
     parseRedClearance,
     DRIVE_DEFAULTS.redClearanceS,
   )

@@ -41,7 +41,7 @@ export const checkCommand: DocumentedCommand = new DocumentedCommand('check')
   .option('--list', 'list the models without checking them')
   .option(
     '--states-max <count>',
-    'abort a model after this number of states',
+    'stop checking a model after exploring this many states',
     integerInRange(1, STATES_MAX),
   )
   .addOption(jobsOption())

@@ -25,8 +25,8 @@ export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
   .option('--socket <path>', 'Unix socket of the lamp driver (default: the intersection’s socket)')
   .option(
     '--latch <dir>',
-    'directory of persisted faults, used if no lamp driver is running (default: in the ' +
-      'state directory)',
+    'directory that stores latched faults, used if no lamp driver is running (default: ' +
+      'in the state directory)',
   )
   .addOption(keyFileOption())
   .option('--json', 'print the result as JSON')

@@ -39,9 +39,9 @@ export const contractCommand: DocumentedCommand = new DocumentedCommand('contrac
         'accept both configurations, then all nodes switch to the new one. If the command is ' +
         'interrupted, run it again to complete the pending change.',
       'The output lists the nodes that were unreachable during the change. They receive the ' +
-        'new configuration when they rejoin. A node whose district file contains one of the ' +
-        'recent previous configurations also receives it. You should still deploy the new ' +
-        'file to every node.',
+        'new configuration when they rejoin. A node also receives the new configuration if ' +
+        'its district file still contains a recently replaced one. You should still deploy ' +
+        'the new file to every node.',
     ],
     examples: [
       {

@@ -94,7 +94,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   )
   .option(
     '--red-clearance <seconds>',
-    'red clearance time, or `network` to use each signal’s own',
+    'red clearance time, or `network` to keep the times in the SUMO network',
     parseRedClearance,
     DRIVE_DEFAULTS.redClearanceS,
   )

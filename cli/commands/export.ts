@@ -27,8 +27,8 @@ interface ExportArguments {
 }
 
 /**
- * The result of an export. `count` is the number of exported items, and `noun` is their name in the
- * summary.
+ * The result of an export, including the number of exported items (`count`) and the word that the
+ * summary uses for them (`noun`).
  */
 interface ExportedFile {
   readonly text: string;

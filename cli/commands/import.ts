@@ -54,7 +54,10 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     'SUMO network (NET.net.xml), SUMO scenario (SCENARIO.sumocfg, which may override ' +
       'signal programs), OpenStreetMap extract (TOWN.osm) or Synchro file (UTDF.csv)',
   )
-  .argument('[plans...]', 'additional Synchro files for the same streets, each imported as a plan')
+  .argument(
+    '[plans...]',
+    'additional Synchro files for the same road network, each imported as a timing plan',
+  )
   .addOption(
     new Option('-o, --output <file>', 'output file for the district').default(
       '-',

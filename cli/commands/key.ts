@@ -78,7 +78,7 @@ keyCommand
 
 keyCommand
   .command('repair')
-  .description('Update key files that missed a rotation step from an up-to-date key file')
+  .description('Copy the current keys into key files that missed a rotation step')
   .argument('<newest>', 'key file that the nodes use')
   .argument('<files...>', 'outdated key files of the same district')
   .action((newest: string, files: string[]) => {

@@ -76,15 +76,15 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
   .addOption(crashesOption())
   .document({
     notes: [
-      'With `--driver files:DIR`, each bulb is a GPIO-style file: ' +
-        'DIR/INTERSECTION/GROUP/BULB/value contains 1 for on and 0 for off. BULB is red, ' +
-        'amber or green (red or green for pedestrians). DIR/INTERSECTION is created if it ' +
-        'does not exist. To drive real pins, make BULB a symbolic link to ' +
-        '/sys/class/gpio/gpioN. To monitor lamps through separate inputs, link BULB-sensed in ' +
-        'the same way.',
-      'The driver reads back the bulbs after each change and four times per second. ' +
-        'If a bulb does not match its commanded state or cannot be switched, the ' +
-        'intersection is latched to flashing until `greenwave clear` is run. With ' +
+      'With `--driver files:DIR`, each lamp output is a GPIO-style file: ' +
+        'DIR/INTERSECTION/GROUP/BULB/value contains 1 for on and 0 for off. BULB is the lamp ' +
+        'colour: red, amber or green (red or green for pedestrians). DIR/INTERSECTION is ' +
+        'created if it does not exist. To drive real pins, make BULB a symbolic link to ' +
+        '/sys/class/gpio/gpioN. To read output feedback from a separate input pin, create a ' +
+        'symbolic link named BULB-sensed in the same way.',
+      'The driver reads the output feedback after each change and four times per second. ' +
+        'If the feedback differs from the commanded state, or an output cannot be switched, ' +
+        'the intersection is latched to flashing until `greenwave clear` is run. With ' +
         '`--key-file`, clearing the latch requires the operator key.',
       'On SIGTERM or SIGINT, the driver ends each green after its minimum time, shows amber, ' +
         'and then exits. A second signal makes it exit immediately. The process manager must ' +

@@ -53,8 +53,8 @@ const parseMeasureNames = (
 };
 
 /**
- * Maximum number of table rows shown per measure: in the overview, and for measures selected with
- * `--measure`.
+ * Maximum number of table rows shown per measure. There is one limit for the default overview, and
+ * a higher one for measures selected with `--measure`.
  */
 const ROWS_SHOWN = { overview: 5, chosen: 1_000 };
 
@@ -104,7 +104,7 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
 └─────────────────────┴──────────┴───────┴──────────────────┴─────────────┘`,
       },
       {
-        does: 'Write all measures that need no detectors as CSV, in 30-minute intervals',
+        does: 'Compute all measures that need no detector data in 30-minute intervals, as CSV',
         run: 'greenwave measures examples/event-log/main-street.csv --bin 30 -o measures',
       },
     ],

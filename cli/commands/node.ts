@@ -124,8 +124,8 @@ const runUntilStopped = async (
   { file, id, district, intersection }: NodeToRun,
   options: Options,
 ) => {
-  // Open the log output before spawning a lamp driver. The driver inherits this process's output
-  // stream and would switch it to blocking mode.
+  // Open the log output before spawning a lamp driver, because the driver inherits this process's
+  // output stream and would otherwise switch the stream to blocking mode.
   if (options.lamps === undefined) openLog();
   let hasStartedDriver = false;
   const printText = options.json ? () => {} : createLivePrinter();

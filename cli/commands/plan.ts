@@ -75,11 +75,11 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
         'new name. When the cycle or a split changes, the other stages share the remaining ' +
         'time in the same proportions as before, and never get less than their minimum. The ' +
         'modified plan also counts as manually applied.',
-      'A manually applied plan stays active until it is replaced, or released with ' +
-        '`--automatic`. After a release, the district again selects plans by time of day and ' +
-        'traffic.',
-      'The command does not wait for the plan to take effect on a node whose signal groups ' +
-        'all turn green only on demand.',
+      'A manually applied plan stays active until it is replaced, or cancelled with ' +
+        '`--automatic`. Once it is cancelled, the district again selects plans by time of ' +
+        'day and traffic.',
+      'If all signal groups of a node turn green only on demand, the command does not wait ' +
+        'for the plan to take effect on that node.',
     ],
     examples: [
       {

@@ -74,10 +74,11 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
         'disconnected.',
       'For a shared intersection, the command shows when each node received the call, ended ' +
         'its conflicting green and turned green. If a node with a conflicting green does not ' +
-        'respond, the others wait up to 30 seconds until its permission to show green ' +
-        'expires. At a shared intersection, `--local` is best effort: the node must ' +
-        'commit the call to the replicated log, which requires a leader and a quorum. Such a ' +
-        'call takes precedence over calls that did not come from a cabinet.',
+        'respond, the other nodes wait up to 30 seconds for that node’s right-of-way lease ' +
+        '(its time-limited permission to show green) to expire. At a shared intersection, ' +
+        '`--local` is best effort: the local node must commit the call to the replicated ' +
+        'log, which requires a leader and a quorum. A `--local` call takes precedence over ' +
+        'calls that did not come from a cabinet input.',
     ],
     examples: [
       {

@@ -36,9 +36,9 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
   .document({
     notes: [
       'A green for GROUP is extended by up to 10 s if it would end before the vehicle ' +
-        'arrives. Conflicting greens are shortened, but keep their minimum green plus at ' +
-        'least half of the remainder. No stage is skipped and the plan’s offset is preserved: ' +
-        'the other signal groups regain their time within one or two cycles.',
+        'arrives. A conflicting green is shortened by at most half of the difference between ' +
+        'its planned and minimum durations. No stage is skipped and the plan’s offset is ' +
+        'preserved: the other signal groups regain the lost time within one or two cycles.',
       'The request has no effect during preemption. At a shared intersection, greens are ' +
         'scheduled about 20 seconds in advance, and the request affects only greens that have ' +
         'not been scheduled yet.',

@@ -70,13 +70,13 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .option('--codes <file>', 'file with the two security codes; must be readable only by its owner')
   .option(
     '--forced-for <minutes>',
-    'time after which forced inputs and detectors are released',
+    'time after which forced inputs and detectors return to their hardware values',
     integerInRange(1, 1440),
     60,
   )
   .option(
     '--keep <list>',
-    'statuses to buffer for the supervisor while the connection is down',
+    'RSMP status codes whose updates are buffered while the supervisor is disconnected',
     commaSeparatedList([...Object.keys(statuses), 'all']),
     [],
   )

@@ -38,8 +38,8 @@ const NODES_MAX = 1000;
 const DISTRICTS_MAX = 1000;
 const HOURS_MAX = 24 * 365;
 /**
- * Maximum number of seeds per child process. Seeds are batched because starting a process costs as
- * much as a short run.
+ * Maximum number of seeds per child process. Seeds are batched because starting a process takes as
+ * long as running a short simulation.
  */
 const SEEDS_PER_PROCESS_MAX = 4;
 /**
@@ -235,7 +235,8 @@ const runInChildProcesses = (
   );
   const onLine = (line: unknown) => {
     const outcome = line as Outcome;
-    // Skip the summary line of a child process, which covers only its own seeds.
+    // Skip the summary line that each child process prints, because it covers only that process's
+    // seeds.
     if (typeof outcome.seed === 'number') onOutcome(outcome);
   };
   return runWorkers(commands, { jobs: options.jobs, flags: SIMULATION_V8_FLAGS, onLine });

@@ -31,10 +31,10 @@ export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
   .option('--json', 'print the summary as JSON')
   .document({
     notes: [
-      'Borders are placed on streets that carry little traffic relative to ' +
-        'their length, as estimated from lanes and green times. Signals with a ' +
-        'common cycle stay in one district where possible, and a shared ' +
-        'intersection is never split. The result is deterministic.',
+      'District borders are placed on streets with a low ratio of traffic volume to ' +
+        'length. The volume is estimated from lanes and green times. Signals with a common ' +
+        'cycle stay in one district where possible, and a shared intersection is never ' +
+        'split. The result is deterministic.',
       'Each district gets its own name and multicast address, the plan entries for its ' +
         'intersections, and a `borders` list of the streets that lead to other districts. ' +
         'Intersections keep their city-wide numbers.',

@@ -40,7 +40,7 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
         'file, the schedule in the file still applies.',
       'Times are in the district’s time zone. The plan changes within one minute of ' +
         'the scheduled time. A plan applied with `greenwave plan` takes precedence ' +
-        'until it is released with `greenwave plan --automatic`.',
+        'until it is cancelled with `greenwave plan --automatic`.',
     ],
     examples: [
       {

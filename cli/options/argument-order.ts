@@ -5,10 +5,11 @@
 import { extname } from 'node:path';
 
 /**
- * Suggests a corrected argument list if the district file was passed in the wrong position.
- * `missing` is the argument that was parsed as the district file but does not exist. If another
- * argument names an existing file, that argument is moved to the district file's position. Returns
- * undefined if `missing` has a file extension, because the user then meant it as a file name.
+ * Suggests a corrected argument list if the district file was passed in the wrong position. The
+ * parameter `missing` is the argument that was taken as the district file, but names no existing
+ * file. If another argument names an existing file, the suggestion moves it to the district file's
+ * position. Returns undefined if `missing` has a file extension, because the user then intended it
+ * as a file name.
  */
 export const reorderArguments = (
   args: readonly string[],

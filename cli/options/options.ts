@@ -40,8 +40,8 @@ export const parseSeconds = (text: string): number => {
 };
 
 /**
- * Red clearance time for a SUMO scenario: seconds for all signals, or `network` to use the times in
- * the network's programs.
+ * The red clearance time for a SUMO scenario. A number sets the time in seconds for all signals.
+ * The value `network` keeps the times from the signal programs in the SUMO network.
  */
 export type RedClearance = number | 'network';
 
@@ -209,7 +209,7 @@ export const parseSeedRange = (text: string): number[] => {
   return Array.from({ length: to - from + 1 }, (_, k) => from + k);
 };
 
-/** Parses the number of nodes that share each intersection. */
+/** Parses the number of nodes that jointly control each intersection. */
 export const parseSharerCount = (text: string): NodesPerIntersection => {
   const sharers = nodesPerIntersectionChoices.find((known) => `${known}` === text);
   if (sharers) return sharers;

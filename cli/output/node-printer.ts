@@ -5,9 +5,9 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { formatJournalLine, formatLogTime } from './journal-text.ts';
 
 /**
- * Creates a function that prints journal lines as text. `isStarting` returns true if this process
- * started the lamp driver. In that case, the first failure to connect to the driver (`lamps.lost`)
- * is expected and is not printed.
+ * Creates a function that prints journal lines as text. If this process started the lamp driver
+ * (`isStarting` returns true), the first failure to connect to the driver is expected and is not
+ * printed.
  */
 export const createJournalPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
   let isFirst = true;

@@ -1,8 +1,8 @@
 /** The output streams of a command, behind an interface that tests can replace. */
 
 /**
- * `writeResult` receives the result, such as file contents or a JSON line. `writeMessage` receives
- * human-readable diagnostics.
+ * Two output channels: one for results such as file contents or JSON lines (`writeResult`), and one
+ * for human-readable diagnostics (`writeMessage`).
  */
 export interface OutputWriter {
   writeResult(text: string): void;

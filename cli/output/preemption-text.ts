@@ -40,7 +40,10 @@ const formatOutcome = ({ greenMs, isCleared, group }: CallOutcome): string => {
   return formatGreenDelay(greenMs);
 };
 
-/** Reports whether any node had to end a conflicting green, and whether that node responded. */
+/**
+ * Describes whether any node had to end a green that conflicted with the preemption, and whether
+ * that node responded.
+ */
 const formatConflicts = ({ waitedFor: waited, nodes }: CallOutcome): string => {
   if (waited.length > 0) {
     const whose = waited.length === 1 ? 'its right' : 'their rights';
@@ -72,8 +75,8 @@ export const formatLocalCall = (
 };
 
 /**
- * Returns a note for `--local` preemption at a shared intersection. Such a call needs consensus,
- * because other nodes must end their conflicting greens.
+ * Returns a note for `--local` preemption at an intersection that several nodes control. Such a
+ * preemption request needs consensus, because the other nodes must end their conflicting greens.
  */
 const formatSharedNote = ({ intersections }: District, intersection: string): string => {
   const found = intersections.find(({ id }) => id === intersection);

@@ -15,7 +15,10 @@ export interface RowWriter {
   readonly end: () => void;
 }
 
-/** Writes one file per measure. A CSV file gets its header even if the measure has no rows. */
+/**
+ * Writes one file per measure. A CSV file always has a header line, even if the measure has no
+ * rows.
+ */
 export const createFileWriter = (
   folder: string,
   measures: readonly MeasureInfo[],

@@ -31,8 +31,9 @@ export const formatStatusLines = (
 ];
 
 /**
- * Formats one table of nodes per cluster. If incoming messages were rejected, the text "no nodes
- * found" is omitted, because the warnings about those messages are more specific.
+ * Formats one table of nodes per cluster. If no nodes were found because their messages were
+ * rejected, prints nothing instead of "No nodes found", since the rejection warnings are more
+ * specific.
  */
 const formatClusterTables = (
   { nodes, groups }: DistrictStatus,
@@ -86,7 +87,9 @@ const formatContract = ({ contract, nextContract }: ClusterStatus) => {
   return result.length > 0 ? `contract ${result.join(', ')}${pending.join('')}\n` : '';
 };
 
-/** Formats the predicted time to green of the waiting signal groups, with one row per node. */
+/**
+ * Formats the predicted time until each waiting signal group turns green, with one row per node.
+ */
 const formatForecasts = (forecasts: readonly NodeForecast[], district: District): string[] => {
   const streets = extractStreets(district);
   const rows = forecasts.flatMap(({ intersection, groups }) => {

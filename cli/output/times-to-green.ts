@@ -2,9 +2,9 @@
 import { formatExpectedChange, type GroupForecast } from '../../protocol/signal-forecast.ts';
 
 /**
- * Lists the signal groups that are waiting for green, each with its predicted waiting time,
- * shortest first. Example for signal groups E-l, W-l, S and N: `E-l W-l 9 s, S after 12 s, N about
- * 24 s`.
+ * Lists the signal groups that are waiting for green, ordered by predicted waiting time, shortest
+ * first. Groups with the same prediction share one entry. For example, `E-l W-l 9 s` means that the
+ * signal groups E-l and W-l both turn green in 9 s.
  */
 export const formatTimesToGreen = (groups: readonly GroupForecast[]): string => {
   const waiting = groups.flatMap(({ group, isGreen, greenStart }) => {

@@ -101,8 +101,8 @@ export class FaultController {
         return [faultNotes.heal()];
       case 'weather': {
         const { lossRatio, latencyMsMax } = action;
-        // Treat a latency of up to 1 ms as no added delay, because real networks already have that
-        // much.
+        // Treat a requested latency of 1 ms or less as no added delay, because a real network
+        // already has that much latency.
         this.#networkConditions = { lossRatio, latencyMsMax: latencyMsMax > 1 ? latencyMsMax : 0 };
         return [faultNotes.weather({ lossRatio, latencyMsMax })];
       }

@@ -27,7 +27,10 @@ export interface ActionHandlerOptions {
    */
   readonly preempt: (route: readonly Stop[], forS: number) => Promise<void>;
   readonly network: FaultController;
-  /** Sets the traffic demand. Undefined if the traffic source does not support this. */
+  /**
+   * Sets the traffic demand. This function is absent if the traffic simulator cannot change the
+   * demand.
+   */
   readonly demand: ((perHour: number) => void) | undefined;
 }
 
@@ -72,7 +75,8 @@ export const createActionHandler = ({
         signal(child, 'SIGSTOP');
         reportStatus(node, 'stopped');
         const resume = () => {
-          // The process may have been killed and restarted while it was paused.
+          // Resume only the process that was paused: in the meantime, it may have been killed and
+          // replaced by a new one.
           if (running(node) !== child || !child.kill('SIGCONT')) return;
           reportStatus(node, 'continued');
         };

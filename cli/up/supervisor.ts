@@ -39,8 +39,8 @@ import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 /** Time that a node has to shut down before it is killed. */
 const NODE_STOP_TIMEOUT_MS = 4000;
 /**
- * Time that the lamp driver has to shut down before it is killed, in addition to the time needed to
- * end its greens.
+ * Grace period before the lamp driver is killed at shutdown. The time that the driver needs to end
+ * all greens safely is added to it.
  */
 const LAMPS_STOP_GRACE_MS = 15_000;
 
@@ -58,7 +58,7 @@ export interface UpOptions extends NodeOptions {
   readonly supervisor?: GatewayOptions['supervisor'];
 }
 
-/** The district to run, with its file path and a factory for its traffic source. */
+/** The district to run, the path of its file, and a factory for its traffic simulator. */
 export interface DistrictSetup {
   readonly file: string;
   readonly district: District;

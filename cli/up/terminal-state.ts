@@ -1,7 +1,7 @@
 /**
- * The state behind the terminal view of `greenwave up`: the district's current state, and the
- * counters and safety violations for the summary. The state is computed by the same reducer as in
- * the web UI (`visualizer/model/apply-line.ts`).
+ * Holds the data that the terminal display of `greenwave up` shows: the district's current state,
+ * and the counters and safety violations for the final summary. The state is computed by the same
+ * reducer as in the web UI (`visualizer/model/apply-line.ts`).
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
@@ -53,9 +53,9 @@ export interface TrafficSummary {
 export class TerminalState {
   readonly district: District;
   /**
-   * The most recent `traffic` journal line. It is stored separately because the district model
-   * keeps traffic statistics only if the journal includes road geometry, which SUMO runs do not
-   * record.
+   * The most recent journal line with traffic statistics. It is stored separately because the
+   * district model discards these statistics unless the journal includes road geometry, and SUMO
+   * runs do not record the geometry.
    */
   traffic: TrafficRecord | undefined;
   readonly #view: DistrictView;
@@ -102,8 +102,8 @@ export class TerminalState {
         this.#refused += 1;
         return;
       case 'error':
-        // Injected faults are logged as errors under the reserved node name `city`. Do not count
-        // them as errors.
+        // The journal records injected faults as errors from a pseudo-node named `city`. Exclude
+        // them from the error count.
         if (line.node !== 'city') this.#errors += 1;
         return;
       case 'traffic':

@@ -93,7 +93,10 @@ const createLiveView = (state: TerminalState): TerminalView => {
   const screen = new Screen();
   let draw: ReturnType<typeof createLogUpdate> | undefined;
   let loading: Promise<void> | undefined;
-  /** Imports `log-update` on first use, because the import takes as long as starting a node. */
+  /**
+   * Imports the `log-update` library on first use, because importing it takes about as long as
+   * starting a node.
+   */
   const load = async () => {
     // Set `showCursor`. Otherwise the `log-update` library would hide and show the cursor itself,
     // using blocking writes to the terminal.

@@ -14,12 +14,18 @@ export interface TrafficSource {
   open(): Promise<void>;
   /** Starts the traffic. Called once the lamp driver is ready. */
   begin(): void;
-  /** Applies the lamp states from a `lamps` journal line. Other lines are ignored. */
+  /**
+   * Passes the lamp states from a journal line to the traffic simulation. Ignores lines that
+   * contain no lamp states.
+   */
   handleJournalLine(line: JournalLine): void;
   /** Stops the simulation and removes its temporary files. */
   end(): Promise<void>;
   /** Returns the traffic statistics for the summary of the run. */
   summary(): TrafficSummary;
-  /** Sets the demand in vehicles per hour. Undefined if the source does not support this. */
+  /**
+   * Sets the traffic demand in vehicles per hour. This method is absent if the traffic simulator
+   * cannot change the demand.
+   */
   readonly demand?: (perHour: number) => void;
 }

@@ -53,7 +53,10 @@ export const OFFSET_CHANGE = 133;
  */
 export const SPLIT_CHANGE_FIRST = 134;
 export const SPLIT_CHANGE_17 = 203;
-/** Event code for the additional cycle length: the part of the cycle length that exceeds 255 s. */
+/**
+ * Event code that reports the remainder of a cycle length longer than 255 s, that is, the cycle
+ * length minus 255 s.
+ */
 export const ADDITIONAL_CYCLE_LENGTH = 156;
 /** Flash status change. The parameter is an NTCIP 1202 `unitFlashStatus`. */
 export const FLASH_CHANGE = 173;

@@ -67,8 +67,8 @@ const readCoverageFile = (file: string): { machine: string }[] => {
 };
 
 /**
- * True if every uncovered statechart element is listed as unreachable and no `unreachable` entry is
- * stale.
+ * True if every statechart element that the tests do not cover is listed as unreachable, and that
+ * list has no stale entries.
  */
 export const isCoverageComplete = ({ uncovered, needless }: Coverage): boolean =>
   uncovered.every(({ reason }) => reason !== undefined) && needless.length === 0;

@@ -6,7 +6,7 @@ import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
 const text = Type.String();
-/** A field that is a string or null. Its type is not validated. */
+/** A JSON field that is expected to be a string or null. The type is not checked at run time. */
 const nullableText = Type.Unknown();
 
 const statusSchema = Type.Object({

@@ -21,8 +21,8 @@ export class Viewer {
   #initialParts: Part[] = [];
   #initialIndex = 0;
   /**
-   * The position of the end of the message history at the time when the server last started to send
-   * the actor definitions to this viewer.
+   * The end position of the message history, recorded when the server last began sending the actor
+   * definitions to this viewer.
    */
   #replayStart = 0;
   #position = 0;
@@ -70,7 +70,7 @@ export class Viewer {
       const bytes = this.#nextInitialPart();
       if (bytes) return bytes;
       this.#position = this.#history.first;
-      // Start again if messages that this viewer still needs were evicted while the actor
+      // Restart the replay if messages that this viewer still needs were evicted while the actor
       // definitions were being sent.
       if (this.#position > this.#replayStart)
         return this.#restart(this.#position - this.#replayStart);

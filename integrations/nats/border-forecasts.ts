@@ -34,8 +34,8 @@ const borderForecastSchema = Type.Object({
   /** Unix time at which the forecast was sent. */
   atMs: Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
   /**
-   * The fields `intersection` and `streets` have the same meaning as in the `arrivals.forecast`
-   * event.
+   * The forecast for one intersection. Its fields have the same meaning as in the
+   * `arrivals.forecast` event.
    */
   intersection,
   streets,
@@ -51,8 +51,8 @@ interface Neighbour {
   /** The intersections in the neighbouring district from which streets lead into this district. */
   readonly origins: Set<string>;
   /**
-   * The local intersections whose latest forecast to a neighbouring district announced vehicles.
-   * Each such forecast must be withdrawn later.
+   * The local intersections whose latest forecast to a neighbouring district predicted at least one
+   * vehicle. The gateway must cancel each such forecast later.
    */
   readonly open: Set<string>;
   /** Rate limiter state: the current second, and the number of messages received in that second. */

@@ -1,7 +1,7 @@
 /**
- * The gateway between a district and its city. It publishes the district's status and events to the
- * district's NATS server. The storage engine and the clock are injected, so that simulations run
- * the same gateway code.
+ * The gateway between a district and the city's control centre. The gateway publishes the
+ * district's status and events to the district's NATS server. The storage engine and the clock are
+ * injected, so that simulations run the same gateway code.
  */
 import { createActor } from 'xstate';
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
@@ -72,7 +72,7 @@ interface GatewayOptions {
   readonly onEvent?: (event: CityEvent) => void;
 }
 
-/** The observer's copy of the replicated state. */
+/** The copy of the district's replicated state that the gateway holds as a non-voting observer. */
 export interface ReplicaStatus {
   readonly state: State;
   readonly leader?: string | null;
@@ -81,8 +81,8 @@ export interface ReplicaStatus {
 }
 
 /**
- * True if some events may never have been published between the given status summary and the start
- * of this gateway.
+ * True if events that occurred after the given status summary and before this gateway started may
+ * not have been published.
  */
 const mayHaveMissedEvents = (
   { commit, atMs, toldMs: publishedUntilMs }: Summary,
@@ -119,7 +119,7 @@ export class Gateway {
     this.#outbox.on('outbox.lost', ({ events }) => {
       const { gateway, atMs } = this.#header();
       const id = `lost ${gateway} ${atMs}`;
-      // Defer this call, because the outgoing queue is still processing the event that made it
+      // Defer this call, because the outgoing queue is still processing the event that caused the
       // overflow.
       clock.setTimeout(
         () => this.#enqueue({ id, kind: 'unwatched', text: `${events} events were lost` }),
@@ -130,8 +130,8 @@ export class Gateway {
   }
 
   /**
-   * Handles each event on the event bus of the gateway's observer. Events may arrive before the
-   * district has been discovered.
+   * Handles each event that the gateway receives as an observer of the cluster. Events may arrive
+   * before the district has been discovered.
    */
   record = (event: (Emitted | InboundMessage) & { at: number }): void => {
     switch (event.type) {
@@ -171,9 +171,9 @@ export class Gateway {
   }
 
   /**
-   * Starts publishing. If the district has been unmonitored since the last stored status summary,
-   * that gap is reported first. There is no gap if a second gateway is running and publishes all
-   * events from before this gateway started.
+   * Starts publishing. If no gateway has monitored the district since the last stored status
+   * summary, that monitoring gap is reported first. No gap is reported if a second gateway has
+   * published all events up to the start of this gateway.
    */
   #startPublishing(start: Pick<Summary, 'commit' | 'atMs'>, before?: Summary): void {
     if (this.#isClosed) return;

@@ -43,7 +43,7 @@ export const summarySchema = Type.Object({
   commit: count,
   /** The NATS server has stored every event that this gateway observed before this timestamp. */
   toldMs: timestamp,
-  /** Number of member nodes (`nodes`), and how many of them are reachable (`present`). */
+  /** The number of nodes in the cluster, and how many of them are reachable. */
   nodes: count,
   present: count,
   intersections: count,
@@ -101,9 +101,12 @@ export const eventSchema = Type.Object({
   kind: Type.Enum(EVENT_KINDS),
   node: Type.Optional(idSchema),
   text,
-  /** Start time, if the event covers a period that began before `atMs`. */
+  /** The start time of the event. Set only for an event that covers a period of time. */
   sinceMs: Type.Optional(timestamp),
-  /** True if the command was committed at an unknown time before the gateway started monitoring. */
+  /**
+   * True if the operator command was committed before the gateway started monitoring, so its commit
+   * time is unknown.
+   */
   isEarlier: Type.Optional(Type.Literal(true)),
 });
 export type CityEvent = Static<typeof eventSchema>;

@@ -43,16 +43,16 @@ export const signedOrderSchema = Type.Object({
   command: Type.Unsafe<RemoteCommand>(Type.Union([commandSchema, acknowledgementSchema])),
   proof: Type.Optional(Type.String({ maxLength: 100 })),
   /**
-   * The signed statement of the signing key's permissions. Present only if those permissions are
-   * limited.
+   * The signed certificate that lists the permissions of the signing key. Set only if those
+   * permissions are limited.
    */
   grant: Type.Optional(Type.String({ maxLength: 10_000 })),
 });
 export type SignedOrder = Static<typeof signedOrderSchema>;
 
 /**
- * Builds the text that an operator signs. The prefix `city.order` separates it from all other
- * signed operator messages.
+ * Builds the text that an operator signs. The prefix `city.order` provides domain separation from
+ * all other signed operator messages.
  */
 export const buildSignedText = ({
   number,
@@ -62,7 +62,7 @@ export const buildSignedText = ({
 }: Pick<SignedOrder, 'number' | 'district' | 'lifetimeMs' | 'command'>): string =>
   `city.order ${canonicalJson({ number, district, lifetimeMs, command })}`;
 
-/** The district's keys, as held by the gateway. */
+/** The district's cryptographic keys that the gateway holds. */
 export interface GatewayKeys {
   readonly hasOperators: boolean;
   /** True if nodes accept operator commands that this gateway signs. */
@@ -104,8 +104,8 @@ export class OrderAuthoriser {
   }
 
   /**
-   * Checks whether this gateway accepts signed or unsigned commands at all, whichever the caller
-   * specifies. Returns the reason for rejecting them, or undefined if they are accepted.
+   * Checks whether this gateway accepts the given kind of operator command (signed or unsigned).
+   * Returns the reason for rejecting that kind, or undefined if it is accepted.
    */
   findObjection(isSigned: boolean): string | undefined {
     const { keys, acceptsUnsignedOrders, district } = this.#options;
@@ -180,7 +180,10 @@ export class OrderAuthoriser {
 
 const formatSeconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
-/** True for commands that operators may send. Only nodes may propose the other log commands. */
+/**
+ * True if an operator may send this command. All other kinds of log command can be proposed only by
+ * nodes.
+ */
 const isAllowedRemotely = (command: RemoteCommand): boolean =>
   command.kind === 'alarm.acknowledge' ||
   command.kind === 'preempt.clear' ||

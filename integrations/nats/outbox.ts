@@ -27,7 +27,9 @@ interface Context {
 
 export type OutboxEvent =
   | { readonly type: 'outbox.add'; readonly event: CityEvent }
-  /** The server has stored the event, whether from this gateway or from another. */
+  /**
+   * The NATS server has stored the event, which either this gateway or another gateway published.
+   */
   | { readonly type: 'engine.kept'; readonly number: number }
   | { readonly type: 'engine.failed'; readonly number: number };
 
@@ -79,8 +81,8 @@ export const outboxMachine = setup({
       on: {
         'engine.kept': [
           { guard: 'isFirst', target: 'next' },
-          // The queue overflowed during the write and has already dropped the stored event, so
-          // continue with the current head of the queue.
+          // The queue overflowed while the write was in progress, and the written event has already
+          // been dropped from the queue. Continue with the current head of the queue.
           { target: 'writing', reenter: true },
         ],
         'engine.failed': 'pausing',

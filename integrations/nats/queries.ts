@@ -27,8 +27,8 @@ export const querySchema = Type.Object({
   /** Random request id, which prevents an earlier response from being replayed for this query. */
   id: tokenSchema,
   /**
-   * The gateway that must respond. A district may have two gateways; the first query omits this
-   * field and reaches both.
+   * The name of the gateway that must respond. A district may have two gateways; a client's first
+   * query omits this field and reaches both.
    */
   gateway: Type.Optional(tokenSchema),
   about: Type.Enum([
@@ -45,8 +45,8 @@ export const querySchema = Type.Object({
   ]),
   after: Type.Optional(count),
   /**
-   * Present in a `gateway` query only if the client intends to send operator commands. It states
-   * whether the client can sign those commands.
+   * True if the client can sign operator commands. Set in a gateway discovery query only if the
+   * client intends to send such commands.
    */
   orders: Type.Optional(Type.Enum(['signed', 'unsigned'])),
 });
@@ -104,7 +104,10 @@ export const responseChecks = {
     }),
   ),
   state: schemaCheck(Type.Object({ ...eventBatchFields, state: Type.Unsafe<State>(stateSchema) })),
-  /** `isLost` is set if events that the client has not seen were evicted from the buffer. */
+  /**
+   * The lost-events flag (`isLost`) is set if events were evicted from the buffer before the client
+   * fetched them.
+   */
   news: schemaCheck(
     Type.Object({ ...eventBatchFields, isLost: Type.Optional(Type.Literal(true)) }),
   ),

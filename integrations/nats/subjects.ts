@@ -41,7 +41,7 @@ export const subjectsOf = (district: string) => {
     corridor: (name: string) => subject(`corridor.${toSubjectToken(name)}`),
     /** Subject for the forecasts of vehicles that travel from this district to another. */
     platoons: (to: string) => subject(`platoon.${toSubjectToken(to)}`),
-    /** Operator queries (`ask`) and commands (`order`), using request-reply. */
+    /** The request-reply subjects for operator queries and operator commands. */
     ask: subject('ask'),
     order: subject('order'),
     /**
@@ -52,9 +52,8 @@ export const subjectsOf = (district: string) => {
 };
 
 /**
- * Returns the names of the two JetStream streams on a district's server. The stream `past` buffers
- * events and logs for the control centre. The stream `last` holds the latest status summary and
- * street map.
+ * Returns the names of the two JetStream streams on a district's server. One stream buffers events
+ * and logs for the control centre, and the other holds the latest status summary and street map.
  */
 export const streamsOf = (district: string) => ({
   past: `greenwave-${toSubjectToken(district)}`,
@@ -62,8 +61,8 @@ export const streamsOf = (district: string) => ({
 });
 
 /**
- * The control centre's streams, which use the streams of all districts as JetStream sources. Their
- * names cannot collide with a district's stream names, so the centre and a district can share a
- * server.
+ * The names of the control centre's streams, which use the streams of all districts as JetStream
+ * sources. These names cannot collide with a district's stream names, so the centre and a district
+ * can share a server.
  */
 export const centreStreams = { past: 'greenwave_centre', last: 'greenwave_centre_last' } as const;

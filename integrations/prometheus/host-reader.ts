@@ -27,7 +27,10 @@ export interface Reading<Status> {
   readonly id: string;
   readonly intersection: string;
   readonly isUp: boolean;
-  /** Absent if the process is down, or if its release does not report a status. */
+  /**
+   * The status that the process reported. Undefined if the process is down, or if its software
+   * version does not support status requests.
+   */
   readonly status?: Status;
 }
 
@@ -93,8 +96,8 @@ export class HostReader {
   }
 
   /**
-   * Queries a lamp driver's PID and then its status. Older releases log an error for each status
-   * request, so their PIDs are remembered and the request is not repeated.
+   * Queries a lamp driver's PID and then its status. Lamp drivers of older versions log an error
+   * for each status request, so their PIDs are cached and the request is not repeated.
    */
   async #readDriver(id: string): Promise<Reading<LampsStatus>> {
     const path = cabinetSocket(this.#district, id);

@@ -55,8 +55,8 @@ const BICYCLE_ZONE_M = 10;
  */
 const ADVANCE_TRAVEL_S = 5;
 /**
- * If lanes merge more than this travel time upstream of the stop line, the advance loop is placed
- * downstream of the merge.
+ * Travel time threshold for lane merges. If the travel time from a merge to the stop line exceeds
+ * this value, the advance loop is placed downstream of the merge.
  */
 const MERGE_TRAVEL_S_MIN = 2;
 /**

@@ -156,7 +156,10 @@ async function* streamWholeElements(file: string): AsyncGenerator<string> {
  */
 const CHILD_TAG_PREFIX = '\n    <';
 
-/** Removes the trips and emission data that the scenario's own options did not request. */
+/**
+ * Removes from SUMO's output the trips and emission data that the scenario's own configuration did
+ * not request.
+ */
 const filterTripinfo = (text: string, values: SumoScenario['values']): string => {
   const isEnabled = (name: string) => /^(true|1|t|yes|on|x)$/i.test(values.get(name) ?? '');
   const unfinished = isEnabled('tripinfo-output.write-unfinished');

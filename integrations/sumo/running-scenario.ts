@@ -57,10 +57,14 @@ export interface ScenarioStep {
   /** SUMO's simulation time after the step. */
   readonly timeS: number;
   readonly readings: Readings;
-  /** The sensor frame for each intersection's nodes: vehicle readings and waiting pedestrians. */
+  /**
+   * The sensor readings to send to the nodes of each intersection: detected vehicles and waiting
+   * pedestrians.
+   */
   readonly reads: ReadonlyMap<string, SensorFrame>;
   /**
-   * Each vehicle's position relative to its next signal. Empty unless the `sights` option is set.
+   * Each vehicle's position relative to its next signal. Empty unless vehicle tracking is enabled
+   * in the options.
    */
   readonly sightings: readonly VehicleObservation[];
   /**

@@ -155,8 +155,8 @@ const checkRoutes = async (file: string, scope: FileScope, depth = 0): Promise<v
 };
 
 /**
- * Every include or device output file in a route file contains one of these strings, so a file
- * without them need not be parsed.
+ * A route file that includes another file or specifies a device output file always contains one of
+ * these strings. Route files without any of them need not be parsed.
  */
 const REFERENCE_MARKERS = ['.file', '<include', '&#', '<!DOCTYPE'];
 

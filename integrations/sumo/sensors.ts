@@ -243,8 +243,9 @@ const createVehicleSensors = (
 };
 
 /**
- * Returns a vehicle's approach to a signalised link. The lane is the vehicle's current lane if that
- * leads to the link, and otherwise the link's first incoming lane.
+ * Returns the approach on which a vehicle reaches a signalised link. The approach lane is the
+ * vehicle's current lane if that lane leads to the link, and otherwise the link's first incoming
+ * lane.
  */
 const approachOf = ({ intersection, group, lanes }: LinkInfo, lane: string): Approaching => ({
   intersection,

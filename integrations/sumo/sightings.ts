@@ -34,8 +34,8 @@ export const createSightingSensor = (
   sensing: Sensing,
   lights: () => readonly MatchedLight[],
 ): SightingSensor => {
-  // With the sensor type `vehicles`, the TraCI subscription to each vehicle's upcoming traffic
-  // lights already exists.
+  // If connected-vehicle sensors are simulated, they have already subscribed to each vehicle's
+  // upcoming traffic lights.
   const isSubscribed = sensing === 'vehicles';
   let signalsByLink:
     | ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>>

@@ -128,10 +128,9 @@ export const toStateString = (heads: MatchedLight['heads'], lamps: Lamps): strin
  * Returns the SUMO state character for a lamp state. Pedestrian amber is clearance time and maps to
  * red, because SUMO lets persons start crossing on yellow. On flashing red, vehicles proceed after
  * a stop, as at a stop sign (MUTCD 4D).
- *
- * On flashing amber or a dark signal, the priority rules apply, as in SUMO's `off` program: `O` for
- * movements with priority and `o` for those that yield. With `O` on all links no vehicle would
- * yield, and with `o` on all links the vehicles would deadlock.
+ * On flashing amber or a dark signal, the junction's priority rules apply, as in SUMO's `off`
+ * program: `O` for movements with priority and `o` for those that yield. With `O` on all links no
+ * vehicle would yield, and with `o` on all links the vehicles would deadlock.
  */
 const toLinkState = (lamp: Lamp, { kind, mayTurn, hasPriority }: SignalHead): string => {
   const isPedestrian = kind === 'pedestrian';

@@ -36,8 +36,8 @@ export interface SumoProgram {
   /** True if the offset is the simulation's begin time (`offset="begin"`). */
   readonly isFromBegin?: true;
   /**
-   * The WAUT (SUMO's program switching schedule) that later switches to another program, and the
-   * time of that switch.
+   * The WAUT (SUMO's program switching schedule) that replaces this program during the simulation,
+   * and the time of the switch.
    */
   readonly switched?: { readonly waut: string; readonly atS: number };
   /**

@@ -173,8 +173,8 @@ class SumoProcess {
   }
 
   /**
-   * Returns the reason why the connection closed, taken from SUMO's error output if it exits in
-   * time.
+   * Returns the reason why the connection closed. If SUMO exits before a timeout, the reason is
+   * taken from its standard error.
    */
   async explainDisconnect(reason: string): Promise<string> {
     await Promise.race([this.ended, timeout(EXIT_MS_MAX)]);

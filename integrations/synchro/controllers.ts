@@ -117,8 +117,8 @@ const readPhases = ({ number }: Tables, { id, records, cycleS, offsetS }: PhaseC
   [...(records.get('brp') ?? throwMissing(`node ${id} has no BRP in [Phases]`))].flatMap(
     ([column, brp]) => {
       const value = (name: string) => number(records.get(name)?.get(column));
-      // Every phase column has a barrier, ring and position (BRP), but only those with timings are
-      // used.
+      // The UTDF file specifies a barrier, ring and position (BRP) for every phase, but only the
+      // phases that have timing values are in use.
       if (!/^d\d+$/.test(column) || value('mingreen') === undefined) return [];
       const phase = Number(column.slice(1));
       const required = (name: string, label: string) =>

@@ -155,8 +155,8 @@ const buildIntersection = (controller: Controller, lamps: ImportedController['la
 };
 
 /**
- * Lists the protected vehicle phases that the imported program skips, meaning that their signal
- * group is not green when the phase starts.
+ * Lists the protected vehicle phases that are missing from the imported program. A phase counts as
+ * missing if its signal group is not green at the start of the phase.
  */
 const findSkippedPhases = (
   { greens, cycleS }: Timetable,

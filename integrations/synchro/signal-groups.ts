@@ -82,8 +82,8 @@ const buildVehicleGroup = (
   const minGreenS = longest((phase) => phase.minGreenS);
   const greenS = longest((phase) => phase.splitS - phase.amberS - phase.redClearanceS);
   const hasRecall = (recall: number) => own.some((phase) => phase.recall === recall);
-  // Import a coordinated phase with minimum recall, because its maximum recall setting is only a
-  // result of coordination.
+  // Import a coordinated phase with minimum recall. The file specifies maximum recall for such a
+  // phase only because it is coordinated.
   const recall =
     hasRecall(RECALL.maximum) && !isCoordinated
       ? 'maximum'
@@ -168,8 +168,8 @@ export const areConcurrent = (a: Phase, b: Phase): boolean =>
   a.number === b.number || (a.ring !== b.ring && a.barrier === b.barrier);
 
 /**
- * Computes the pairs of conflicting signal groups, and the pairs that may be green together if the
- * first yields.
+ * Computes the pairs of conflicting signal groups, and the pairs that may be green together
+ * provided that the first group yields to the second.
  */
 export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly Phase[]) => {
   const byNumber = new Map(phases.map((phase) => [phase.number, phase]));

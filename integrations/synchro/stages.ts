@@ -8,8 +8,8 @@ import { type Controller, type Phase, roundToMs, wrapToCycle } from './controlle
 import type { PhasedGroup } from './signal-groups.ts';
 
 /**
- * Concurrent phases that form a stage. The stage starts at `startS`, when the last of its newly
- * starting phases turns green.
+ * Concurrent phases that form a stage. The stage starts at `startS`, the time at which the last of
+ * its phases turns green.
  */
 interface Column {
   readonly stage: Stage;
@@ -132,8 +132,8 @@ const computeGreens = (
   const others = phases.filter(({ number }) => permittedBy.includes(number));
   const isWalk = group.kind === 'pedestrian';
   /**
-   * Builds a signal group's green interval within a phase. The amber time is the signal group's or
-   * the phase's, whichever is longer.
+   * Builds a signal group's green interval within a phase. The amber time is the longer of the
+   * signal group's amber time and the phase's amber time.
    */
   const green = (phase: Phase, [fromS, untilS]: Span): Green => {
     const amberS = Math.max(phase.amberS, isWalk ? 0 : group.amberS);
@@ -150,8 +150,8 @@ const computeGreens = (
     (isWalk ? phase.flashingDontWalkS : 0);
   const isShort = (phase: Phase) => greenS(phase) < group.minGreenS - 1e-6;
   /**
-   * True if a signal group that two consecutive phases serve (an overlap) stays green across the
-   * phase change. This happens if either phase is too short for a separate green.
+   * True if an overlap (a signal group served by two consecutive phases) stays green during the
+   * phase change. This happens if either phase is too short for a separate green interval.
    */
   const continuesIntoNext = (phase: Phase) =>
     own.some(
@@ -186,8 +186,9 @@ const computeGreens = (
 };
 
 /**
- * Merges consecutive greens that leave no time for amber and red between them, as can happen when a
- * signal group has phases in both rings. `greens` must be sorted by start time.
+ * Merges consecutive green intervals that are too close together for an amber and a red between
+ * them. This can happen when a signal group has phases in both rings. `greens` must be sorted by
+ * start time.
  */
 const mergeGreens = (greens: readonly Green[], amberS: number, cycleS: number): Green[] => {
   const all = [...greens];

@@ -168,8 +168,8 @@ class Table {
 const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
 
 /**
- * Parses a number. A comma is a decimal separator, unless it groups thousands in a comma-separated
- * file.
+ * Parses a number. A comma is treated as a decimal separator, except in a comma-separated file
+ * where it is used as a thousands separator.
  */
 const parseNumber = (text: string | undefined, separator: string): number | undefined => {
   if (text === undefined) return undefined;

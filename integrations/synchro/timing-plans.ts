@@ -186,10 +186,10 @@ const buildIntersectionPlan = (
 };
 
 /**
- * Lengthens stages that are shorter than their minimum. Synchro allows splits that are too short
- * for their pedestrian times, and rings that change phase at different times, but a stage must be
- * long enough for all its signal groups. The other stages are shortened in proportion to their
- * slack. The longest stage determines the green wave, so its start time is preserved.
+ * Lengthens stages that are shorter than their minimum duration. A stage must be long enough for
+ * all its signal groups, whereas Synchro allows splits that are shorter than the pedestrian times,
+ * and allows rings to change phase at different times. The other stages are shortened in proportion
+ * to their slack. The longest stage determines the green wave, so its start time is preserved.
  */
 const enforceMinimumSplits = (
   part: IntersectionPlan,
@@ -248,8 +248,8 @@ const phasesByMovement = ({ movements }: Controller) =>
   );
 
 /**
- * True if both controllers have the same phases, and no amber or red clearance time is longer in
- * `other`.
+ * True if both controllers have the same phases, and none of the second controller's amber or red
+ * clearance times exceeds the first controller's.
  */
 const coversClearances = ({ phases }: Controller, other: Controller): boolean =>
   phases.length === other.phases.length &&

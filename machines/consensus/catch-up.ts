@@ -8,8 +8,8 @@ import { buildAppendMessage, followerOf } from './replica-leader.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
 
 /**
- * Retransmits the uncommitted entries, so that the successor of a stopping leader either receives
- * them or requests them immediately.
+ * Retransmits the uncommitted entries before a leadership transfer, so that the next leader either
+ * receives them or immediately requests the ones that it lacks.
  */
 export const resendUncommitted = (replica: Replica): Step => {
   const { log, commit } = replica;

@@ -22,9 +22,9 @@ export interface Estimate extends Sample {
 }
 
 /**
- * Maximum number of clock estimates retained, one per Raft term. Greens are scheduled in advance on
- * the current leader's clock. If the leader changes every few seconds, timing one green can
- * therefore require estimates of many leaders' clocks.
+ * Maximum number of clock estimates retained, one per Raft term. Each leader schedules green
+ * intervals in advance on its own clock. If the leader changes every few seconds, a single green
+ * interval can therefore depend on the clocks of many leaders.
  */
 const ESTIMATES_MAX = 16;
 

@@ -29,7 +29,7 @@
  * configuration and admit the node, which then learns the active one from the log or a snapshot.
  * The node persists it with the cluster name and uses it on the next start, regardless of its file.
  * Until then the node uses the old timing, which can cause a false suspicion but affects neither
- * consensus nor rights of way. A configuration that the cluster never had is rejected.
+ * consensus nor the leases to show green. A configuration that the cluster never had is rejected.
  *
  * Rejected alternatives:
  * - Rejecting every node with an outdated file. After a change, each crash would take a node out of
@@ -70,20 +70,18 @@ export interface Context {
   readonly group: string;
   readonly state: State;
   /**
-   * The newest cluster configuration that this node has seen. It is tracked separately from
-   * `state`, because the log may be replayed from an earlier entry.
+   * The newest cluster configuration that this node has seen. It is stored separately from the
+   * replicated state, which can hold an older configuration while the log is being replayed.
    */
   readonly latestContract: ContractState | null;
   /** Store id of each peer in the membership view. */
   readonly peers: Pairs<string>;
-  /**
-   * Request ids of the last requested write (`ticket`) and the last completed write
-   * (`writtenTicket`).
-   */
+  /** Request ids of the most recently requested disk write and the most recently completed one. */
   readonly ticket: number;
   readonly writtenTicket: number;
   /**
-   * Local time at which this node, as leader, started waiting for the pending configuration change.
+   * Local time at which this leader started waiting for the members to become ready for the pending
+   * configuration change.
    */
   readonly pendingSinceAt: number;
 }
@@ -119,8 +117,8 @@ const pendingChangeOf = ({ state: { contract }, latestContract }: Context) =>
   contract?.version === latestContract?.version ? contract?.next : undefined;
 
 /**
- * True if this member has persisted a pending configuration change but the log does not record it
- * as ready yet.
+ * True if this member has persisted a pending configuration change, but the log does not yet record
+ * that the member is ready for the change.
  */
 const mustReportReady = (context: Context): boolean =>
   !context.isObserver &&

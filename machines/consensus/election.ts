@@ -67,8 +67,8 @@ export interface Context extends LogEnd {
   readonly formerVoters: readonly Voter[];
   readonly leader: string | null;
   /**
-   * The most recent leader that this node lost contact with. It is skipped when the voters take
-   * turns to start an election.
+   * The most recent leader that this node lost contact with. That leader is left out of the order
+   * in which voters start elections.
    */
   readonly lostLeader: string | null;
   /** Number of failed election rounds since a leader was last known. */
@@ -182,7 +182,7 @@ export const electionMachine = setup({
       assertEvent(event, 'storage.written');
       return event.owner === 'election' && event.ticket === context.ticket;
     },
-    /** True if the candidate's term and log allow this node to vote for it. */
+    /** True if this node may vote for the candidate, given the candidate's term and log. */
     canGrantVote: ({ context, event }) => {
       assertEvent(event, 'election.claim');
       return (
@@ -250,7 +250,7 @@ export const electionMachine = setup({
     emitStoredTerm: enqueueActions(({ context: { term }, enqueue }) => {
       if (term > 0) enqueue.emit({ type: 'election.advanced', term });
     }),
-    /** Advances to the event's term and clears the vote of the previous term. */
+    /** Adopts the term in the received message and clears the vote of the previous term. */
     advanceTerm: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, [
         'detector.beat',
@@ -372,7 +372,7 @@ export const electionMachine = setup({
     replyToVoteRequest: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.claim');
       if (event.from === context.id) return;
-      // While `pendingVote` is set, the vote is not on disk yet and must not be granted.
+      // The vote must not be sent to the candidate while it is still being written to disk.
       const isCast = context.votedFor === event.from && context.pendingVote === null;
       const granted = event.term === context.term && isCast;
       enqueue.emit(buildVoteResponse(context, { type: 'election.vote', to: event.from, granted }));
@@ -640,8 +640,8 @@ export const electionMachine = setup({
           { guard: 'isQuorumCheck', target: 'follower.leaderless', actions: 'stepDown' },
         ],
         'replica.drained': { actions: 'transferLeadership' },
-        // Scheduled greens and the read lease are timed by the leader's clock, so the leader must
-        // step down if its clock jumps.
+        // The leader must step down if its clock jumps, because that clock determines when
+        // scheduled greens and the read lease end.
         'clock.jumped': { target: 'follower.leaderless', actions: 'stepDown' },
       },
     },

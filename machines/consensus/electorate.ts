@@ -91,8 +91,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   const hasLeft = ({ node }: Voter) =>
     !state.members.some((member) => member.node === node) &&
     (context.dismissed.includes(node) || valueAt(peers, node)?.status === 'departed');
-  // Remove voters that left gracefully before voters that failed, because a failed voter may have
-  // to stay in the voter set.
+  // Voters that left gracefully are removed first, because a failed voter may have to stay in the
+  // voter set.
   const dead = deadVoters.find(hasLeft) ?? deadVoters[0];
   // A replacement learner is promoted before a dead voter is removed.
   const hasEnoughVoters =
@@ -100,8 +100,8 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   if (dead && (hasLeft(dead) || hasEnoughVoters) && liveVoters.length * 2 > voters.length - 1) {
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== dead) };
   }
-  // Initial voters can vote before they register as members, so shrink the voter set only when
-  // every voter is a live, registered member.
+  // The voters chosen at bootstrap can vote before they register as members. The voter set is
+  // therefore reduced only when every voter is alive and registered.
   const areAllVotersEnrolled = eligible.filter(isVoter).length === voters.length;
   if (areAllVotersEnrolled && voters.length > target) {
     const last = voters.findLast(({ node }) => node !== id);

@@ -15,8 +15,8 @@
  * - That voter granted the round before it voted. Its lease machine receives `election.advanced`
  *   before the vote is persisted, and therefore before the vote is sent, and it grants nothing for
  *   term t after that. Votes are durable, so a restart does not return the voter to term t.
- * - Every round that won the old lease was therefore sent before the later leader was elected. The
- *   old lease expires `leaseMs` after the round was sent, on the old leader's clock. After its
+ * - Every round that renewed the old lease was therefore sent before the later leader was elected.
+ *   The old lease expires `leaseMs` after the round was sent, on the old leader's clock. After its
  *   election, the later leader serves no lease read for `leaseMs` plus the maximum relative clock
  *   drift, measured on its own clock. By then the old lease has expired.
  * - After a change of the cluster configuration (`contract`), the later leader waits for the
@@ -59,7 +59,10 @@ import { isMajority, isVoter } from './quorum.ts';
  * Maximum number of reads that can wait for a lease renewal. Further reads get a retryable error.
  */
 const READS_MAX = 64;
-/** Maximum number of renewal rounds before the waiting reads get a retryable error. */
+/**
+ * Maximum number of lease renewal attempts before the pending read requests fail with a retryable
+ * error.
+ */
 const ROUNDS_MAX = 3;
 const TIMER_ID = 'lease:round';
 
@@ -75,7 +78,7 @@ export interface Context extends LeaseInput {
   readonly voters: readonly Voter[];
   /** Index and term of the last committed entry. */
   readonly commit: { readonly index: number; readonly term: number };
-  /** The longest lease that any leader of this cluster may have held. */
+  /** The longest read lease duration that any leader of this cluster may have used. */
   readonly longestLease: LeaseBound;
   /**
    * Leader only: reads are blocked until this time, because a previous leader's lease may still be
@@ -85,11 +88,14 @@ export interface Context extends LeaseInput {
   /** Leader only: expiry time of this node's lease, or null if it has no lease. */
   readonly untilMs: number | null;
   readonly round: number;
-  /** Timestamp of the event that started the current renewal round. */
+  /** Timestamp of the event that started the current attempt to renew the read lease. */
   readonly sentAt: number;
-  /** Number of renewal rounds started for the waiting reads. */
+  /** Number of lease renewal attempts made for the pending read requests. */
   readonly rounds: number;
-  /** Nodes that have granted the current renewal round. Only voters count towards the majority. */
+  /**
+   * Nodes that have approved the current request to renew the leader's read lease. Only voters
+   * count towards the majority.
+   */
   readonly granted: readonly Voter[];
   readonly waiting: readonly ReadRequest[];
 }
@@ -115,9 +121,9 @@ export const formerLeaseMs = ({ leaseMs, clockDriftPpmMax }: LeaseBound): number
   (leaseMs * (1e6 + clockDriftPpmMax)) / (1e6 - clockDriftPpmMax);
 
 /**
- * Updates the longest known lease duration from a committed entry or snapshot. A new cluster
- * configuration is included as soon as it is prepared, before any leader can hold a lease of the
- * new duration.
+ * Updates the longest known lease duration from a committed entry or snapshot. The duration in a
+ * new cluster configuration counts from the prepare phase of the change, before any leader can use
+ * it.
  */
 const updateLongestLease = (current: LeaseBound, event: CommitEvent): LeaseBound => {
   if (event.type === 'replica.restored') {
@@ -200,8 +206,8 @@ export const leaseMachine = setup({
       );
     },
     /**
-     * True if a majority of voters has granted the lease renewal before the requested lease would
-     * expire.
+     * True if a majority of voters has approved the lease renewal and the renewed lease has not
+     * already expired.
      */
     hasTimelyMajority: ({ context, event }) => {
       const { voters, granted, sentAt, timing } = context;
@@ -338,9 +344,9 @@ export const leaseMachine = setup({
     'replica.configured': { actions: 'recordVoters' },
     'lease.ask': { actions: 'rejectAsFollower' },
     'lease.renew': { guard: 'canGrant', actions: 'sendGrant' },
-    // The lease must end before leadership is transferred. This order is guaranteed, because the
-    // lease and replica machines both handle `node.stopping` before the node sends any resulting
-    // message.
+    // The read lease must end before leadership is transferred. It always does, because the lease
+    // machine and the replica machine both handle `node.stopping` before the node sends any message
+    // in response to that event.
     'node.stopping': '.stopping',
   },
   states: {

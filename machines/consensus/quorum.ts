@@ -60,13 +60,13 @@ interface RankContext extends VoterContext {
 export const candidateRank = ({ attempt, lostLeader, ...self }: RankContext): number => {
   const { voters, id } = self;
   // A node that has lost its disk can appear in the voter set twice, with its old and its new store
-  // id. It still gets only one position in the order in which voters start elections.
+  // id. Such a node is counted only once when the voters' election timeouts are staggered.
   const candidates = [...new Set(voters.map(({ node }) => node))]
     .filter((node) => node !== lostLeader)
     .sort();
   const position = candidates.indexOf(id);
-  // A node that is not eligible to start an election waits until every voter has had its turn, and
-  // then checks again.
+  // A node that is not eligible to start an election waits until the election timeouts of all
+  // voters have elapsed, and then checks its eligibility again.
   if (position < 0 || !isVoter(self)) return candidates.length + 1;
   return (position - (attempt % candidates.length) + candidates.length) % candidates.length;
 };

@@ -73,8 +73,8 @@ export const appendEntries = (
     return commitMatched(accepted, event.commit, entries.length > 0 ? buildAcks(accepted) : []);
   const from = prevIndex + 1 + firstNew;
   const replaced = replaceAfter(log, from - 1, entries.slice(firstNew));
-  // These entries may have filled a gap in the log. Clear the rate limit (`nackedAt`), so that any
-  // further missing entries can be requested immediately.
+  // These entries may have filled a gap in the log. Reset the rate limit on retransmission
+  // requests, so that any further missing entries can be requested immediately.
   const written = writeFrom({ ...accepted, log: replaced, nackedAt: null }, from);
   return commitMatched(written.next, event.commit, written.emits);
 };

@@ -89,9 +89,9 @@ const validateProposal = (replica: Replica, command: Command): ProposalResult =>
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader can open a term']);
   if (isOnTimescale(command) && command.term !== term) {
-    // A command that grants right of way may only be appended in the term in which it was created.
-    // A new leader assumes that all such commands from earlier leaders were proposed before its own
-    // term began, so it rejects any that arrive later.
+    // A command that grants a lease to show green may only be appended in the term in which the
+    // command was created. A new leader assumes that its predecessors proposed all such commands
+    // before its own term began, so it rejects any that arrive later.
     return reject([
       `the command uses the leader clock of term ${command.term}, but the current term is ${term}`,
     ]);
@@ -103,8 +103,9 @@ const validateProposal = (replica: Replica, command: Command): ProposalResult =>
     if (problems.length > 0) return reject(problems);
   }
   if (command.kind === 'voters.change') {
-    // Raft's single-server membership change, with the fix from July 2015 (raft-dev): an entry of
-    // the leader's own term and the previous voter change must both be committed first.
+    // A single-server membership change may start only after the leader has committed both an entry
+    // of its own term and the previous voter change (Raft, with the fix posted to raft-dev in July
+    // 2015).
     if (termAt(log, commit) !== term)
       return retryLater('no entry of the current term is committed yet');
     const pending = entriesAfter(log, commit, Number.POSITIVE_INFINITY);
@@ -243,8 +244,8 @@ const advanceCommit = (replica: Replica): Step => {
     return { next: replica, emits: [] };
   }
   const committed = commitThrough(replica, index);
-  // Followers learn the commit index from the next append. If no entries are pending, send it
-  // immediately.
+  // Followers normally learn the commit index from the next AppendEntries. If no entries are
+  // waiting to be sent, send the commit index immediately.
   const isIdle = index >= lastIndexOf(committed.next.log);
   const commitNotice = {
     type: 'wire.send' as const,

@@ -64,7 +64,7 @@ export interface Replica {
   /** The replicated state after applying all entries up to `commit`. */
   readonly state: State;
   readonly commit: number;
-  /** Highest index known to match the log of the leader of `term`. */
+  /** Highest index up to which the local log is known to match the current leader's log. */
   readonly matched: number;
   /** Highest index persisted on the local disk. */
   readonly durable: number;
@@ -78,8 +78,8 @@ export interface Replica {
   readonly writes: readonly { readonly ticket: number; readonly index: number }[];
   readonly followers: Readonly<Record<string, Follower>>;
   /**
-   * Requests forwarded to the leader. `sent` is the request id used on the wire, and `ticket` is
-   * the original requester's request id.
+   * Requests forwarded to the leader. Each has two ids: the one in the forwarded message (`sent`),
+   * and the one that the original requester chose (`ticket`).
    */
   readonly asked: readonly {
     readonly sent: number;
@@ -122,8 +122,8 @@ export const votersOf = ({ base, log }: Replica): { voters: readonly Voter[]; in
  * pending.
  */
 const formerVotersOf = ({ state }: Replica, voters: readonly Voter[]): readonly Voter[] => {
-  // Compare as sets: the state stores voters sorted, whereas an entry lists them in the leader's
-  // order.
+  // Compare the voter lists as sets: the replicated state sorts them, whereas a log entry keeps the
+  // order that the leader chose.
   const isCurrentVoter = ({ node, store }: Voter) =>
     voters.some((voter) => voter.node === node && voter.store === store);
   const isSame = state.voters.length === voters.length && state.voters.every(isCurrentVoter);
@@ -143,9 +143,9 @@ export const buildVoterEvents = (replica: Replica): Emitted[] => {
 };
 
 /**
- * Caches the state that results from applying a whole log, together with the snapshot that the log
- * starts from. The leader validates each command against this state, and would otherwise reapply
- * all uncommitted entries every time.
+ * Caches the state that results from applying a whole log, and the snapshot on which that state is
+ * based. The leader validates each command against this state. Without the cache, it would reapply
+ * all uncommitted entries for every command.
  */
 const tentativeStateCache = new WeakMap<Log, { readonly base: Snapshot; readonly state: State }>();
 
@@ -250,7 +250,8 @@ export const writeFrom = (replica: Replica, from: number): Step => {
 };
 
 /**
- * Adds the events that notify the other machines of a changed log end, commit index or voter set.
+ * Adds the events that notify the other state machines when the last log index, the commit index or
+ * the voter set changes.
  */
 export const reportChanges = (before: Replica, { next, emits }: Step): Step => {
   if (next === before) return { next, emits };

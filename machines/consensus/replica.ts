@@ -403,8 +403,8 @@ export const replicaMachine = setup({
         'election.elected': [
           { guard: 'isStale' },
           { guard: 'isSelfElected', target: 'primary', actions: 'openTerm' },
-          // Abort the snapshot transfer: the new leader may need this node's acknowledgement before
-          // it has a newer snapshot to send.
+          // Abort the snapshot transfer after a leader change. The new leader may be unable to
+          // create a newer snapshot until this node acknowledges log entries.
           { guard: 'hasBase', target: 'backup', actions: ['followLeader', 'dropPartialSnapshot'] },
           { target: 'catchingUp', reenter: true, actions: 'followLeader' },
         ],

@@ -1,14 +1,15 @@
 /**
  * Clock synchronisation. Provides a cluster time, so that plan offsets mean the same on every node
- * and rights of way do not overlap. A timescale is one leader's monotonic clock plus an offset, and
- * is identified by that leader's term. A new leader keeps the offset that it last estimated, so
- * that signal timing does not jump on a leader change. Wall clocks are not used.
+ * and right-of-way leases (time-limited permissions to show green) do not overlap. Within one Raft
+ * term, cluster time is the leader's monotonic clock plus an offset. A new leader keeps the offset
+ * that it last estimated, so that signal timing does not jump on a leader change. Wall clocks are
+ * not used.
  *
  * A node estimates the offset from the best of its recent round trips to the leader (Cristian,
  * "Probabilistic clock synchronization", Distributed Computing 1989). The error bound is half the
- * round-trip time, plus the maximum drift of both clocks since the request was sent. Estimates of
- * earlier timescales are retained, because each right of way is evaluated on the timescale in which
- * it was granted. Those estimates are free-running: they receive no new samples.
+ * round-trip time, plus the maximum drift of both clocks since the request was sent. Estimates from
+ * earlier terms are retained, because each lease is timed by the clock of the leader that granted
+ * it. Those estimates are free-running: they receive no new samples.
  *
  * A response carries the requester's incarnation, because each process measures time from its own
  * start. Only the leader responds, once per request. A response that matches no pending request is
@@ -19,15 +20,16 @@
  * to earlier requests are then ignored, because they may have been queued on this host while its
  * clock was paused and would show a falsely short round trip.
  *
- * Presence: once a node has completed its post-join safety wait, each of its requests echoes the
- * time in the leader's last response. This proves to the leader, on its own clock and regardless of
- * message delays, that the node was present at that time or later.
+ * Proof of reachability: after joining, a node waits until all leases from any previous cluster
+ * have expired. From then on, each of its requests echoes the time in the leader's last response.
+ * This proves to the leader, on its own clock and regardless of message delays, that the node was
+ * reachable in this cluster at that time or later.
  *
- * Rejected alternatives for presence:
+ * Rejected alternatives for this proof:
  * - Leases that nodes grant and renew. They need a persisted promise on each node and a second kind
  *   of timer to achieve the same bound.
- * - The failure detector's view, which shows which nodes are suspected but not when a node was in
- *   the cluster.
+ * - The failure detector, which shows which nodes are suspected but not when a node was in the
+ *   cluster.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
@@ -55,20 +57,20 @@ export interface Context extends TimekeeperInput {
   /** Clock estimates for the most recent leader terms, oldest first. */
   readonly estimates: readonly Estimate[];
   /**
-   * True once this node has been in the cluster long enough for all greens granted by any previous
-   * cluster to have expired.
+   * True once this node has been a member long enough that every right-of-way lease (permission to
+   * show green) from any previous cluster has expired.
    */
   readonly settled: boolean;
   /**
-   * Cluster time in the current leader's last response, or null if that leader has not responded
-   * yet.
+   * The cluster time that the current leader reported in its last response, or null if that leader
+   * has not responded yet.
    */
   readonly lastLeaderTimeMs: number | null;
   /** Send times of the pending time requests. A response that matches none of them is invalid. */
   readonly pendingRequests: readonly number[];
   /**
-   * Time at which the estimates were last discarded, or null if they never were. Only responses to
-   * later requests are accepted.
+   * Time at which the clock estimates were last discarded, or null if they never were. Responses to
+   * time requests sent before then are ignored.
    */
   readonly discardedAtMs: number | null;
 }
@@ -110,7 +112,8 @@ const addSample = (
   const samples = [...context.samples.slice(1 - SAMPLES_MAX), computeSample(response)];
   const existing = context.estimates.filter((estimate) => estimate.term === term);
   const bound = (sample: Sample) => boundAt(sample, response.at, timing);
-  // The current estimate may have a smaller error bound than all recent samples, despite its age.
+  // The current clock estimate may be older than the recent samples and still have the smallest
+  // error bound.
   const best = [...existing, ...samples].reduce((a, b) => (bound(b) < bound(a) ? b : a));
   const estimates = withEstimate(context.estimates, { ...best, term, isOwn: false });
   const pendingRequests = context.pendingRequests.filter((sentMs) => sentMs !== response.sentMs);
@@ -143,8 +146,8 @@ export const timekeeperMachine = setup({
       return event.id === TIMER_ID;
     },
     /**
-     * True if the response comes from the current leader and matches a pending request of this
-     * incarnation. Earlier incarnations used a clock with a different origin.
+     * True if the response comes from the current leader and matches a pending request from this
+     * node's current incarnation. Earlier incarnations measured time from a different origin.
      */
     isValidResponse: ({ context, event }) => {
       assertEvent(event, 'timekeeper.tell');

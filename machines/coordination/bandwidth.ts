@@ -133,8 +133,9 @@ interface Widths {
 }
 
 /**
- * Divides the total bandwidth between the two directions. The direction with the lower weight
- * receives at least its proportional share, if its green times allow it.
+ * Divides the total bandwidth between the outbound and inbound directions according to their
+ * weights. The lower-weighted direction receives at least its share, provided that its greens are
+ * long enough.
  */
 const divideBand = (sum: number, limits: Widths, weights: Widths) => {
   const isOutFirst = weights.out >= weights.back;

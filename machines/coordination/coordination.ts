@@ -140,8 +140,8 @@ export const coordinationMachine = setup({
     },
     isUnplanned: ({ context: { state } }) => !coversDistrict(state.plan, state),
     /**
-     * True if the latest proposal was appended to the log, where it remains while this node is the
-     * leader.
+     * True if the latest plan proposal was appended to the log. The entry cannot be overwritten
+     * while this node remains the leader.
      */
     isAccepted: ({ context, event }) => {
       assertEvent(event, 'replica.answered');

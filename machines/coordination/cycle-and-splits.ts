@@ -88,8 +88,8 @@ interface SplitInput {
 }
 
 /**
- * Computes greens that give all critical lane groups the same degree of saturation. Returns the
- * greens and that degree.
+ * Computes green times that equalise the degree of saturation of all critical lane groups. Returns
+ * the green times and the resulting degree of saturation.
  */
 const balanceGreens = (
   intersection: Intersection,
@@ -149,10 +149,10 @@ export const computeSaturation = (
   }).degree;
 
 /**
- * Allocates green time to the stages so that each lane group receives `ratio * wholeS + startS`
- * seconds, where `ratio` is its flow ratio. No green is shorter than its minimum. If several stages
- * serve a lane group, the time that it still needs is added to the stage that most reduces the
- * total shortfall of all lane groups.
+ * Allocates green time to the stages. Each lane group needs its flow ratio times `wholeS`, plus
+ * `startS` seconds. No green is shorter than its minimum. If a lane group is green in several
+ * stages, its missing green time is added to the stage where it most reduces the total shortfall of
+ * all lane groups.
  */
 const allocateGreens = (
   stages: readonly { readonly stage: Stage; readonly minS: number }[],

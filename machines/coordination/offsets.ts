@@ -116,8 +116,8 @@ const splitAtCoordinated = (
 };
 
 /**
- * Builds the input of the bandwidth search for a corridor. Greens are shifted by the offsets
- * assigned so far.
+ * Builds the input for a corridor's bandwidth optimisation. Each intersection's green windows are
+ * shifted by the offset that it has been assigned so far.
  */
 const buildBandStops = (
   { stops: ids, out, back }: Corridor,

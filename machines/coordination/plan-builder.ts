@@ -39,8 +39,8 @@ const NO_FLOWS: MeasuredFlows = new Map();
  */
 const ALTERNATIVE_CYCLE_FACTORS = [0.9, 1.15, 1.3];
 /**
- * Alternative cycle lengths are evaluated only up to this number of intersections, so that the
- * computation does not delay the leader's heartbeats.
+ * Alternative cycle lengths are evaluated only in districts with at most this many intersections,
+ * so that the computation does not delay the leader's heartbeats.
  */
 const CYCLE_SEARCH_INTERSECTIONS_MAX = 64;
 
@@ -80,7 +80,7 @@ export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO
   return best.plan;
 };
 
-/** An intersection to plan, with the stages to run and any measured flows. */
+/** The planning input for one intersection: its stages and any measured flows. */
 interface PlanningTask {
   readonly intersection: Intersection;
   readonly stages: readonly Stage[];
@@ -210,9 +210,10 @@ export const stagesOf = (intersection: Intersection): Stage[] => {
 };
 
 /**
- * Returns the intersection's stages without the redundant ones. A stage is redundant if each of its
- * signal groups has an equally good green in another stage, and giving its time to the other stages
- * does not increase the degree of saturation.
+ * Returns the intersection's stages without the redundant ones. A stage is redundant if two
+ * conditions hold. Each of its signal groups is also green in another stage (protected, if it is
+ * protected in this one), and redistributing its time to the other stages does not increase the
+ * degree of saturation.
  */
 export const selectNeededStages = (intersection: Intersection, flows: Flows): Stage[] => {
   const isServed = (stage: Stage, others: readonly Stage[]) =>

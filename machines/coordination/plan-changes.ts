@@ -81,8 +81,8 @@ const applySplitChanges = (
     return { stage, splitS, minS: description && found ? stageSecondsMin(description, found) : 0 };
   });
   const minS = targets.reduce((sum, one) => sum + one.minS, 0);
-  // If the minimum splits do not fit in the cycle, scale every split that the operator did not
-  // specify to less than its minimum. Plan validation then reports each of those splits.
+  // If the minimum splits do not fit in the cycle, the splits that the operator did not specify are
+  // all scaled down below their minimums. Plan validation then reports an error for each of them.
   const fitted =
     remainingS < minS
       ? targets.map((one) => ({ ...one, splitS: roundToTenth((one.minS * remainingS) / minS) }))

@@ -1,14 +1,15 @@
 /**
  * Selects the plan that should be active. Pure helper functions for `coordination.ts`.
  *
- * An operator's plan stays active until the operator releases it. A configured plan with hours is
- * active during those hours. At other times, the leader starts with the configured plan that has no
- * hours, or with a computed plan if that one does not fit the district. The leader switches to a
- * plan computed from measured flows once that plan is expected to cause clearly less delay.
+ * A plan that an operator selected stays active until the operator returns to automatic selection.
+ * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
+ * times, the leader starts with the configured plan that has no schedule, or computes a plan if the
+ * configured one does not match the district. The leader switches to a plan computed from measured
+ * flows once that plan is expected to cause clearly less delay.
  *
  * Plans are compared by content, because several configured plans may be identical, and the active
- * plan must not be adopted again under another id. Whether the active plan's hours have ended is
- * determined by its id, because an identical plan may have no hours.
+ * plan must not be adopted again under another id. The schedule of the active plan is looked up by
+ * id, however, because a plan with identical timings may have no schedule.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -91,15 +92,14 @@ const isOperatorPlan = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && coversDistrict(plan, state);
 
 /**
- * Suffix that marks a plan id when an operator ends manual plan selection. It cannot clash with the
- * suffixes that leaders generate, because those are numbered from 1.
+ * Suffix that is appended to the plan id when an operator returns to automatic plan selection. It
+ * cannot clash with the suffixes that leaders generate, whose sequence numbers start at 1.
  */
 const RELEASED_SUFFIX = 't0.0';
 
 /**
- * Returns the same plan with an id suffix that ends manual plan selection, so that the leader may
- * replace the plan. A dedicated command is not used, because nodes running earlier versions would
- * not recognise it.
+ * Returns the same plan with an id suffix that signals a return to automatic plan selection. A
+ * dedicated command is not used, because nodes running earlier versions would not recognise it.
  */
 export const markPlanReleased = (plan: Plan): Plan => ({
   ...plan,
@@ -119,8 +119,8 @@ export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEAS
 export const isAutomaticPlan = (plan: Plan): boolean => suffixOf(plan) !== undefined;
 
 /**
- * Returns a plan's id without the term and sequence number that the leader appended. Returns `plan`
- * if nothing remains.
+ * Returns a plan's id without the term and sequence number that the leader appended. If the result
+ * would be empty, returns the string "plan".
  */
 export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
 

@@ -1,17 +1,15 @@
 /**
- * Tracks intersections that left recently, so that their return does not change the plan of the
- * other intersections.
+ * Tracks intersections whose nodes recently left the cluster, so that the plan of the other
+ * intersections does not change when those nodes rejoin.
  *
- * When the last node of an intersection leaves, the replicated state drops the intersection and its
- * part of the plan. However, most nodes that leave return soon, because the node or its host is
- * only being upgraded or restarted. The intersection's previous part is then restored to the active
- * plan.
+ * When the last node of an intersection leaves, the intersection and its timings are removed from
+ * the replicated state. However, most nodes rejoin soon, because the node or its host is only being
+ * upgraded or restarted. The intersection's previous timings are then restored to the active plan.
  *
- * An intersection counts as removed once it has been absent for ten plan reviews, which is ten
- * minutes. That is longer than a host takes to reboot, yet short enough for the other intersections
- * to get a plan that no longer allows for the removed one. Until then, the active plan continues:
- * it serves the other intersections as before, whereas every change disrupts their coordination for
- * one or two cycles.
+ * An intersection is treated as permanently removed after ten minutes offline, counted by the
+ * leader's periodic check of the plan. That is longer than a host takes to reboot, yet short enough
+ * for the other intersections to get an updated plan promptly. Until then, they keep the active
+ * plan, because every plan change disrupts their coordination for one or two cycles.
  */
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log-commands.ts';
@@ -46,8 +44,8 @@ const intersectionPlanOf = ({ plan }: State, intersection: string) =>
   plan?.intersections.find(({ id }) => id === intersection);
 
 /**
- * Updates the list of recently departed members for an event on the node's bus. Adopting a plan
- * with a new id clears the list.
+ * Updates the list of members that recently left the cluster, in response to an event. The list is
+ * cleared when a plan with a new id is adopted.
  */
 export const updateAbsences = (
   absences: readonly Absence[],

@@ -1,7 +1,8 @@
 /**
- * Recovers the plan that a node followed before a restart from its stored log. The log does not
- * record its commit index, which only a leader can provide. A node that waited for a leader would
- * start with an unplanned stage, and a node without a majority would never resume its plan.
+ * Reads the stored log to recover the plan that a node followed before a restart. The log does not
+ * record the commit index, which only a leader can provide. A node that waited for a leader would
+ * start with a stage that does not follow the plan, and a node that cannot reach a majority would
+ * never resume its plan.
  *
  * The last entries may never have been committed. This is harmless, because safety does not depend
  * on the plan, and the committed plan replaces the recovered one as soon as it is known.

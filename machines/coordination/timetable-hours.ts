@@ -48,8 +48,8 @@ const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Ho
 };
 
 /**
- * Returns the plans of the district file, with their time-of-day schedules for ordinary days
- * replaced by the timetable. Schedules for special days are preserved.
+ * Returns the plans of the district file, with the operator's timetable replacing their time-of-day
+ * schedules on ordinary days. Schedules for special days are preserved.
  */
 export const applyTimetable = (
   filed: readonly ConfiguredPlan[],

@@ -51,7 +51,8 @@ export const HEADWAY_S = 3600 / SATURATION_VPH;
 export const START_UP_LOSS_S = 1;
 /**
  * Capacity of a permissive green relative to a protected green, for a signal group that has both.
- * Gaps in the opposing traffic provide about one third (HCM 2000, chapter 16, appendix C).
+ * Gaps in the opposing traffic provide about one third of the protected capacity (HCM 2000, chapter
+ * 16, appendix C).
  */
 const PERMISSIVE_FACTOR = 1 / 3;
 
@@ -80,8 +81,8 @@ export const computeLaneGroups = (
 type GroupCapacity = Omit<LaneGroup, 'perHour' | 'ratio'> & { readonly saturationFlowVph: number };
 
 /**
- * Cache of lane group capacities. The same stages of an intersection are queried repeatedly, and
- * both are immutable.
+ * Caches lane group capacities. Callers repeatedly pass the same intersection and the same stages,
+ * which are immutable.
  */
 const capacityCache = new WeakMap<Intersection, Map<string, readonly GroupCapacity[]>>();
 

@@ -13,8 +13,8 @@ import type { Group, Intersection, Stage } from '../../protocol/district/distric
 import { findGroupsLosingProtection, greenGroupsOf } from '../../protocol/district/queries.ts';
 
 /**
- * Duration of the red after the last stage of a sequence. If no new sequence has arrived by its
- * end, the lamps start flashing.
+ * Duration of the red interval after the last stage of a lamp sequence. If no new sequence arrives
+ * before this interval ends, the lamps start flashing.
  */
 export const TAIL_RED_MS = 3000;
 
@@ -43,8 +43,8 @@ const longestMs = (groups: readonly Group[], secondsOf: (group: Group) => number
   Math.max(0, ...groups.map((group) => secondsOf(group) * 1000));
 
 /**
- * A change from one stage to the next. `ended` lists the signal groups of `from` that already show
- * amber.
+ * A change from one stage to the next, including the signal groups of the old stage that already
+ * show amber.
  */
 export interface Change {
   readonly from: Stage;
@@ -127,8 +127,8 @@ export interface Green {
   /** Id of the call that this green serves. */
   readonly call?: string;
   /**
-   * Set for a temporary stage that was created for a call: the id of the configured stage whose
-   * position in the cycle it takes.
+   * Set only on a temporary stage that was created to serve a preemption call. Holds the id of the
+   * configured stage whose position in the cycle the temporary stage takes.
    */
   readonly cyclePosition?: string;
   /**
@@ -151,13 +151,16 @@ export interface Green {
   readonly minGreenDeficitMs?: number;
 }
 
-/** Returns the end time of a green that is the last one in its lamp sequence. */
+/**
+ * Returns the time at which a green interval ends if no further stage follows it in the lamp
+ * sequence.
+ */
 const finalEndMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number =>
   untilMs + minGreenDeficitMs;
 
 /**
- * Builds a sequence that runs `current` (if any) to its end, then runs `next`, and ends with all
- * signal groups red.
+ * Builds a lamp sequence that completes the current green (if any), shows the next green, and ends
+ * with all signal groups red.
  */
 export const buildSequence = (
   intersection: Intersection,
@@ -179,8 +182,8 @@ export const buildSequence = (
 };
 
 /**
- * Builds a sequence that runs the active `green` to its end, which may have been extended. The lamp
- * driver must receive the sequence before `beforeMs`.
+ * Builds a lamp sequence that continues the active green until its end time, including any
+ * extension. The lamp driver must receive the sequence before `beforeMs`.
  */
 export const buildExtendedSequence = (
   intersection: Intersection,
@@ -213,7 +216,8 @@ const buildTimeline = (
       ...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: current.untilMs + untilMs })),
     );
   } else if (current && first) {
-    // When a protected green becomes permissive, its traffic must yield as soon as the stage ends.
+    // If a signal group changes from protected to permissive green, its traffic must yield as soon
+    // as the old stage ends.
     const keepsState = isContinuing && (second === 'green' || first !== 'green');
     steps.push({ lamp: first, untilMs: keepsState ? next.fromMs : current.untilMs });
     if (!isContinuing) steps.push({ lamp: 'amber', untilMs: current.untilMs + amberS * 1000 });

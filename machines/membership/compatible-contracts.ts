@@ -6,7 +6,7 @@
  * because a node that has either one learns the other from the log. A node starts with the
  * configuration in its store, regardless of its district file. Until it has read the log, it may
  * use the timing of an earlier configuration. That can cause a false suspicion, but affects neither
- * consensus nor rights of way.
+ * consensus nor the leases to show green.
  *
  * A peer from a different cluster is checked only against the configuration in this node's district
  * file. The node would start with that configuration after a merge, which erases its store and with

@@ -29,8 +29,8 @@
  *
  * Rejected alternatives:
  * - Empty `replica.prepare` messages with acknowledgements, which cost each node an extra message.
- * - Sending every heartbeat to all monitors. That takes four times the bandwidth, only to suspect
- *   nodes sooner for which suspicion has no consequences.
+ * - Sending every heartbeat to all monitors. That takes four times the bandwidth. It would only
+ *   speed up the suspicion of followers, which has no consequences.
  * - Random probes as in SWIM. Machines have no random seed, and there would be no bound on when a
  *   given node is probed.
  *
@@ -94,7 +94,7 @@ export interface DetectorInput {
 
 export interface Context extends DetectorInput, MonitoringState {
   readonly voters: readonly Voter[];
-  /** Round-robin index of the monitoring peer that receives this node's next heartbeat. */
+  /** Round-robin index that selects which of this node's monitors receives the next heartbeat. */
   readonly nextMonitorIndex: number;
   readonly term: number;
   readonly index: number;
@@ -118,8 +118,8 @@ export type Events =
   | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>;
 
 /**
- * Returns the peer that this event proves to be alive, if that incarnation of the peer is being
- * monitored.
+ * Returns the peer whose liveness this event proves, if this node monitors that incarnation of the
+ * peer.
  */
 const findMonitoredPeer = (
   { peers }: Context,
@@ -139,7 +139,7 @@ const withInterval = (previousMs: readonly number[], intervalMs: number): number
   return intervalsMs;
 };
 
-/** Returns a peer's monitoring record, updated for a message that proves the peer alive. */
+/** Returns a peer's monitoring record, updated after a message has shown that the peer is alive. */
 const markAlive = (
   { timing }: Context,
   record: MonitoredPeer,
@@ -242,8 +242,8 @@ export const detectorMachine = setup({
       return findMonitoredPeer(context, event)?.record.status === 'suspected';
     },
     /**
-     * True if this node leads a large cluster. Such a leader must multicast a final heartbeat when
-     * it steps down, so that all nodes are notified.
+     * True if this node is the leader of a large cluster. Such a leader must multicast a final
+     * heartbeat when it steps down, so that all nodes are notified.
      */
     mustAnnounceStepDown: ({ context }) => context.leader === context.id && !isSmall(context.ring),
   },

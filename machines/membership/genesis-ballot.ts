@@ -38,8 +38,8 @@ export const isSameBallot = (a: Ballot | null, b: Ballot | null): boolean =>
 export const quorumOf = (nodes: number): number => Math.floor(nodes / 2) + 1;
 
 /**
- * Chooses the initial voters: the largest odd number of the given nodes, up to `VOTERS_MAX`. An
- * even number would tolerate no more failures than one voter fewer.
+ * Chooses the initial voters from the given nodes: as many as possible, but an odd number and at
+ * most `VOTERS_MAX`. Adding one voter to an odd number would not improve fault tolerance.
  */
 export const chooseInitialVoters = (nodes: readonly Voter[]): Voter[] => {
   const count = Math.min(VOTERS_MAX, nodes.length);
@@ -77,8 +77,8 @@ export const isChosen = (proposal: Proposal | null, tally: Tally | null): boolea
 };
 
 /**
- * True if a majority of the proposed voters is permanently lost, because those nodes now have
- * different stores.
+ * True if a majority of the proposed voters is permanently lost, because their stores have been
+ * replaced since the proposal was made.
  */
 export const isVoid = ({ voters }: Proposal, present: readonly Voter[]): boolean => {
   const hasLostStore = ({ node, store }: Voter) =>

@@ -87,14 +87,14 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
   readonly round: number;
   /**
    * Number of discovery periods since this node last took part in a Paxos ballot. Nodes propose in
-   * a fixed order, and this node may propose once the number reaches its rank in that order.
+   * a fixed order: the node at position k may propose after k periods.
    */
   readonly windowsWaited: number;
   /** The highest round number of any ballot received. */
   readonly highestRound: number;
   /**
-   * Proposer state: the nodes that have promised this ballot, the highest proposal that any of them
-   * has accepted, and the number of retries.
+   * Paxos proposer state: the nodes that have sent a promise for this ballot, the highest-numbered
+   * proposal that any of them has accepted, and the number of retries.
    */
   readonly promises: readonly Voter[];
   readonly highestAccepted: Proposal | null;
@@ -138,8 +138,8 @@ const isOwnBallot = ({ id, store }: Context, ballot: Ballot | null) =>
 const multicast = (message: Message) => ({ type: 'wire.send' as const, to: ALL, message });
 
 /**
- * Builds the proposal for a ballot: a value that may already have been chosen, or else a new
- * cluster of the nodes that promised.
+ * Builds the Paxos proposal for a ballot. Reuses a value that may already have been chosen.
+ * Otherwise proposes a new cluster formed from the nodes that sent a promise.
  */
 const buildProposal = (context: Context, ballot: Ballot): Proposal => {
   const { highestAccepted, promises } = context;
@@ -227,7 +227,8 @@ export const genesisMachine = setup({
         return { groupless: withoutPair(groupless, peer) };
       }
       const previous = valueAt(groupless, peer);
-      // Skip the update if the peer is already recorded unchanged in this discovery round.
+      // Skip the update if an identical record of the peer was already stored in this discovery
+      // round.
       const isSettled = phase === 'member';
       if (
         previous?.store === store &&
@@ -239,8 +240,8 @@ export const genesisMachine = setup({
       return { groupless: withPair(groupless, peer, { store, round, isSettled }) };
     }),
     /**
-     * Removes offline nodes from the proposer order, so that the remaining nodes do not wait for
-     * them.
+     * Removes offline nodes from the ordered list of Paxos proposers, so that the remaining nodes
+     * do not wait for them to propose.
      */
     removeAbsentNodes: assign(({ context: { groupless, round, windowsWaited, timing } }) => {
       const isPresent = (last: number) =>
@@ -391,7 +392,10 @@ export const genesisMachine = setup({
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
   },
   states: {
-    /** A node makes no promises until it has verified that no other node uses its id. */
+    /**
+     * A node sends no Paxos promises until it has verified that no other node uses the same node
+     * id.
+     */
     unsettled: {
       on: {
         'membership.sighted': { actions: 'recordCandidate' },

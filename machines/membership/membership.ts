@@ -12,8 +12,8 @@
  * joining node challenges any other node with its id, and becomes the *duplicate* if that node
  * responds. Two members with the same id must have missed each other's arrival, because one was
  * paused or partitioned. The lower incarnation then challenges the higher one and states how long
- * it has had a leader and peers. The node that has only recently had them is the duplicate. Only
- * the challenged node makes this decision, so exactly one of the two continues.
+ * it has had a leader and peers. The node that has been connected for a much shorter time is the
+ * duplicate. Only the challenged node makes this decision, so exactly one of the two continues.
  *
  * **Superseded incarnations.** A node that lost its disk while its host's clock was set back
  * restarts with a lower incarnation than before. Its peers, its lamp driver and the log may
@@ -82,14 +82,11 @@ import {
 } from './compatible-contracts.ts';
 import { ALL_TO_ALL_MAX, computePartChecksums, entryOf, jitterOf, partOf } from './monitor-ring.ts';
 
-/**
- * Total number of announcements that all existing members together send in each `announceMs`
- * interval.
- */
+/** Target number of announcements per `announceMs` interval, summed over all existing members. */
 const ANNOUNCEMENTS_PER_PERIOD = 4;
 /**
- * A node that receives this many announcements between two of its own assumes that many nodes are
- * starting at once, and announces less often.
+ * If a node receives this many announcements between two of its own, it assumes that a large number
+ * of nodes are starting at once and announces itself less often.
  */
 const BURST_THRESHOLD = 2 * ALL_TO_ALL_MAX;
 /**
@@ -113,8 +110,8 @@ export interface MembershipInput {
   readonly district: string;
   readonly contract: Contract;
   /**
-   * `filed` holds the timing parameters from the district file. `agreed` holds the persisted
-   * changes to the cluster configuration, if there are any.
+   * The timing parameters from the district file, and any persisted changes to the cluster
+   * configuration.
    */
   readonly filed: Timing;
   readonly agreed: ContractState | null;
@@ -157,13 +154,18 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
    */
   readonly reportedIncarnation: number;
   /**
-   * The last implausible incarnation that was reported for this node. Stored so that it is logged
-   * only once.
+   * The last implausibly high incarnation number that was reported for this node. It is stored so
+   * that the report is logged only once.
    */
   readonly ignoredIncarnation: number;
-  /** Time since which this node has continuously had a leader, or null if it has none. */
+  /**
+   * Start of the current uninterrupted period in which this node has had a leader, or null if it
+   * has no leader.
+   */
   readonly leaderSinceAt: number | null;
-  /** Time since which this node has continuously received messages from peers. */
+  /**
+   * Start of the current uninterrupted period in which this node has received messages from peers.
+   */
   readonly peersSinceAt: number;
   /** Time of the last heartbeat received from any peer. */
   readonly lastHeartbeatAt: number;
@@ -244,8 +246,9 @@ const isDuplicate = (
   isOwnDistrict(context, district) &&
   (store !== context.store || incarnation !== context.incarnation);
 /**
- * Returns how long this node has continuously had both a leader and reachable peers. Both are
- * required, because a sole voter remains its own leader during a partition.
+ * Returns how long this node has continuously had both a leader and reachable peers. Having a
+ * leader is not enough, because the only voter of a cluster remains leader even when it is
+ * partitioned.
  */
 const computePresenceMs = (context: Context, now: number) => {
   const { leaderSinceAt, peersSinceAt, view } = context;
@@ -288,9 +291,10 @@ export const membershipMachine = setup({
       return isDuplicate(context, event);
     },
     /**
-     * True if another member has this node's id and a higher incarnation number, which means that
-     * the duplicate id went undetected when one of them joined. If the numbers are equal, the node
-     * with the greater store id is the one that starts the duplicate-id check.
+     * True if another member has this node's id and a higher incarnation number. This means that
+     * the duplicate id was not detected when the nodes joined. If the incarnation numbers are
+     * equal, true only on the node with the greater store id, so that only one node starts the
+     * duplicate-id check.
      */
     isNewerDuplicate: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -302,7 +306,7 @@ export const membershipMachine = setup({
       );
     },
     /**
-     * True if the other node that claims this node's id was already a member while this node was
+     * True if another node with the same id was already a cluster member while this node was
      * paused, partitioned or not yet started.
      */
     isChallengerEstablished: ({ context, event }) => {
@@ -384,8 +388,8 @@ export const membershipMachine = setup({
     },
     /**
      * True if a response to this node's duplicate-id check really comes from a node with the same
-     * id. The check is needed because responses meant for an earlier process at this address may
-     * still arrive.
+     * id. Responses meant for an earlier process at this address may still arrive and must be
+     * ignored.
      */
     isFromOwnId: ({ context, event }) => {
       assertEvent(event, 'membership.present');
@@ -512,8 +516,8 @@ export const membershipMachine = setup({
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
     /**
-     * Leader only: sends the hash buckets of the membership view whose checksums differ from the
-     * requester's.
+     * Leader only: sends a node the parts (hash buckets) of the member list for which that node
+     * reported a different checksum.
      */
     sendViewParts: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.compare');
@@ -527,8 +531,8 @@ export const membershipMachine = setup({
       }
     }),
     /**
-     * Merges one hash bucket of the leader's membership view. Adds unknown nodes, and asks the
-     * failure detector to probe the nodes that the leader does not list.
+     * Merges one part (hash bucket) of the leader's member list into the local list. Adds unknown
+     * nodes, and asks the failure detector to probe the nodes that the leader does not list.
      */
     mergeView: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.view');
@@ -894,9 +898,9 @@ const buildStaleIncarnationMessage = (
 });
 
 /**
- * Extracts from an event the incarnation number that another party has on record for this node, and
- * the name of that party. Returns undefined if the event is addressed to another node or
- * incarnation.
+ * Returns the incarnation number that a peer, the lamp driver or the log has recorded for this
+ * node, and which of them reported it. Returns undefined if the event is addressed to another node
+ * or incarnation.
  */
 const extractIncarnationReport = (
   context: Context,
@@ -939,10 +943,10 @@ const addToHistory = <T>(
 };
 
 /**
- * Returns the incarnation number in a peer's last leave message, and whether the given message was
- * sent before the peer left. A delayed announcement must not add the peer to the membership view
- * again. If the same incarnation is still sending after the heartbeat timeout, the leave message is
- * treated as forged.
+ * Returns the incarnation number in a peer's last leave message, and whether the peer sent the
+ * given message before leaving. This prevents a delayed announcement from adding a departed peer
+ * again. If the same incarnation still sends messages after the heartbeat timeout, the leave
+ * message is treated as forged.
  */
 const checkDeparture = (
   { departed, timing }: Pick<Context, 'departed' | 'timing'>,

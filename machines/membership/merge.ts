@@ -50,7 +50,7 @@ export interface Context extends MergeInput {
   readonly address: { readonly host: string; readonly port: number } | null;
   readonly group: string;
   readonly leader: string | null;
-  /** Local time at which this node's current leaderless period began. */
+  /** Local time since which this node has had no leader. */
   readonly leaderlessSinceAt: number;
   /** The cluster to which this node has sent a merge request. */
   readonly targetCluster: string;

@@ -158,8 +158,8 @@ export const computeChecksum = (entries: Iterable<Pick<RingEntry, 'checksum'>>):
 };
 
 /**
- * Returns the index of the hash bucket that contains node `id`. Membership views are compared
- * bucket by bucket.
+ * Returns the index of the hash bucket that contains node `id`. Nodes compare their member lists
+ * one bucket at a time.
  */
 export const partOf = (id: string): number => Math.floor((positionOf(id) / 2 ** 32) * VIEW_PARTS);
 

@@ -25,9 +25,9 @@ export interface MonitoredPeer {
   readonly status: 'trusted' | 'suspected';
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
-   * The reason for monitoring the peer. `duty`: this node is one of the peer's assigned monitors.
-   * `doubt`: the peer is missing from the leader's membership view, and is monitored only until its
-   * first response.
+   * Why this node monitors the peer. The value `duty` means that this node is one of the peer's
+   * assigned monitors. The value `doubt` means that the leader does not list the peer as a member;
+   * the peer is then monitored only until it responds.
    */
   readonly purpose: 'duty' | 'doubt';
 }
@@ -41,7 +41,9 @@ export const intervalStatsOf = (
   return { meanMs: meanMs + timing.acceptablePauseMs, deviationMs };
 };
 
-/** Returns the time of the next escalation step if the peer stays unresponsive. */
+/**
+ * Returns the time at which an unresponsive peer will next be suspected, probed or declared failed.
+ */
 export const nextDeadline = (timing: Timing, record: MonitoredPeer): number => {
   const { suspicionPhi, heartbeatTimeoutMs, probeTimeoutMs } = timing;
   let waitMs = heartbeatTimeoutMs - MARGIN_MS;

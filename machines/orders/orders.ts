@@ -31,8 +31,8 @@ const CLOCK_SKEW_MS = 600_000;
 export interface OrdersInput {
   readonly intersection: Intersection | null;
   /**
-   * Maximum duration of a forced input. An override that requests a longer duration never becomes
-   * active.
+   * Maximum time for which an operator override may force the value of an input. An override that
+   * requests a longer duration never becomes active.
    */
   readonly forcedMsMax?: number;
   readonly stored: StoredOrders;

@@ -1,7 +1,7 @@
 /**
- * Recovers the operator overrides that were active before a restart from the stored log. The node
- * cannot wait for the cluster: crews may be working in the intersection, and a partitioned node
- * cannot learn which entries are committed.
+ * Reads the stored log to recover the operator overrides that were active before a restart. The
+ * node cannot wait for the cluster: crews may be working in the intersection, and a partitioned
+ * node cannot learn which entries are committed.
  *
  * The last stored entries may never have been committed. An override in those entries stays active
  * until the commit index has reached them.

@@ -45,8 +45,8 @@ const INITIAL_STATES_MAX = 16;
 const initialStateCache = createLruCache<State>(INITIAL_STATES_MAX);
 
 /**
- * Returns the state before the first log entry. Equal voter lists yield the same object, so that
- * the nodes of a simulation share their states.
+ * Returns the initial replicated state, before any log entry is applied. Equal voter lists yield
+ * the same object, so that simulated nodes can share it.
  */
 export const initialState = (voters: readonly Voter[]): State =>
   initialStateCache(JSON.stringify(voters), () => ({ voters: [...voters], members: [] }));
@@ -78,10 +78,10 @@ interface Evaluation {
 }
 
 /**
- * Cache of each command's results for the most recent states, keyed by identity (commands and
- * states are immutable). A leader applies a command that it has just validated, and the nodes of a
- * simulation apply the same commands to the same states. With this cache, each pair is evaluated
- * once.
+ * Caches the result of applying each command to the most recent states. Keys are compared by
+ * identity, because commands and states are immutable. The cache avoids repeated work: a leader
+ * applies a command that it has just validated, and simulated nodes all apply the same commands to
+ * the same states.
  */
 const evaluations = new WeakMap<Command, Evaluation[]>();
 /** Maximum number of cached results per command. */

@@ -127,7 +127,10 @@ const applyReady = (state: State, { node, store }: Ready): State => {
   return { ...state, contract: { ...contract, next: { ...contract.next, ready: all } } };
 };
 
-/** Validates a configuration switch. Every member that is not ready must be listed as absent. */
+/**
+ * Validates the command that activates a new cluster configuration. The command must list as absent
+ * every member that has not reported that it is ready.
+ */
 const validateSwitch = (state: State, { next, absent }: Switch): string[] => {
   const problems = validatePendingChange(state, next);
   if (problems.length > 0) return problems;

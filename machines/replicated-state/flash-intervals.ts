@@ -1,15 +1,16 @@
 /**
  * Validates and applies the flash intervals (`right.rest`) of shared intersections. Pure helper
- * functions for `apply-command.ts`. During a flash interval, an operator override requests flashing
- * amber or dark lamps. No signal group has a steady signal, so the road signs apply.
+ * functions for `apply-command.ts`. A flash interval is a period in which the lamps flash amber or
+ * are dark because of an operator override. No signal group has a steady signal, so the road signs
+ * apply.
  *
- * A flash interval is a right of way for all signal groups together (`right-of-way.ts`). It
- * conflicts with every green, including greens of the same signal group. The rules that separate
- * two greens (clock bounds, horizons and the irrevocability of rights) therefore also prevent one
- * cabinet from flashing while another shows green.
+ * A flash interval is treated as one right-of-way lease for all signal groups (`right-of-way.ts`).
+ * It conflicts with every green, including greens of the same signal group. The rules that separate
+ * two greens (bounded clock error, limited lookahead and irrevocable leases) therefore also prevent
+ * one cabinet from flashing while another shows green.
  *
- * In addition, every node of the intersection must be present and must have confirmed that its lamp
- * driver has left normal signal operation. A majority is sufficient for a green but not for
+ * In addition, every node of the intersection must be reachable and must have confirmed that its
+ * lamp driver has left normal signal operation. A majority is sufficient for a green but not for
  * flashing: motorists who see flashing amber from one cabinet must not meet traffic that follows
  * steady signals from another.
  *
@@ -88,8 +89,8 @@ export const findOpenFlashInterval = (
   );
 
 /**
- * Returns the earliest time at which every granted green, including its amber and red clearance,
- * has definitely ended.
+ * Returns the earliest time at which every scheduled green, including its amber and red clearance,
+ * is guaranteed to have ended.
  */
 export const computeGreensClearTimeMs = (state: State, intersection: string): number =>
   Math.max(

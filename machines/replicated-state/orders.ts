@@ -67,7 +67,9 @@ export const validateOrderEnd = ({ orders = [] }: State, command: EndOrderComman
     ? []
     : [`no active ${command.order ?? 'operator'} override at ${command.intersection}`];
 
-/** Returns the reasons why an operator override is invalid for an existing intersection. */
+/**
+ * Returns the reasons why an operator override is invalid. Assumes that its intersection exists.
+ */
 export const validateOrder = (
   { orders = [] }: State,
   { intersection, order, of, on, value, untilMs }: GiveOrderCommand,

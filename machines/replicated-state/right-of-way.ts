@@ -1,45 +1,45 @@
 /**
- * Validates and applies the commands for rights of way. Pure helper functions for
- * `apply-command.ts`. A right of way is an interval on a timescale during which a signal group of a
- * shared intersection may be lit. It includes the green, the amber and the red clearance.
+ * Validates and applies the commands for right-of-way leases. Pure helper functions for
+ * `apply-command.ts`. A lease is a time interval, on the clock of the leader that granted it,
+ * during which a signal group of a shared intersection may be lit. It includes the green, the amber
+ * and the red clearance. The horizon (`horizonMs`) limits how far into the future a lease may
+ * extend.
  *
- * Safety: two conflicting signal groups are never lit together. Let `a` and `b` be committed rights
+ * Safety: two conflicting signal groups are never lit together. Let `a` and `b` be committed leases
  * of conflicting signal groups at one intersection, with `b` committed later.
- * - A holder lights its signal group only between its own estimates of `fromMs` and `untilMs`, and
- *   only while the error of those estimates is within `clockBoundMs`. On the timescale's ideal
- *   clock, `a` is therefore unlit from `clockBoundMs` after its end, and `b` is unlit until
- *   `clockBoundMs` before its start. The two intervals are separated by at least the sum of both
+ * - A node lights its signal group only between its own estimates of `fromMs` and `untilMs`, and
+ *   only while the error of those estimates is within `clockBoundMs`. On the leader's clock, the
+ *   lamps of `a` are therefore unlit from `clockBoundMs` after its end, and those of `b` are unlit
+ *   until `clockBoundMs` before its start. The two leases are separated by at least the sum of both
  *   bounds.
- * - A timescale is a leader's clock, so timescales drift. A leader that opens a timescale records a
- *   bound on its difference from an earlier one. These bounds are summed along the chain of
- *   timescales and grow with drift. If no bound is known, the horizon applies: every right in the
- *   log was proposed before the new timescale was opened, and ends within one horizon of its
- *   proposal.
- * - A right is irrevocable. It may be extended, and its holder may release the remainder, but no
- *   other node can revoke it. A holder's view of its own rights is therefore correct even if the
- *   holder is partitioned, paused or lagging, and it needs neither a leader nor a majority to use
- *   them. The holder learns from the log what its earlier incarnations released: a release is valid
- *   only while its incarnation is the one registered in `entered`, and a holder shows red until it
- *   has applied its own registration.
- * - A release identifies its right by `fromMs`, and a released right is never extended, so a
- *   duplicate release has no effect.
- * - Two clusters of one district never both serve an intersection. A grant requires a majority of
- *   the intersection's nodes, each known to have been in this cluster at most one horizon before
- *   the grant ends. A node that joins another cluster does not count as present there for one
- *   horizon.
+ * - The clocks of different leaders drift apart. A new leader records its clock in the log, with a
+ *   bound on the difference from an earlier leader's clock. These bounds are summed over successive
+ *   leaders and grow with drift. If no bound is known, the horizon applies: every lease in the log
+ *   was proposed before the new clock was recorded, and ends within one horizon of its proposal.
+ * - A lease is irrevocable. It may be extended, and the leaseholder may release it early, but no
+ *   other node can revoke it. A node can therefore rely on its leases even if it is partitioned,
+ *   paused or lagging, and it needs neither a leader nor a majority to use them. The node learns
+ *   from the log which leases its earlier incarnations released: a release is valid only if it
+ *   comes from the registered incarnation (`entered`), and a node shows red until it has applied
+ *   its own registration.
+ * - A release command identifies its lease by `fromMs`, and a released lease is never extended, so
+ *   a duplicate command has no effect.
+ * - Two clusters of one district never both control an intersection. Granting a lease requires a
+ *   majority of the intersection's nodes, each known to have been in this cluster at most one
+ *   horizon before the lease ends. A node that joins another cluster must wait for one horizon
+ *   before it counts towards a majority there.
  *
  * Rejected alternatives:
- * - A token or lock that is held until released. A holder that hangs would never release it.
+ * - A token or lock that is held until released. A node that hangs would never release it.
  * - Requesting each green when it is due. Every lamp change would have to wait for a majority.
- * - Converting intervals to the next leader's timescale. The offset between timescales is never
- *   known exactly.
- * - Intervals in wall-clock time. The wall clock may be wrong on any host.
- * - Reading the clock bound, horizon and drift from the validating node's cluster configuration.
- *   Two configurations would evaluate the same right differently, so each timescale records the
- *   values that it was opened with.
- * - Revocation by the leader. The message to the holder may be lost.
- * - Storing releases on the holder's disk. The disk may be lost, and it does not account for
- *   messages that are still in flight.
+ * - Converting leases to the next leader's clock. The offset between clocks is never known exactly.
+ * - Leases in wall-clock time. The wall clock may be wrong on any host.
+ * - Reading the clock error bound, horizon and drift limit from the validating node's cluster
+ *   configuration. Two configurations would evaluate the same lease differently, so each leader
+ *   records these values in the log together with its clock.
+ * - Revocation by the leader. The message to the leaseholder may be lost.
+ * - Recording early releases on the leaseholder's disk. The disk may be lost, and the record would
+ *   not account for messages that are still in flight.
  */
 
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -67,8 +67,8 @@ export const maxDriftMs = (ms: number, driftPpm: number): number =>
   (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
 /**
- * Returns the log's record of the latest leader's clock. New rights of way are timed only by this
- * clock.
+ * Returns the log record that describes the latest leader's clock. The start and end times of new
+ * right-of-way leases always refer to this clock.
  */
 export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undefined =>
   timescales.at(-1);
@@ -84,8 +84,8 @@ export const rightOf = ({ rights = [] }: State, id: string): RightOfWay | undefi
   rights.find(({ intersection }) => intersection === id);
 
 /**
- * Returns the earliest time, on the latest leader's clock, at which a conflicting right of way may
- * start after `interval`. Allows for clock error and drift.
+ * Returns the earliest time at which a right-of-way lease that conflicts with the lease `interval`
+ * may start. The result is on the latest leader's clock, and allows for clock error and drift.
  */
 export const computeClearTimeMs = (
   state: State,
@@ -105,29 +105,32 @@ export const computeClearTimeMs = (
 };
 
 /**
- * Returns the maximum time that one clock can measure while another measures `ms`. Uses (1 + δ) /
- * (1 − δ) ≤ 1 + 3 δ, which holds for δ ≤ 1/3.
+ * Returns the longest duration that a fast clock can measure while a slow clock measures `ms`. For
+ * a drift rate δ ≤ 1/3, the ratio (1 + δ) / (1 − δ) is at most 1 + 3 δ.
  */
 const maxElapsedMs = (ms: number, driftPpm: number): number => ms + maxDriftMs(ms, 1.5 * driftPpm);
 
 /**
  * Returns how long a node must wait after joining a cluster, by its own clock, before it counts
- * towards the majority required for a grant. By then, every right of way that relied on the node's
- * membership of a previous cluster has ended.
+ * towards the majority required to grant right-of-way leases. By then, every lease that relied on
+ * the node's membership of a previous cluster has expired.
  */
 export const computeSettlingTimeMs = (
   timing: Pick<Timing, 'rightHorizonMs' | 'clockBoundMsMax' | 'clockDriftPpmMax'>,
 ): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax);
 
-/** True if a right of way has zero duration, because its node gave it up before it started. */
+/**
+ * True if a right-of-way lease has zero duration, because its node released it before it started.
+ */
 export const isEmptyInterval = ({
   fromMs,
   untilMs,
 }: Pick<Interval, 'fromMs' | 'untilMs'>): boolean => untilMs <= fromMs;
 
 /**
- * Returns a predicate that checks whether two rights of way may overlap. They may overlap if their
- * signal groups do not conflict, taking into account whether each green is protected or permissive.
+ * Returns a predicate that checks whether two right-of-way leases may overlap in time. They may
+ * overlap if their signal groups do not conflict, taking into account whether each green is
+ * protected or permissive.
  */
 export const createOverlapCheck = (
   intersection: Pick<Intersection, 'groups' | 'conflicts' | 'yields'>,
@@ -293,8 +296,8 @@ const validateGrant = (
     if (extended.node !== holderOf(intersection, group)) {
       problems.push(`${group}: the right of way is held by ${extended.node}`);
     }
-    // An expired right of way must not be extended, because it could then overlap later rights of
-    // way that have already been pruned from the state.
+    // An expired lease must not be extended, because it could then overlap later leases that have
+    // already been pruned from the state.
     if (extended.untilMs < nowMs)
       problems.push(`${group}: cannot extend a right of way that has ended`);
     if (untilMs < extended.untilMs)
@@ -381,9 +384,9 @@ const clampToInterval = ({ fromMs, untilMs }: Interval, atMs: number): number =>
   Math.max(fromMs, Math.min(untilMs, atMs));
 
 /**
- * Returns the node registrations after a node is removed from the cluster. The removed node stays
- * registered while it has rights of way. Otherwise an earlier incarnation of the node could
- * register again and give up a right of way that the newer incarnation is still using.
+ * Returns the registered node incarnations after a node is removed from the cluster. The removed
+ * node stays registered while it holds right-of-way leases. Otherwise an earlier incarnation could
+ * register again and release a lease that the newer incarnation is still using.
  */
 export const removeRegistration = (
   { entered, rights }: State,

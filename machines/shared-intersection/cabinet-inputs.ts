@@ -10,7 +10,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withoutKey } from '../collections/immutable-map.ts';
 
-/** Interval at which the preemption for an active preempt input is renewed. */
+/** Interval at which a node renews a preemption while the cabinet's preempt input stays active. */
 const RENEWAL_INTERVAL_MS = 20_000;
 
 export interface CabinetInputs {
@@ -22,8 +22,8 @@ export interface CabinetInputs {
    */
   readonly inputs: Readonly<Record<string, number>>;
   /**
-   * The signal groups whose preempt input has ended while their preemption is still active in the
-   * log.
+   * The signal groups whose preempt input has turned off but whose preemption has not yet been
+   * cancelled in the log.
    */
   readonly endedInputs: readonly string[];
   /** The lamp state that the lamp driver last reported. */
@@ -81,7 +81,10 @@ export const applyCabinetInput = (
   };
 };
 
-/** Returns the changes to the tracked cabinet inputs that result from a committed command. */
+/**
+ * Updates the tracked state of the cabinet's preempt inputs and pedestrian calls after a command is
+ * committed. Returns only the changed fields.
+ */
 export const applyCommandToInputs = (
   context: CabinetContext,
   event: FactOf<'replica.committed'>,

@@ -36,7 +36,10 @@ import {
   localPreemptionId,
 } from './cabinet-inputs.ts';
 
-/** Time after which the preemption for a preempt input expires unless it is renewed. */
+/**
+ * Time after which a preemption triggered by a cabinet's preempt input expires unless it is
+ * renewed.
+ */
 const PREEMPTION_DURATION_S = 60;
 const CALL_TICKET = 1;
 const CLEAR_TICKET = 2;
@@ -76,8 +79,8 @@ export const demandMachine = setup({
   delays: {
     retry: ({ context }) => context.timing.retryMs,
     /**
-     * Time for which the lamp driver may reject lamp sequences before its lamps are reported as
-     * unavailable. A single rejection may only mean that one sequence arrived late.
+     * If the lamp driver keeps rejecting lamp sequences for this long, the node reports its lamps
+     * as unavailable. A single rejection may only mean that one sequence arrived late.
      */
     doubt: ({ context }) => context.timing.heartbeatTimeoutMs,
     /**
@@ -218,8 +221,8 @@ export const demandMachine = setup({
           },
         },
         /**
-         * Sends the demand to the leader periodically while there is demand, and once more when the
-         * demand ends.
+         * Reports pedestrian calls and unavailable lamps to the leader periodically, and sends a
+         * final report when none remain.
          */
         words: {
           initial: 'none',

@@ -1,11 +1,11 @@
 /**
- * Determines what one node of a shared intersection shows while a flashing or dark override is
- * active. Pure helper functions for `holder.ts`.
+ * Determines the lamp output of one node at a shared intersection while an operator override
+ * requests flashing or dark lamps. Pure helper functions for `holder.ts`.
  *
- * The lamps flash red until all nodes have left normal signal operation, and whenever no flash
- * interval (`right.rest`) is granted. During a flash interval, they show the mode that the operator
- * requested. That mode ends early enough for traffic to clear the intersection before the interval
- * ends.
+ * The lamps show the requested mode only during an interval that the leader has scheduled for it
+ * (`right.rest`). They flash red outside such intervals, and until all nodes have left normal
+ * signal operation. The requested mode ends early enough for traffic to clear the intersection
+ * before the interval ends.
  */
 import type { Flash } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
@@ -16,7 +16,7 @@ import { MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
 import { type HolderView, toLocalSpan } from './granted-greens.ts';
 
 /**
- * Duration of a flashing red command. The lamps of a shared intersection continue to flash red
+ * Duration of a command to flash red. The lamps of a shared intersection continue to flash red
  * after the command expires.
  */
 const RED_FLASH_DURATION_MS = 240_000;

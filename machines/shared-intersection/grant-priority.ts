@@ -2,17 +2,18 @@
  * Adjusts the schedule of a shared intersection for pedestrians and transit vehicles. Pure helper
  * functions for `next-grant.ts`.
  *
- * Granted rights of way are irrevocable, so transit priority takes effect only after the rights
- * that are already granted. These extend about one heartbeat timeout, two elections and one
- * clearance ahead. From then on, the greens of other signal groups keep half of their time beyond
- * the minimum, and the vehicle's own green is extended once. The plan's offset is preserved.
+ * The leader cannot revoke a scheduled green, so transit priority takes effect only after the
+ * greens that are already scheduled. These extend ahead by about one heartbeat timeout, two
+ * election timeouts and one clearance interval. After that, the greens of other signal groups are
+ * shortened to halfway between their minimum and planned durations, and the transit vehicle's green
+ * is extended once. The plan's offset is preserved.
  *
- * A crossing that is served on call is omitted from its stage until a pedestrian calls. This also
+ * A demand-dependent crossing is omitted from its stage until there is a pedestrian call. This also
  * applies under a plan, because the stage keeps its duration. If the call arrives before the stage
  * starts, or while enough green remains, the crossing is added to the stage.
  *
- * Rejected alternative: making nodes release half a green for a bus. Every later right would have
- * to be released and granted again, as for an emergency vehicle.
+ * Rejected alternative: making nodes cut an already scheduled green short for a bus. Every later
+ * green would have to be cancelled and rescheduled, as for an emergency vehicle.
  */
 
 import type { Grant, Interval, RightOfWay } from '../../protocol/cluster/right-of-way.ts';
@@ -45,7 +46,7 @@ export interface TransitCall {
   readonly group: string;
 }
 
-/** Returns the called signal groups that have no current or upcoming green. */
+/** Returns the signal groups that have a call but no current or upcoming green. */
 export const findUnservedCalls = (
   { view, right }: GrantInput,
   calls: readonly string[],
@@ -57,7 +58,10 @@ export const findUnservedCalls = (
   return calls.filter((group) => !hasUpcomingGreen(group));
 };
 
-/** Returns the required gap between conflicting rights of way: twice the maximum clock error. */
+/**
+ * Returns the required gap between conflicting right-of-way leases, which is twice the maximum
+ * clock error.
+ */
 const separationMs = ({ state }: GrantInput['view']): number =>
   2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);
 

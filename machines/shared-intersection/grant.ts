@@ -1,7 +1,8 @@
 /**
- * Building blocks for granting rights of way at a shared intersection: which signal groups can use
- * a grant, when all conflicting rights of way have ended, and how far ahead a grant may extend.
- * Pure helper functions for `next-grant.ts`, which decides what to grant.
+ * Calculations for granting right-of-way leases (time intervals in which a signal group may show
+ * green) at a shared intersection. They determine which signal groups can use a lease, when all
+ * conflicting leases have expired, and how far ahead a lease may extend. Pure helper functions for
+ * `next-grant.ts`, which decides which leases to grant.
  */
 
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -23,7 +24,9 @@ import {
 
 export type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
-/** Margin reserved at the end of every right of way, in case a lamp switches to red late. */
+/**
+ * Margin reserved at the end of every right-of-way lease, in case a signal switches to red late.
+ */
 export const LATE_MS = 250;
 /**
  * Time allowed for a scheduled green to be committed to the log and sent to the lamp driver, in
@@ -32,7 +35,7 @@ export const LATE_MS = 250;
 export const COMMIT_ALLOWANCE_MS = 1_000;
 /**
  * The leader schedules a stage's green in increments of this many milliseconds. Longer increments
- * need fewer log entries, but commit to the schedule further ahead.
+ * need fewer log entries, but make the schedule slower to adapt.
  */
 const GRANT_INCREMENT_MS = 4_000;
 /** Minimum lead time before a preemption's green can start. */
@@ -58,8 +61,8 @@ export interface ScheduleView {
 }
 
 /**
- * Returns how far in advance rights of way must be granted, so that the signals keep running while
- * a failed leader is replaced.
+ * Returns how far in advance the leader must schedule greens, so that the signals keep running
+ * while a failed leader is replaced.
  */
 export const minLookaheadMs = (intersection: Intersection, timing: Timing): number =>
   timing.heartbeatTimeoutMs + 2 * timing.electionTimeoutMs + clearanceMs(intersection);
@@ -76,7 +79,7 @@ export interface GrantInput {
   readonly intersection: Intersection;
   readonly timescale: Timescale;
   readonly right: RightOfWay | undefined;
-  /** The latest time at which a right of way may end. */
+  /** The latest time at which a right-of-way lease may end. */
   readonly limitMs: number;
 }
 
@@ -105,8 +108,8 @@ export const greenKindOf = (stage: Stage, { id }: Group) => ({
 });
 
 /**
- * Returns the signal group's right of way that was granted in the latest Raft term, if it can be
- * extended. It cannot be extended once its green has ended.
+ * Returns the right-of-way lease that was granted to the signal group in the latest Raft term, if
+ * that lease can be extended. A lease cannot be extended once its green has ended.
  */
 export const findExtendableInterval = (
   { right, timescale, view: { nowMs } }: GrantInput,
@@ -125,7 +128,7 @@ export const findExtendableInterval = (
 };
 
 /**
- * Returns the signal group's current right of way, if the group is green and its green can
+ * Returns the signal group's current right-of-way lease, if the group is green and its green can
  * continue.
  */
 const findLitInterval = (
@@ -145,8 +148,8 @@ const findLitInterval = (
   );
 
 /**
- * Returns the earliest time at which all rights of way that conflict with a signal group have
- * ended.
+ * Returns the earliest time at which the right-of-way leases of all conflicting signal groups have
+ * expired.
  */
 export const computeConflictClearMs = (input: GrantInput, green: GreenKind): number => {
   const { view, intersection, right } = input;
@@ -161,8 +164,8 @@ export const computeConflictClearMs = (input: GrantInput, green: GreenKind): num
 };
 
 /**
- * Returns the earliest time at which a signal group can start a new green. A gap is required,
- * because adjacent rights of way are merged into one green.
+ * Returns the earliest time at which a signal group can start a new green. There must be a gap
+ * after its previous green, because the node would otherwise merge the two greens.
  */
 export const computeNextGreenStartMs = (
   { view, right, timescale }: GrantInput,
@@ -192,8 +195,9 @@ export const findProtectedStage = (
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
 /**
- * Returns the latest time until which the leader can currently schedule green for `groups`. The
- * limits are `GRANT_INCREMENT_MS`, the planned end of the stage and the maximum lookahead.
+ * Returns the latest time to which the leader can currently extend the green of `groups`. The
+ * result is limited by the size of one extension (`GRANT_INCREMENT_MS`), the planned end of the
+ * stage, and how far ahead the leader may schedule.
  */
 export const computeGreenEndMs = (
   { view: { nowMs, timing }, intersection, limitMs }: GrantInput,
@@ -207,9 +211,9 @@ export const computeGreenEndMs = (
 };
 
 /**
- * Returns a start time that no existing right of way of these signal groups uses. The start time
- * identifies a right of way, so it must not be reused even if the earlier right of way was given
- * up.
+ * Returns a start time that differs from those of all existing right-of-way leases of these signal
+ * groups. The start time identifies a lease, so it must not be reused even if the earlier lease was
+ * released.
  */
 export const chooseUniqueStartMs = (
   { right, timescale }: GrantInput,
@@ -232,7 +236,7 @@ export interface StageRequest {
   readonly fromMs: number;
   /** The minimum lead time before the stage can start. */
   readonly soonMs?: number;
-  /** The id of the preemption for which the stage starts immediately. */
+  /** The id of the preemption that triggered this stage. Such a stage starts immediately. */
   readonly call?: string;
   /** The plan and the transit call that determined the stage's duration. */
   readonly by?: Pick<RightOfWay['last'], 'plan' | 'call'>;

@@ -1,11 +1,11 @@
 /**
- * Converts a node's rights of way at a shared intersection into a timed sequence for its lamp
- * driver. Pure helper functions for `holder.ts`.
- * Each right of way is a time interval on the clock of the leader that granted it. The node uses it
- * only while its estimate of that clock is within the allowed error. The signal group turns green
- * at the start of the interval, and completes its amber and red clearance before the usable part
- * ends. Adjacent intervals are merged into one green, even if different leaders granted them. If
- * the node loses clock synchronisation, the affected greens end as soon as the lamp driver allows.
+ * Converts a node's right-of-way leases at a shared intersection into a timed sequence for its lamp
+ * driver. Pure helper functions for `holder.ts`. A lease is a time interval in which a signal group
+ * may show green, measured on the clock of the leader that granted it. The node uses a lease only
+ * while its estimate of that clock is within the allowed error. The signal group turns green at the
+ * start of the lease, and completes its amber and red clearance while the lease is still usable.
+ * Adjacent leases are merged into one green, even if different leaders granted them. If the node
+ * loses clock synchronisation, the affected greens end as soon as the lamp driver allows.
  */
 
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
@@ -23,20 +23,20 @@ import { buildGroupTimeline, type LitSpan } from './lamp-timeline.ts';
 /** A lamp sequence is resent if any of its times has shifted by more than this tolerance. */
 export const RESEND_TOLERANCE_MS = 20;
 /**
- * Rights of way separated by at most this gap are merged, because they are parts of one green
- * granted by different leaders.
+ * Right-of-way leases that are separated by at most this gap are merged. Such leases come from
+ * different leaders but belong to the same green.
  */
 const MERGE_GAP_MS = 50;
 /**
- * Step size, in milliseconds, for shortening a right of way until the clock error at its end is
- * within the allowed maximum.
+ * Step size, in milliseconds, by which a right-of-way lease is shortened until the clock error at
+ * its end time is within the allowed maximum.
  */
 const TRUNCATION_STEP_MS = 1_000;
 
 type Timelines = ShowLampsRequest['timelines'];
 
 /**
- * A right of way that this node has given up early. The corresponding log entry may not be
+ * A right-of-way lease that this node has released early. The corresponding log entry may not be
  * committed yet.
  */
 export interface Release {
@@ -65,10 +65,11 @@ export const ownGroupsOf = ({
   intersection.groups.filter((group) => intersection.nodes?.[group.id] === id);
 
 /**
- * Returns the rights of way that this node must give up for a preemption. These are its future
- * greens, because the preemption interrupts the stage sequence, and the part of any conflicting
- * green beyond its minimum green. Rights of way for the preemption itself are retained. The leader
- * cannot revoke a right of way, because its message to the node could be lost.
+ * Returns the right-of-way leases that this node must release early for a preemption. The node
+ * releases all future greens, because the preemption interrupts the stage sequence, and cuts any
+ * conflicting green to its minimum duration. It keeps the leases that were granted for the
+ * preemption itself. The leader cannot revoke a lease, because its message to the node could be
+ * lost.
  */
 export const computePreemptionReleases = (
   view: HolderView,
@@ -99,8 +100,8 @@ const matchesInterval = ({ group, term, fromMs }: Release, interval: Interval): 
   group === interval.group && term === interval.term && fromMs === interval.fromMs;
 
 /**
- * Returns the rights of way that this node has given up early, where the log does not record this
- * yet.
+ * Returns the right-of-way leases that this node has released locally but that the log does not yet
+ * record as released.
  */
 export const filterUncommittedReleases = (
   pendingReleases: readonly Release[],
@@ -159,8 +160,8 @@ const createBoundCheck = (
 };
 
 /**
- * Converts a right of way to the node's clock, truncated to the period in which the clock error is
- * within its limit. Returns null if there is no such period.
+ * Converts a right-of-way lease to the node's clock, and truncates it to the period in which the
+ * clock error is within its limit. Returns null if there is no such period.
  */
 export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | null => {
   const clock = estimateTimescale(view, interval.term);
@@ -170,8 +171,9 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
   const fromMs = interval.fromMs - clock.offsetMs;
   const { permissive } = interval;
   if (isWithinBound(untilMs)) return { permissive, fromMs, untilMs };
-  // If the clock error would exceed its limit before the right of way ends, use only the earlier
-  // part. Discarding all of it would let an extension cancel a green that was valid before.
+  // If the clock error would exceed its limit before the lease ends, use only the earlier part of
+  // the lease. If the whole lease were discarded, extending a lease could cancel a green that was
+  // valid before.
   let usableUntilMs = untilMs;
   while (usableUntilMs > fromMs && !isWithinBound(usableUntilMs))
     usableUntilMs -= TRUNCATION_STEP_MS;
@@ -179,9 +181,9 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
 };
 
 /**
- * Returns the rights of way that this node is giving up early, each with the actual end of its red
- * clearance according to the lamp sequence `timelines`. That time can be later than planned,
- * because a green that started late must still complete its minimum green. An entry is omitted if
+ * Returns the right-of-way leases that this node is releasing early, each with the time at which
+ * its red clearance actually ends in the given lamp sequence. That time can be later than planned,
+ * because a green that started late must still complete its minimum green. A lease is omitted if
  * the clock error at that time would exceed the allowed maximum.
  */
 export const computeActualReleases = (view: HolderView, timelines: Timelines): Release[] =>
@@ -223,8 +225,8 @@ const mergeSpans = (spans: readonly LitSpan[]): LitSpan[] => {
 };
 
 /**
- * The lamp sequence that is currently running, and the latest time at which any sequence sent so
- * far shows a signal other than red.
+ * The lamp sequence that is currently running, and the time after which all sequences sent so far
+ * show only red.
  */
 export interface PreviousLamps {
   readonly accepted: Timelines | null;
@@ -232,8 +234,8 @@ export interface PreviousLamps {
 }
 
 /**
- * Builds the lamp sequence for all signal groups of this node. Returns null if all rights of way
- * have ended and no previously sent green needs to be cancelled.
+ * Builds the lamp sequence for all signal groups of this node. Returns null if all right-of-way
+ * leases have expired and no previously sent green needs to be cancelled.
  */
 export const buildGrantedSequence = (
   view: HolderView,
@@ -274,7 +276,9 @@ export const computeLitUntilMs = (timelines: Timelines): number =>
     ),
   );
 
-/** True if two lamp sequences are equal apart from small clock corrections. */
+/**
+ * True if two lamp sequences are equal apart from small time shifts caused by clock corrections.
+ */
 export const isSameSequence = (a: Timelines, b: Timelines): boolean =>
   Object.entries(a).every(([group, steps]) => {
     const others = b[group];

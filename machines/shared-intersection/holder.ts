@@ -1,31 +1,34 @@
 /**
- * Drives the lamps of a node that serves part of a shared intersection: green within its rights of
- * way, and red otherwise. A node that serves a whole intersection uses `phases.ts` instead.
+ * Drives the lamps of a node that controls part of a shared intersection. A signal group shows
+ * green only during a right-of-way lease granted by the leader, and red otherwise. A node that
+ * controls a whole intersection uses `phases.ts` instead.
  *
- * - *Settling*: an earlier incarnation of the node may have counted as present in another cluster,
- *   whose rights may still be lit. For one horizon after joining a cluster, the node therefore
- *   lights no signal group and does not count as present. It then persists that the wait is over,
- *   and skips the wait after a restart in the same cluster.
- * - *Registering* (`entering`): after a restart, the node may have lost track of its releases, so
- *   it registers through the log. Once it has applied its own registration, it has applied every
- *   earlier entry, and delayed messages from earlier incarnations have no effect. If the node has
- *   lost its disk, the log may contain a newer incarnation. The node can then never register, so it
- *   reports this and must restart with a higher incarnation number.
- * - *Following*: the node's rights are those in the log, minus its local releases. Rights are
- *   irrevocable: only this node can shorten them. Its view of its own rights is therefore correct
- *   even if it has missed messages, and it needs neither a leader nor a majority to use them.
- * - *Flashing*: while a flashing or dark override is active, the node commands no greens
- *   (`flash-override.ts`). Once its lamp driver has left normal signal operation, the node confirms
- *   this in the log.
+ * - *Waiting after joining* (`settling`): an earlier incarnation of the node may have counted
+ *   towards a majority in another cluster, whose leases may still be valid. After joining a
+ *   cluster, the node therefore waits until any such lease has expired. During the wait, it shows
+ *   no green and does not count towards a majority. It then persists that the wait is over, and
+ *   skips the wait after a restart in the same cluster.
+ * - *Registering* (`entering`): after a restart, the node may not know which leases it released
+ *   early, so it registers its incarnation in the log. Once it has applied its own registration, it
+ *   has applied every earlier entry, and delayed messages from earlier incarnations have no effect.
+ *   If the node has lost its disk, the log may contain a newer incarnation. The node can then never
+ *   register, so it reports this and must restart with a higher incarnation number.
+ * - *Following the log*: the node uses its leases from the log, except those that it has released
+ *   locally. Leases are irrevocable: only this node can shorten them. The node can therefore rely
+ *   on its leases even if it has missed messages, and it needs neither a leader nor a majority to
+ *   use them.
+ * - *Flashing*: while an operator override requests flashing or dark lamps, the node sends no
+ *   greens to its lamp driver (`flash-override.ts`). Once the driver has left normal signal
+ *   operation, the node confirms this in the log.
  *
- * To release a right, the node first updates its lamps. It proposes `right.release` only after the
- * lamp driver has accepted a sequence without that green. The proposal contains the time at which
- * that sequence is clear, and until the release is committed, the signal group is not lit beyond
- * that time.
+ * To release a lease early, the node first updates its lamps. It proposes `right.release` only
+ * after the lamp driver has accepted a sequence without that green. The proposal contains the time
+ * at which the red clearance ends. Until the proposal is committed, the signal group is not lit
+ * beyond that time.
  *
  * Rejected alternatives:
- * - Storing each release on the node's disk. The disk may be lost, and it does not account for
- *   messages that are still in flight.
+ * - Recording early releases on the node's disk. The disk may be lost, and the record would not
+ *   account for messages that are still in flight.
  * - A lock that is held until released. A node that hangs would never release it.
  * - Requesting each green when it is due. Every lamp change would have to wait for a majority.
  */
@@ -77,8 +80,8 @@ export interface Context extends HolderInput {
   readonly lampBoundMs: number;
   readonly pendingReleases: readonly Release[];
   /**
-   * Request id of the last lamp sequence sent. Before the node gives up a right of way in the log,
-   * it waits until the lamp driver has accepted that sequence.
+   * Request id of the last lamp sequence sent. The node waits until the lamp driver has accepted
+   * that sequence before it proposes to release a right-of-way lease early.
    */
   readonly ticket: number;
   readonly preemptionsReceivedAt: ReceivedTimes;
@@ -90,7 +93,7 @@ export interface Context extends HolderInput {
    * The flash command sent instead of a lamp sequence while a flashing or dark override is active.
    */
   readonly flash: Flash | null;
-  /** The latest time at which any lamp sequence sent so far shows a signal other than red. */
+  /** The time after which all lamp sequences sent so far show only red. */
   readonly litUntilMs: number;
 }
 
@@ -118,8 +121,8 @@ const holderViewOf = ({ intersection, ...context }: Context): HolderView | null 
 
 /**
  * Controls a node's lamps at a shared intersection. Emits `lamps.show` with green during the node's
- * committed rights of way and red otherwise. Before that, the node waits until all greens granted
- * by any previous cluster have expired, and registers itself in the log. Gives up greens that
+ * committed right-of-way leases and red otherwise. Before that, the node waits until all leases
+ * from any previous cluster have expired, and registers itself in the log. Cancels greens that
  * conflict with a preemption. Does nothing unless the node's intersection is shared.
  *
  * @example
@@ -183,8 +186,8 @@ export const holderMachine = setup({
       };
     }),
     /**
-     * Marks the greens that conflict with a preemption for early termination. The node gives up
-     * their rights of way in the log only after the lamp driver has accepted a sequence without
+     * Marks the greens that conflict with a preemption for early termination. The node proposes to
+     * release their right-of-way leases only after the lamp driver has accepted a sequence without
      * those greens.
      */
     releaseForPreemption: enqueueActions(({ context, event, enqueue }) => {
@@ -251,8 +254,9 @@ export const holderMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: RETRY_TIMER, atMs });
     }),
     /**
-     * Proposes log entries that give up rights of way early. The lamp driver has already accepted a
-     * sequence without these greens, so the leader can reassign the time to other nodes.
+     * Proposes log entries that release right-of-way leases early, so that the leader can reassign
+     * the time to other nodes. The lamp driver has already accepted a sequence without the
+     * corresponding greens.
      */
     requestReleases: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.accepted');
@@ -395,8 +399,8 @@ export const holderMachine = setup({
             present: {
               on: {
                 'lamps.lost': 'absent',
-                // The error bound of the driver's clock has changed, so the sequence must be
-                // resent.
+                // The maximum error of the lamp driver's clock has changed, so the lamp sequence
+                // must be resent.
                 'lamps.ready': { actions: ['recordLampClockBound', 'clearSentSequence'] },
                 'lamps.refused': { actions: ['clearSentSequence', 'startRetryTimer'] },
               },

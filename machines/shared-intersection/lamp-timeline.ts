@@ -16,7 +16,7 @@ type Step = ShowLampsRequest['timelines'][string][number];
  */
 const START_TOLERANCE_MS = 500;
 
-/** An interval in which a signal group has right of way, on the node's clock. */
+/** The period of a signal group's right-of-way lease, on the node's clock. */
 export interface LitSpan {
   readonly permissive: boolean;
   readonly fromMs: number;
@@ -24,8 +24,8 @@ export interface LitSpan {
 }
 
 /**
- * The intervals in which a signal group may be green or amber, and the group's timed signal states
- * that the lamp driver last accepted.
+ * The intervals in which a signal group may be green or amber, and the last sequence of signal
+ * states that the lamp driver accepted for that group.
  */
 interface TimelineInput {
   readonly group: Group;
@@ -44,9 +44,9 @@ interface Continuation {
 
 /**
  * Determines how a signal group continues from the signal states previously sent to the lamp
- * driver. A green that has lost its right of way still completes its minimum green and amber,
- * because the driver would reject an immediate red and continue the old sequence. A green that has
- * started is not restarted when a clock estimate changes.
+ * driver. If its right-of-way lease is no longer valid, the group still completes its minimum green
+ * and amber, because the driver would reject an immediate red and continue the old sequence. A
+ * green that has started is not restarted when a clock estimate changes.
  */
 const continueFrom = ({ group, spans, previousSteps = [], nowMs }: TimelineInput): Continuation => {
   const index = previousSteps.findIndex(({ untilMs }) => untilMs > nowMs);
@@ -94,7 +94,8 @@ const buildEarliestEnding = (
 };
 
 /**
- * Builds a signal group's timed signal states from the current time onwards, without the final red.
+ * Builds a signal group's sequence of signal states and their end times, starting at the current
+ * time. The red that follows the last amber is not included.
  */
 export const buildGroupTimeline = (input: TimelineInput): Step[] =>
   buildSteps(input.group, continueFrom(input));

@@ -1,8 +1,8 @@
 /**
- * Computes the next flash interval (`right.rest`) of a shared intersection while a flashing or dark
- * override is active. The leader grants the interval in increments, far enough ahead to cover a
- * leader failure, so the override survives a leader change. If a node is partitioned, it flashes
- * red once the granted time has elapsed, and so do the other nodes.
+ * Computes the next interval of flashing or dark operation (`right.rest`) at a shared intersection
+ * while an operator override requests that mode. The leader extends the interval in increments, far
+ * enough ahead to cover a leader failure, so the override survives a leader change. If a node is
+ * partitioned, all nodes of the intersection flash red once the scheduled interval has ended.
  */
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -1,21 +1,22 @@
 /**
- * Decides what the leader grants next at a shared intersection: an extension of the current stage,
- * or the following stage. Pure helper functions for `schedule.ts`.
+ * Decides which right-of-way leases (time intervals in which a signal group may show green) the
+ * leader grants next at a shared intersection. The leader either extends the current stage or
+ * schedules the following stage. Pure helper functions for `schedule.ts`.
  *
- * Grants always extend far enough ahead to cover a leader failure: the heartbeat timeout, two
+ * Leases always extend far enough ahead to cover a leader failure: the heartbeat timeout, two
  * elections, and the subsequent change to all red. The lamps therefore keep running during an
- * election. Grants never extend more than one horizon beyond the last time at which a majority of
- * the intersection's nodes was known to be in this cluster. A stage is therefore granted in
+ * election. A lease must end within `horizonMs` of the last time at which a majority of the
+ * intersection's nodes was known to be in this cluster. A stage is therefore scheduled in
  * increments.
  *
- * The leader knows that time on its own clock, because each node echoes the leader's last time
- * response in its next time request.
+ * The leader knows on its own clock when each node was last in the cluster, because each clock
+ * synchronisation request echoes the leader's previous response.
  *
  * Rejected alternatives:
- * - Leases between nodes. They need a promise on each node's disk, and a second kind of timer for
- *   the same bound.
- * - The failure detector's view. It shows which nodes are suspected, not which cluster a node was
- *   in.
+ * - Additional leases between the nodes. They would need a persisted promise on each node, and a
+ *   second kind of timer for the same bound.
+ * - Relying on the failure detector. It shows which nodes are suspected, not which cluster a node
+ *   was in.
  */
 
 import type { RightOfWay } from '../../protocol/cluster/right-of-way.ts';
@@ -72,8 +73,8 @@ export interface PreemptionRequest {
   /** The stage to serve, if an operator override requests a specific stage. */
   readonly stage?: string;
   /**
-   * True if the timeout has expired for nodes to give up the greens that conflict with the
-   * preemption.
+   * True if the deadline has passed by which nodes should have cancelled the greens that conflict
+   * with the preemption.
    */
   readonly isReleaseOverdue: boolean;
 }
@@ -87,8 +88,8 @@ export interface GrantRequests {
 }
 
 /**
- * Returns the next command that grants rights of way at `intersection`. Returns undefined if the
- * schedule already extends far enough ahead or nothing can be granted.
+ * Returns the next command that grants right-of-way leases at `intersection`. Returns undefined if
+ * the schedule already extends far enough ahead or no lease can be granted.
  */
 export const computeNextGrant = (
   view: ScheduleView,
@@ -123,8 +124,9 @@ export const computeNextGrant = (
 };
 
 /**
- * Returns the latest time at which a right of way may end: the maximum lookahead (`horizonMs`)
- * after a majority of the intersection's nodes was last known to be in this cluster.
+ * Returns the latest time at which a right-of-way lease may end. This is the last time at which a
+ * majority of the intersection's nodes was known to be in this cluster, plus the maximum lookahead
+ * (`horizonMs`).
  */
 const computeLatestEndMs = (
   { state, present }: ScheduleView,
@@ -144,7 +146,7 @@ const computeLatestEndMs = (
 
 /**
  * True if the most recently scheduled stage has not ended and at least one of its signal groups
- * still has right of way.
+ * still has a right-of-way lease.
  */
 const isStageRunning = (
   { view, timescale }: GrantInput,
@@ -155,10 +157,10 @@ const isStageRunning = (
   intervals.some(({ released, untilMs }) => !released && untilMs >= last.greenUntilMs);
 
 /**
- * Returns the command that grants right of way for a preemption, or `unserved` if no node can serve
- * the preemption. Returns null if other nodes have yet to give up conflicting greens, or if the
- * green is already scheduled far enough ahead. An unresponsive node keeps its rights of way, so the
- * preemption's green starts after they end.
+ * Returns the command that schedules the green for a preemption, or `unserved` if no node can show
+ * that green. Returns null if other nodes have not yet ended their conflicting greens, or if the
+ * green is already scheduled far enough ahead. An unresponsive node keeps its right-of-way leases,
+ * so the preemption's green starts after they expire.
  */
 const grantPreemption = (
   input: GrantInput,
@@ -218,8 +220,8 @@ const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): Cont
         !interval.byOrder &&
         interval.untilMs >= last.greenUntilMs,
     );
-    // After a leader change, a green is extended by granting a new right of way, which overlaps the
-    // one that the previous leader granted.
+    // After a leader change, the new leader extends a green by granting a new right-of-way lease
+    // that overlaps the previous leader's lease.
     const fromMs = Math.max(last.fromMs, computeConflictClearMs(input, light));
     return isLit && fromMs < last.greenUntilMs ? [{ group, light, fromMs }] : [];
   });
@@ -276,8 +278,8 @@ const isAwaitingRelease = (
 
 /**
  * Schedules a stage when none is running. The stage starts after the lamp drivers' start-up
- * all-red, which would otherwise cut into its green. If that start time is beyond the scheduling
- * limit, the stage starts immediately instead.
+ * all-red, which would otherwise shorten its green. If the leader may not schedule that far ahead,
+ * the stage starts immediately instead.
  */
 const grantFirstStage = (input: GrantInput, demand: StageDemand): GrantCommand | undefined => {
   const { nowMs } = input.view;

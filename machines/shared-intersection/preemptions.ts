@@ -1,11 +1,11 @@
 /**
- * Finds the preemptions at one shared intersection, and the nodes that hold conflicting greens.
- * Pure helper functions for `holder.ts` and `schedule.ts`. Calls are timed and prioritised as at
- * any other intersection (`active-calls.ts`).
+ * Finds the preemptions at one shared intersection, and the nodes whose greens conflict with them.
+ * Pure helper functions for `holder.ts` and `schedule.ts`. Preemption calls are timed and
+ * prioritised as at any other intersection (`active-calls.ts`).
  *
- * All nodes receive a preemption through the log and release their conflicting greens. The
- * `schedule` machine then grants the preemption. An unresponsive node keeps its rights, and the
- * grant waits until they expire.
+ * All nodes receive a preemption through the log and end their conflicting greens early. The leader
+ * then schedules the preemption's green. An unresponsive node keeps its right-of-way leases, so the
+ * preemption's green is delayed until they expire.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -63,7 +63,7 @@ const filterRecentReports = ({ cabinets, timing }: RequestContext, nowMs: number
     Object.entries(cabinets).filter(([, { atMs }]) => nowMs - atMs <= timing.heartbeatTimeoutMs),
   );
 
-/** Updates the cabinet reports with a new report from this node or a peer. */
+/** Stores a new report of pedestrian calls and lamp availability from this node or a peer. */
 export const updateCabinetReports = (
   context: RequestContext,
   event: InboundMessageOf<'demand.tell'> | FactOf<'demand.changed'>,
@@ -103,8 +103,8 @@ export const findTransitCall = (
 ) => transits.find(({ intersection, untilMs }) => intersection === id && nowMs < untilMs);
 
 /**
- * Updates the list of approaching transit vehicles for a committed command. A priority call adds a
- * vehicle. A vehicle whose green was extended is removed when the next stage is scheduled.
+ * Updates the list of approaching transit vehicles after a command is committed. A priority call
+ * adds a vehicle. A vehicle whose green was extended is removed when the next stage is scheduled.
  */
 export const updateTransitVehicles = (
   { transits, state }: RequestContext,

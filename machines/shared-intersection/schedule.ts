@@ -1,22 +1,24 @@
 /**
  * Runs on the leader, and keeps the schedule of every shared intersection committed ahead of time.
- * The leader opens the timescale of its term, and proposes rights of way on that timescale, one
- * stage at a time (`next-grant.ts`).
+ * The leader first records its clock in the log as the time reference for its term. It then
+ * proposes right-of-way leases (time intervals in which a signal group may show green), one stage
+ * at a time (`next-grant.ts`).
  *
- * Whether a right may be granted depends only on the log (`replicated-state/right-of-way.ts`). Each
- * grant is validated when it is proposed and again when it is applied. Four values from this
- * machine cannot be validated against the log: the start of the timescale (`startMs`), the current
- * time on it (`nowMs`), the bound on its difference from an earlier timescale, and the last time at
- * which each node was present.
+ * Whether a lease may be granted depends only on the log (`replicated-state/right-of-way.ts`). Each
+ * lease is validated when it is proposed and again when it is applied. Four values from this
+ * machine cannot be validated against the log: the time at which the leader recorded its clock
+ * (`startMs`), the current time (`nowMs`), the bound on the difference from an earlier leader's
+ * clock, and the last time at which each node was known to be in this cluster.
  *
- * A timescale is the clock of one leader, and times are never converted between timescales. Each
- * right is evaluated with the clock bound, horizon and drift that its timescale was opened with. In
- * a district without shared intersections, no timescale is opened and this machine stays idle.
+ * Lease times are never converted from one leader's clock to another's. Each lease is evaluated
+ * with the clock error bound, maximum lookahead and drift limit that its leader recorded. In a
+ * district without shared intersections, this machine records nothing and stays idle.
  *
  * Rejected alternatives:
- * - Rewriting rights when the leader changes. The offset between timescales is never known exactly.
- * - Reading the clock bound, horizon and drift from the active cluster configuration. Two
- *   configurations would evaluate the same right differently.
+ * - Rewriting leases when the leader changes. The offset between two leaders' clocks is never known
+ *   exactly.
+ * - Reading the clock error bound, maximum lookahead and drift limit from the active cluster
+ *   configuration. Two configurations would evaluate the same lease differently.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
@@ -55,8 +57,8 @@ export interface ScheduleInput {
 }
 
 /**
- * The reference clock that this node provides while it is the leader. All rights of way that it
- * grants are timed by this clock.
+ * The reference clock that this node provides while it is the leader. The start and end times of
+ * all right-of-way leases that the node grants refer to this clock.
  */
 export interface LeaderTimescale {
   readonly term: number;
@@ -91,8 +93,8 @@ export interface Context extends ScheduleInput {
   readonly cabinets: CabinetReports;
   readonly ticket: number;
   /**
-   * The proposals that await a response, each with its request id and send time. The key identifies
-   * what the proposal concerns, usually an intersection.
+   * The proposals that await a response, each with its request id and send time. The key is usually
+   * the id of the affected intersection.
    */
   readonly pendingProposals: Readonly<
     Record<string, { readonly ticket: number; readonly atMs: number }>
@@ -175,8 +177,8 @@ const isPending = (
 
 /**
  * Schedules the shared intersections while this node is the leader. Records this leader's clock in
- * the log as the time reference for its term, and proposes rights of way ahead of time with
- * `replica.request` events. Takes the plan, preemptions, transit calls, pedestrian calls and
+ * the log as the time reference for its term, and proposes right-of-way leases ahead of time
+ * with `replica.request` events. Takes the plan, preemptions, transit calls, pedestrian calls and
  * operator overrides into account.
  *
  * @example

@@ -1,18 +1,17 @@
 /**
  * Reports to operators which stage the lamps of a shared intersection are showing. Each node
- * reports on its own signal groups. Where one node serves a whole intersection, `phases.ts` reports
+ * reports on its own signal groups. If one node controls a whole intersection, `phases.ts` reports
  * instead.
  *
- * The stage order comes from the grants in the log, and the lamp state comes from the lamp driver.
- * A stage is reported as lit once its start time has passed and the driver shows green for one of
- * this node's signal groups. The report therefore reflects what the cabinet actually shows, not
- * what was commanded. No lamp depends on this machine, and it sets no timers unless it has
- * subscribers.
+ * The stage sequence comes from the log, and the lamp state comes from the lamp driver. A stage is
+ * reported as lit once its start time has passed and the driver shows green for one of this node's
+ * signal groups. The report therefore reflects the actual output of the cabinet, not the commanded
+ * state. This machine does not affect the lamps, and sets no timers unless it has subscribers.
  *
  * Rejected alternatives:
- * - Reporting from `holder.ts`. That machine knows only what it commanded.
- * - Timing the stages on the operator's clock. The operator's client would have to track the
- *   timescale.
+ * - Reporting from `holder.ts`. That machine knows only the commanded state.
+ * - Timing the stages on the operator's clock. The operator's client would have to synchronise with
+ *   the leader's clock.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -30,8 +29,8 @@ import {
 } from '../signal-control/status-subscribers.ts';
 
 /**
- * Maximum number of scheduled stages to retain, and maximum number of leaders whose clock offsets
- * are retained. Both limits cover the current and upcoming stages with a margin.
+ * Limits both the number of scheduled stages and the number of leaders' clock offsets that are
+ * retained. The value is large enough for the current and upcoming stages, with a margin.
  */
 const TRACKED_STAGES_MAX = 8;
 const TIMESCALES_MAX = 4;
@@ -98,8 +97,8 @@ const applyGrant = (
 };
 
 /**
- * Returns a stage's start time on the node's clock, or undefined if the clock offset of the
- * granting leader is unknown.
+ * Returns a stage's start time on the node's clock. Returns undefined if the node does not know its
+ * clock offset from the leader that scheduled the stage.
  */
 const localStartOf = ({ offsets }: Context, { term, fromMs }: GrantedStage): number | undefined => {
   const entry = offsets.find((offset) => offset.term === term);
@@ -139,8 +138,8 @@ const createReports = (
   });
 
 /**
- * True if the signal group that a priority or preemption call requests is already green. For a
- * preemption, the green must also have been scheduled for that preemption.
+ * True if the signal group requested by a priority or preemption call is already green. If the call
+ * is a preemption, the green must also have been scheduled in response to that call.
  */
 const isServedNow = (context: Context, command: Command, call: string | undefined): boolean => {
   if (command.kind !== 'priority.call' && command.kind !== 'preempt.call') return false;

@@ -64,7 +64,10 @@ export const classifyTermination = (
   return greenMs >= maxGreenMs(view.intersection, view.stage) ? 'maxOut' : undefined;
 };
 
-/** Returns the next stage in sequence that has a call which the current stage does not serve. */
+/**
+ * Returns the next stage in the cycle that has a call, ignoring calls that the current stage
+ * already serves.
+ */
 const findNextCalledStage = (view: TrafficView): Stage | null => {
   const { stage, expected, walks } = view;
   const lit = new Set(greenGroupsOf(stage));

@@ -35,8 +35,8 @@ const CANDIDATE_ENDS_S = [0, 1, 2, 3, 4, 6, 8, 10, 12, 14, 16, 18, 20];
 /** Maximum number of stages in one plan. */
 const STAGES_MAX = 12;
 /**
- * Lower bound on the stage duration used to compute discharge rates, so that a stage with a single
- * vehicle does not always win.
+ * Lower bound on the stage duration used to compute discharge rates. Without it, the planner would
+ * always prefer a very short stage that serves a single vehicle.
  */
 const MIN_STAGE_S = 3;
 /**
@@ -80,7 +80,7 @@ export interface PlannedGreen {
 
 /**
  * Returns the stages of the best plan for the next minute, starting with the current stage. The
- * last stage is open-ended, because no detected vehicle needs another stage.
+ * last stage has no scheduled end, because no detected vehicle needs a further stage.
  */
 export const planAhead = (input: TrafficView): PlannedGreen[] => {
   const view = applyForecasts(input);
@@ -148,8 +148,8 @@ const indexStages = ({
 };
 
 /**
- * Returns the stage that serves the signal group furthest beyond its maximum wait, preferring a
- * protected green to a permissive one.
+ * Finds the signal group that has exceeded its maximum waiting time by the most, and returns a
+ * stage that serves it. A protected green is preferred to a permissive one.
  */
 const findOverdueStage = (
   { stages }: StageTable,
@@ -176,7 +176,10 @@ const simulateCurrentGreen = (
 
 interface Candidate {
   readonly baseRollout: Discharge;
-  /** Index of the stage that ends at time `endS`. `stageIndex` is the index of the next stage. */
+  /**
+   * Index of the stage that ends in this stage change, followed by its end time and the index of
+   * the next stage.
+   */
   readonly from: number;
   readonly endS: number;
   readonly stageIndex: number;

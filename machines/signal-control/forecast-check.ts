@@ -17,8 +17,8 @@ const SAMPLE_INTERVAL_MS = 10_000;
  */
 const TOLERANCE = { margin: 5, factor: 2 };
 /**
- * The controller falls back to its fixed-time program when the adaptive planner's wrong predictions
- * outnumber its correct ones by this amount. That takes five minutes if every prediction is wrong.
+ * The controller falls back to its fixed-time program when the adaptive planner has made this many
+ * more wrong predictions than correct ones. That takes five minutes if every prediction is wrong.
  */
 const MISPREDICTIONS_MAX = 30;
 /**

@@ -132,8 +132,8 @@ const buildIntervals = (
     const fromMs = (first?.atMs ?? 0) - run.redAmberS * 1000;
     const endMs = run.untilS * 1000;
     const redMs = endMs + run.amberS * 1000;
-    // A signal group's next green may start before its red clearance ends, because the group does
-    // not conflict with its own traffic.
+    // A signal group may turn green again before its own red clearance has ended, because a group
+    // does not conflict with itself.
     const nextMs = Math.min(
       ...runs.flatMap((one) => {
         const startMs = (one.fromS - one.redAmberS) * 1000;
@@ -313,7 +313,9 @@ const computeMinGreenDeficitMs = (
   );
 };
 
-/** Returns the index of the fixed-time program interval that matches a green. */
+/**
+ * Returns the index of the interval in the fixed-time program that corresponds to the given green.
+ */
 const findStepIndex = ({ steps }: OwnProgram, { stage, step = -1 }: Green): number => {
   const indices = steps.map((_, k) => (Math.max(step, 0) + k) % steps.length);
   return indices.find((k) => isSameStage((steps[k] as Step).stage, stage)) ?? step;
@@ -363,8 +365,9 @@ export const nextProgramGreen = (run: ProgramRun): Green => {
 };
 
 /**
- * Extends the current green to its minimum green if the node has just synchronised its clock and is
- * about to jump to another position in the cycle. Otherwise returns the green unchanged.
+ * If the node has just synchronised its clock and is about to jump to another position in the
+ * cycle, extends the current green so that the minimum green time is met. Otherwise returns the
+ * green unchanged.
  */
 export const extendBeforeJump = (current: Green, offsetMs: number | null): Green => {
   const { minGreenDeficitMs = 0, ...rest } = current;
@@ -380,8 +383,8 @@ const stepStartMs = ({ intersection, current, fromMs }: ProgramRun, { stage }: S
   current ? current.untilMs + changeMs(intersection, current.stage, stage) : fromMs;
 
 /**
- * Chooses where to enter the program's cycle: the interval that is scheduled to end soonest while
- * still allowing a full minimum green.
+ * Chooses the interval at which the controller joins the fixed-time cycle. Of the intervals that
+ * still allow a full minimum green, it picks the one that is scheduled to end first.
  */
 const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green => {
   const { intersection, program } = run;
@@ -412,8 +415,8 @@ interface StepStart {
   readonly index: number;
   readonly fromMs: number;
   /**
-   * True if no signal group was already green before this program interval. The interval must then
-   * last at least the full minimum green.
+   * True if none of the signal groups that are green in this program interval was already green
+   * before the interval. The interval must then last at least the full minimum green.
    */
   readonly startsAllGreens: boolean;
 }
@@ -434,7 +437,7 @@ export const stepBounds = (
 };
 
 /**
- * Returns the total time by which the program intervals of one cycle can be shortened and
+ * Returns how much one cycle of the fixed-time program can be shortened, and how much it can be
  * lengthened.
  */
 export const programSlack = (intersection: Intersection, program: OwnProgram) =>
@@ -445,8 +448,8 @@ export const programSlack = (intersection: Intersection, program: OwnProgram) =>
   );
 
 /**
- * Returns the duration that ends a program interval at its scheduled time, or as close to that time
- * as its minimum and maximum durations allow.
+ * Returns the duration at which an interval of the fixed-time program ends on schedule, clamped to
+ * the interval's minimum and maximum duration.
  */
 const stepLengthMs = (
   { intersection, program, offsetMs }: ProgramRun,

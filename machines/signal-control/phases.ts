@@ -126,7 +126,9 @@ export interface Context extends PhasesInput {
   readonly offsetMs: number | null;
   /** The current green, or the most recent one during a stage change. */
   readonly current: Green | null;
-  /** The next green, once it has been sent to the lamp driver. */
+  /**
+   * The next green interval. It is set after its lamp sequence has been sent to the lamp driver.
+   */
   readonly next: Green | null;
   /** The signal states last reported by the lamp driver. */
   readonly shown: Lamps | null;
@@ -134,11 +136,10 @@ export interface Context extends PhasesInput {
   readonly orders: readonly Order[];
   readonly calls: readonly Call[];
   /**
-   * `preemption` is the preemption being served. `priority` is the transit call for which the
-   * current green has yet to be extended or shortened. Both are selected from `calls` by a
-   * zero-delay timer, which fires after all queued events. The delay matters while a node replays
-   * the log: it then receives old calls followed by their cancellations, and must not end a green
-   * for those calls.
+   * The preemption being served, and the transit call for which the current green still has to be
+   * extended or shortened. A zero-delay timer selects both, after all queued events have been
+   * processed. The delay matters during log replay, when the node receives old calls followed by
+   * their cancellations and must not end a green for those calls.
    */
   readonly preemption: Call | null;
   readonly priority: Call | null;
@@ -164,10 +165,10 @@ const isConfirmedLit = ({ shown }: Context, { stage }: Green): boolean =>
   greenGroupsOf(stage).every((group) => isLit(shown?.[group] ?? 'red'));
 
 /**
- * Returns the current green. If the lamp driver has not yet confirmed that all of its signal groups
- * are green, the start time is set to `at`. This happens when the previous stage ended late or the
- * driver's report is still in transit. The driver measures each minimum green from the time at
- * which it switched the lamp on.
+ * Returns the current green interval. If the lamp driver has not yet confirmed that all signal
+ * groups of the stage are green, the start time is postponed to `at`. This happens when the
+ * previous stage ended late or the driver's report is still in transit. The driver measures each
+ * minimum green from the time at which it switched the lamp on.
  */
 const confirmedGreen = (context: Context, at: number): Green | null => {
   const { current } = context;
@@ -238,8 +239,8 @@ const buildStatusMessages = (
   status: Partial<StatusMessage>,
 ): Emitted[] => {
   const { intersection, subscribers } = context;
-  // Return early without subscribers: computing the control mode would dominate the cost of every
-  // commit.
+  // Return early if there are no subscribers. Otherwise computing the control mode would be the
+  // most expensive part of handling every committed log entry.
   if (subscribers.length === 0) return [];
   if (!intersection || isShared(intersection)) return [];
   const mode = controlMode(context, at);
@@ -251,7 +252,7 @@ const buildStatusMessages = (
   });
 };
 
-/** Returns the status fields of a green: its stage, plan and call. */
+/** Returns the stage, plan and call of a green interval, for use in a status message. */
 const greenFields = ({ stage, plan, call }: Green) => ({
   stage: stage.id,
   ...(plan !== undefined && { plan }),
@@ -272,8 +273,8 @@ export const phasesMachine = setup({
     hasNoIntersection: ({ context: { intersection } }) => intersection === null,
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     /**
-     * Flashing amber is treated as all-red here, because it does not come from a running lamp
-     * sequence. The lamp driver switches to steady red when it accepts the next sequence.
+     * Flashing amber is treated as all-red here, because no lamp sequence is running while the
+     * lamps flash. The lamp driver switches to steady red when it accepts the next sequence.
      */
     isAllRed: ({ context: { shown } }) =>
       shown !== null &&
@@ -447,8 +448,8 @@ export const phasesMachine = setup({
       const { intersection, timing } = context;
       const state = controllerStateOf(context, event.at);
       if (!intersection || !state) return;
-      // The start-up red must clear traffic from any earlier green. The lamp driver verifies this
-      // independently.
+      // The all-red interval at start-up must be long enough for traffic from any earlier green to
+      // clear the intersection. The lamp driver verifies this independently.
       const redMs = Math.max(timing.startUpRedMs, clearanceMs(intersection)) + TIMER_MARGIN_MS;
       const fromMs = event.at + redMs;
       const next = firstGreen(state, fromMs);
@@ -472,9 +473,9 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: current.untilMs });
     }),
     /**
-     * Extends the green for a preemption, by at least the minimum green if the green has not
-     * started yet. Checks that the call is still active, because after a process stall this timer
-     * may fire before the call's expiry timer.
+     * Extends the green for a preemption. If the green has not started yet, the extension covers at
+     * least the minimum green. The call is checked again first, because after a process stall this
+     * timer may fire before the timer that removes expired calls.
      */
     holdGreen: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, timing, preemption: call } = context;
@@ -548,9 +549,7 @@ export const phasesMachine = setup({
         notAfterMs: next.fromMs,
       });
     }),
-    /**
-     * Notifies subscribers that a call is served by a green that started before the call arrived.
-     */
+    /** Notifies subscribers that the stage that is already green serves a new call. */
     reportHeld: enqueueActions(({ context, event, enqueue }) => {
       const { current, preemption: call } = context;
       if (!current || !call || current.call === call.id) return;
@@ -690,16 +689,16 @@ export const phasesMachine = setup({
           { guard: 'isShared', target: 'awaitingRightOfWay' },
           { target: 'startUp' },
         ],
-        // The lamp driver rejected this node, for example because their intersection descriptions
-        // differ. Ignore the event, because the controller cannot restart without a driver
-        // connection.
+        // The lamp driver rejected this node, for example because the driver and the node have
+        // different descriptions of the intersection. Ignore the event, because the controller
+        // cannot restart without a driver connection.
         'lamps.refused': {},
         'orders.changed': { actions: ['storeOrders', 'updateCalls'] },
       },
     },
     /**
-     * At a shared intersection, `holder.ts` controls the lamps instead of this machine, and shows
-     * green only while the node has right of way.
+     * At a shared intersection, `holder.ts` controls the lamps instead of this machine. It shows
+     * green only while the node holds a right-of-way lease from the leader.
      */
     awaitingRightOfWay: { on: { 'lamps.refused': {}, 'orders.changed': {} } },
     startUp: {
@@ -712,8 +711,8 @@ export const phasesMachine = setup({
           on: { 'clock.due': { guard: 'isStartTimer', target: 'clearing' } },
         },
         /**
-         * Waits for all-red, because traffic may still be moving on a green from an earlier
-         * sequence.
+         * Waits until all signals are red, because an earlier lamp sequence may still be showing
+         * green.
          */
         clearing: {
           always: [

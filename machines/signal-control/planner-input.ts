@@ -20,9 +20,9 @@ export interface TrafficView {
   readonly walks: readonly string[];
 }
 /**
- * Additional weight of a vehicle for each second that it has waited. A lower value causes long
- * waits and higher delay in saturated traffic: with 0.02, the mean delay in SUMO's pasubio scenario
- * was 85 s instead of 72 s.
+ * Increase in a vehicle's weight in the planner's cost function for each second that the vehicle
+ * has waited. A lower value causes long waiting times and higher delay in saturated traffic: with
+ * 0.02, the mean delay in SUMO's pasubio scenario was 85 s instead of 72 s.
  */
 const WAIT_WEIGHT_PER_S = 0.05;
 
@@ -135,8 +135,8 @@ const findNonDominatedStages = (
 
 /**
  * Returns the type of green (none, permissive or protected) that each stage gives each signal
- * group. A green counts as none if the signal group's vehicles are blocked: `stuck` applies to
- * every green, and `barred` only to permissive greens.
+ * group. A green counts as none if the group's vehicles cannot move during it. A group can be
+ * blocked during every green or only during permissive greens.
  */
 const excludeBlockedGroups = (
   { serves, groups }: StageTable,
@@ -158,8 +158,9 @@ const excludeBlockedGroups = (
 };
 
 /**
- * Returns the type of green that each stage provides, with one column per signal group followed by
- * one column per set of alternative signal groups.
+ * Returns a table of the type of green (none, permissive or protected) that each stage provides. It
+ * has one column per signal group, followed by one column per set of candidate groups for vehicles
+ * whose turning movement is unknown.
  */
 const buildServiceLevels = (
   table: StageTable,
@@ -187,9 +188,9 @@ class Queues {
   readonly group: Int32Array;
   readonly headwayS: Float64Array;
   /**
-   * Sets of signal groups for vehicles whose turning movement is unknown: a green for any signal
-   * group in a set serves the vehicle. In the planner's table of stages, each set has a column
-   * after the columns of the individual signal groups.
+   * If a vehicle's turning movement is unknown, the vehicle has a set of candidate signal groups,
+   * and a green for any of them serves it. This field lists those sets. The planner's table of
+   * stages has one column per signal group, followed by one column per set.
    */
   readonly sets: number[][] = [];
 

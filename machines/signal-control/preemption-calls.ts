@@ -32,7 +32,10 @@ export interface Call extends TimedCall {
   readonly kind: 'local' | 'district' | 'transit' | 'manual';
   /** For a `manual` call: the id of the stage that the operator requested. */
   readonly stage?: string;
-  /** Start time of the green that has already been adjusted for this transit call, or null. */
+  /**
+   * Start time of the green interval that was last extended or shortened for this transit call, or
+   * null if none was.
+   */
   readonly adjustedGreenStartMs: number | null;
 }
 
@@ -127,8 +130,8 @@ const applyCommand = (
 };
 
 /**
- * Replaces the call for the stage that an operator previously requested with a call for the newly
- * requested stage. `orders.ts` handles the expiry of the request.
+ * Updates the call that represents an operator's stage override, replacing the call for any earlier
+ * override. `orders.ts` handles the expiry of overrides.
  */
 const applyOrders = (
   calls: readonly Call[],

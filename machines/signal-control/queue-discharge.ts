@@ -42,8 +42,8 @@ export class Discharge {
   }
 
   /**
-   * Simulates a green of `stage` that starts at `fromS`. Signal groups that continue from
-   * `previousStage` are treated as green from `previousEndS`.
+   * Simulates a green interval of `stage` that starts at `fromS`. Signal groups that were also
+   * green in the previous stage are treated as staying green during the stage change.
    */
   simulateGreen(
     stage: number,

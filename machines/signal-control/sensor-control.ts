@@ -32,11 +32,14 @@ import { COMMAND_LEAD_MS, redAmberMs, withoutUncalled } from './stage-choice.ts'
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
 const EXTENSION_LEADS = 5;
 /**
- * A green is extended when its remaining time falls to this value times `sequenceLeadMs` (the lead
+ * A green is extended when its remaining time drops to this multiple of `sequenceLeadMs` (the lead
  * time for sending a lamp sequence).
  */
 const EXTEND_WITHIN_LEADS = 3;
-/** A timer may fire this late without causing a minimum green violation. */
+/**
+ * Margin added to the minimum green, so that a timer that fires this much too late does not cause a
+ * minimum green violation.
+ */
 export const TIMER_SLACK_MS = 20;
 /**
  * Maximum time by which the next green is delayed while a vehicle is still inside the intersection.

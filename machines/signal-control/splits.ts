@@ -40,8 +40,8 @@ export interface Step {
    */
   readonly change?: NonNullable<Green['change']>;
   /**
-   * Additional time for which the signal groups must stay green after this interval of the
-   * fixed-time program to complete their minimum green.
+   * Time for which the signal groups must stay green after this interval of the fixed-time program
+   * ends, so that their minimum green time is met.
    */
   readonly minGreenDeficitMs: number;
 }
@@ -75,7 +75,10 @@ export interface ControllerState {
 
 export interface Split {
   readonly stage: Stage;
-  /** The split from the plan, including the stage change, or null without a plan. */
+  /**
+   * The stage's split in the plan (green plus amber and red clearance), or null if there is no
+   * plan.
+   */
   readonly splitMs: number | null;
   /**
    * Green time from the intersection's fixed-time program. Set only if there is such a program and
@@ -89,8 +92,8 @@ export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'contro
   control === 'adaptive' || control === 'coordinated';
 
 /**
- * Converts the first program of a fixed-time intersection into a plan. Returns null if its splits
- * are unknown or a stage occurs more than once.
+ * Converts the first program of a fixed-time intersection into a plan. Returns null if the
+ * program's splits are unknown or a stage occurs more than once.
  */
 export const planFromProgram = ({ id, control, programs = [] }: Intersection): Plan | null => {
   const [program] = programs;
@@ -148,7 +151,7 @@ export interface GreenBounds {
 }
 
 /**
- * Returns the minimum, planned and maximum duration of a green whose planned duration is `planned`
+ * Returns the minimum, planned and maximum green duration, given the planned duration in
  * milliseconds.
  */
 export const greenBounds = (
@@ -160,7 +163,10 @@ export const greenBounds = (
   return { min, planned, max: Math.max(planned + TIMER_MARGIN_MS, stretched) };
 };
 
-/** Returns the total time by which the greens of one cycle can be shortened and lengthened. */
+/**
+ * Returns the total time that can be removed from the green intervals of one cycle, and the total
+ * time that can be added to them.
+ */
 export const sumSlack = (bounds: readonly GreenBounds[]) => {
   const sum = (select: (bound: GreenBounds) => number) =>
     bounds.reduce((total, bound) => total + select(bound), 0);
@@ -174,7 +180,8 @@ export const sumSlack = (bounds: readonly GreenBounds[]) => {
  * Returns the green duration that brings the intersection back into coordination: the minimum
  * duration plus `waitMs`. If that exceeds the maximum duration, returns the minimum (shortway
  * transition) or the maximum (longway transition), whichever corrects the offset in fewer cycles.
- * Both work, because being early is equivalent to being late by the rest of the cycle.
+ * Either transition works, because being t seconds early is the same as being one cycle minus t
+ * seconds late.
  */
 export const synchronisedLengthMs = (
   { min, planned, max }: GreenBounds,
@@ -203,13 +210,13 @@ export const splitBounds = (
   return { ...greenBounds(intersection, stage, { min, planned }), changesMs };
 };
 
-/** Returns the total time by which one cycle of a plan can be shortened and lengthened. */
+/** Returns how much one cycle of a plan can be shortened, and how much it can be lengthened. */
 export const cycleSlack = (intersection: Intersection, splits: readonly Split[]) =>
   sumSlack(splits.map((_, index) => splitBounds(intersection, splits, index)));
 
 /**
- * Returns the green duration that reaches the plan's force-off point, or gets as close to it as the
- * minimum and maximum durations allow.
+ * Returns the green duration at which the stage ends at the plan's force-off point, clamped to the
+ * minimum and maximum duration.
  */
 export const coordinatedGreenMs = (
   state: ControllerState,

@@ -96,8 +96,8 @@ const findServingStages = ({ stages }: Intersection, call: CallTarget): Stage[] 
 };
 
 /**
- * Returns the id of the stage that marks this green's position in the cycle. A temporary stage that
- * was created for a call uses the position of the preceding stage.
+ * Returns the id of the stage that gives a green interval its position in the cycle. A temporary
+ * stage, created only to serve a preemption call, takes the position of the preceding stage.
  */
 const cyclePositionOf = ({ stage, cyclePosition: replaced }: Green): string => replaced ?? stage.id;
 
@@ -127,8 +127,8 @@ const preempt = (
 };
 
 /**
- * Sorts the configured stages by how quickly the controller can change to them. The temporary stage
- * that was created for the call stays last.
+ * Sorts the configured stages by how quickly the controller can change to them. A temporary stage,
+ * created only to serve a preemption call, stays at the end of the list.
  */
 const sortByChangeTime = (
   { intersection }: ControllerState,
@@ -197,9 +197,9 @@ export const redAmberMs = ({ groups }: Intersection, stage: Stage): number => {
 
 /**
  * Extends or shortens the current green for transit signal priority. If the transit vehicle needs
- * another signal group, the green loses at most half of its time above the minimum green. An
- * extension is limited to the spare green time of one cycle, so that the other signal groups
- * recover within the next cycle.
+ * another signal group, the green is shortened by at most half of the time by which it exceeds the
+ * minimum green. An extension is limited to the spare green time of one cycle, so that the other
+ * signal groups recover within the next cycle.
  */
 export const applyPriority = (
   state: ControllerState,
@@ -220,8 +220,8 @@ export const applyPriority = (
 };
 
 /**
- * Returns the longest green extension that can be recovered by shortening the greens of the next
- * cycle.
+ * Returns the longest green extension for which the controller can compensate by shortening the
+ * greens of the next cycle.
  */
 const spareMs = (state: ControllerState): number => {
   const { intersection, program } = state;
@@ -231,7 +231,7 @@ const spareMs = (state: ControllerState): number => {
 };
 
 /**
- * Returns the shortened duration of a green: halfway between its minimum green and its full
+ * Returns a shortened green duration, halfway between the minimum green and the unshortened
  * duration.
  */
 export const halfSlackMs = (
@@ -251,8 +251,8 @@ const withPriority = ({ calls, intersection }: ControllerState, next: Green, at:
 };
 
 /**
- * Returns the green of the next stage in sequence. It starts at `fromMs`, or after the current
- * green if `fromMs` is null.
+ * Returns the green interval of the next stage in the cycle. The interval starts at `fromMs`, or
+ * after the current green if `fromMs` is null.
  */
 const nextGreenInSequence = (state: ControllerState, fromMs: number | null): Green => {
   const { intersection, current, program, offsetMs } = state;

@@ -12,7 +12,10 @@ export interface ForecastInput extends ControllerState {
   /** The signal states last reported by the lamp driver. */
   readonly shown: Lamps | null;
   readonly timing: Pick<Timing, 'sequenceLeadMs'>;
-  /** Waiting times at each signal group. Absent or empty without sensors. */
+  /**
+   * How long traffic has been waiting at each signal group. Undefined or empty if the intersection
+   * has no sensors.
+   */
   readonly waits?: readonly GroupState[];
 }
 

@@ -1,7 +1,7 @@
 /**
- * Forecasts the signal groups of one node at a shared intersection from the rights of way that the
- * node holds. Grants are final, so each green occurs as granted. The last granted stage may still
- * be extended, and the stage after it has not been agreed yet.
+ * Forecasts the signal changes of one node at a shared intersection from the greens that the leader
+ * has scheduled for the node. The leader cannot revoke a green, so each one occurs as scheduled.
+ * The last scheduled stage may still be extended, and the stage after it has not been decided yet.
  */
 
 import { rightOf } from '../replicated-state/right-of-way.ts';

@@ -27,8 +27,8 @@ export type GreenIntervals = ReadonlyMap<string, readonly GreenInterval[]>;
 
 /**
  * Computes the green intervals of each signal group from a series of stage changes. Most greens
- * appear twice: as `next` in one change and as `current` in the following change. If the two end
- * times differ, the one in `current` applies.
+ * appear twice: as the incoming green (`next`) of one change, and as the outgoing green (`current`)
+ * of the following change. If the two end times differ, the end time of the outgoing green applies.
  */
 export const computeGreenIntervals = (
   intersection: Intersection,
@@ -88,8 +88,8 @@ export interface NextGreen {
 }
 
 /**
- * Returns the next start and end of green after `at` for each signal group. A time that the
- * intervals do not determine is undefined.
+ * Returns the next start and end of green after time `at` for each signal group. A start or end
+ * that cannot be derived from the known green intervals is undefined.
  */
 export const nextGreens = (intervals: GreenIntervals, at: number): ReadonlyMap<string, NextGreen> =>
   new Map(

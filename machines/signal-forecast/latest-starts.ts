@@ -1,7 +1,8 @@
 /**
- * Computes the latest start of green for each signal group with waiting traffic under sensor
- * control. Two rules provide the bound: an overdue group is served next, and actuated control maxes
- * out a green when there is a conflicting call and then serves the next stage in sequence.
+ * Computes the latest start of green for each signal group with waiting traffic under actuated or
+ * adaptive control. Two rules provide this bound. First, a signal group that exceeds its maximum
+ * waiting time is served next. Second, if there is a conflicting call, actuated control ends a
+ * green at its maximum duration and then serves the next stage in sequence.
  *
  * The bound for a signal group holds only while the sensors detect traffic waiting there.
  */
@@ -27,8 +28,8 @@ export const computeLatestStarts = (
   const changeMs = Math.max(...table.changeS.flat()) * 1000 + GREEN_DELAY_MS_MAX + stepMs;
   const overdue = computeOverdueTimes(input, at);
   const turnMs = Math.max(...table.minGreenS) * 1000 + changeMs;
-  // Signal groups that exceed their maximum wait are served first come, first served. The latest
-  // start time also allows for one more stage, which may have just started.
+  // Signal groups that exceed their maximum waiting time are served in first-come, first-served
+  // order. Add the duration of one more stage, because a stage may have just started.
   const latest = new Map(overdue.map(({ group, fromMs }, k) => [group, fromMs + (k + 2) * turnMs]));
   if (sensorControlMode(input) !== 'actuated') return latest;
   const firstMs = overdue[0]?.fromMs ?? Number.POSITIVE_INFINITY;
@@ -40,7 +41,10 @@ export const computeLatestStarts = (
   return latest;
 };
 
-/** Returns the time at which each waiting signal group exceeds its maximum wait, earliest first. */
+/**
+ * Returns the time at which each signal group with waiting traffic will exceed its maximum waiting
+ * time, earliest first.
+ */
 const computeOverdueTimes = ({ intersection, waits = [] }: ForecastInput, at: number) =>
   waits
     .flatMap(({ group, waitAtRedS, redS, stuckS }) => {

@@ -1,9 +1,9 @@
 /**
  * Forecasts the signals of an intersection that follows a plan or a program. The current state
- * determines the future signals apart from three uncertainties: cluster time, the end of a
- * preemption, and vehicles still inside the intersection. The forecast runs several rollouts with
- * different assumptions about these. The bounds are the earliest and latest times over all
- * rollouts.
+ * determines the future signals apart from three uncertainties: the error in cluster time, the end
+ * of a preemption, and vehicles still inside the intersection. The forecast simulates the
+ * controller several times with different assumptions about these. The bounds are the earliest and
+ * latest times over all simulations.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import { activePreemption, type Call } from '../signal-control/preemption-calls.ts';
@@ -13,13 +13,13 @@ import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
 import { type Assumptions, rollOutPlan } from './planned-rollout.ts';
 
-/** Assumed maximum change in the estimate of cluster time, in milliseconds. */
+/** Assumed maximum correction to the node's estimate of cluster time, in milliseconds. */
 const CLOCK_UNCERTAINTY_MS = 50;
 /** Assumed duration of a preemption without an end time: one day, in milliseconds. */
 const OPEN_ENDED_CALL_MS = 86_400_000;
 /**
- * Typical and maximum time for which a preemption green continues after its call ends, in multiples
- * of `sequenceLeadMs`.
+ * Typical and maximum time for which a preemption green continues after the preemption call ends.
+ * Both are multiples of the lead time with which lamp sequences are sent (`sequenceLeadMs`).
  */
 const HELD_LEADS = { likely: 2, max: 3 };
 /**
@@ -28,9 +28,9 @@ const HELD_LEADS = { likely: 2, max: 3 };
  */
 const PREEMPTED_CONFIDENCE = 50;
 /**
- * Confidence, in percent, reported with the predicted time of a signal change if vehicles inside
- * the intersection can delay greens. The accuracy measured in SUMO was 82 % in the congested
- * cologne1 scenario, 97 % in ingolstadt7 and 100 % in cologne8.
+ * Confidence, in percent, that is reported for a predicted signal change when the controller may
+ * postpone greens until vehicles have cleared the intersection. In SUMO, the measured accuracy was
+ * 82 % in the congested cologne1 scenario, 97 % in ingolstadt7 and 100 % in cologne8.
  */
 const DELAYED_CONFIDENCE = 90;
 /**

@@ -21,9 +21,14 @@ export interface Assumptions {
   readonly atMs: number;
   /** Returns the time until which the green for a preemption is held. */
   readonly heldUntilMs: (call: Call) => number;
-  /** Selects the planned, minimum or maximum duration for every green. */
+  /**
+   * Specifies whether the simulation uses the planned, minimum or maximum duration of each green.
+   */
   readonly length: 'planned' | 'min' | 'max';
-  /** Delay of each green caused by vehicles inside the intersection, in milliseconds. */
+  /**
+   * The time by which each green is postponed while vehicles clear the intersection, in
+   * milliseconds.
+   */
   readonly delayMs: number;
 }
 
@@ -50,8 +55,8 @@ const findServedCall = (
   { current, next, calls }: ForecastInput,
   { atMs }: Assumptions,
 ): Call | undefined => {
-  // If the next green is already scheduled, the current green is not being held for a preemption. A
-  // preemption would have replaced the next green while that was still possible.
+  // If the next green is already scheduled, no preemption is holding the current green. An active
+  // preemption would have cancelled the next green before it became final.
   if (!current || next) return undefined;
   const call = activePreemption(calls, Math.max(atMs, current.fromMs));
   return call && isServedBy(current.stage, call) ? call : undefined;

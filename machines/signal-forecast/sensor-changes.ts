@@ -130,8 +130,8 @@ const earliestEndMs = (
 };
 
 /**
- * Returns the planner's table of stages. Adds `stage` to the table if it is a temporary stage that
- * was created for a call.
+ * Returns the stage table used by the adaptive planner. If `stage` is a temporary stage created to
+ * serve a call, it is added to the table.
  */
 const tableWith = (intersection: Intersection, stage: Stage): StageTable => {
   const table = stageTableOf(intersection);

@@ -1,11 +1,11 @@
 /**
- * Rolls out the upcoming greens of an intersection under sensor control, using the current best
- * plan of the adaptive planner. The planner replans every second, so only the next one or two
- * changes occur as planned.
+ * Predicts the upcoming greens of an intersection under actuated or adaptive control, using the
+ * current best plan of the adaptive planner. The planner replans every second, so only the next one
+ * or two changes occur as planned.
  *
  * Actuated control has no plan and is forecast with the same planner, because both modes end a
- * green once its queue has discharged. Rejected alternative: running the stages in sequence, each
- * until its queue has discharged. That was no more accurate.
+ * green once its queue has discharged. Rejected alternative: simulating the stages in sequence,
+ * each until its queue has discharged. That was no more accurate.
  */
 import { changeMs, type Green } from '../intersection-model/stage-sequence.ts';
 import { planAhead } from '../signal-control/adaptive-planner.ts';

@@ -2,10 +2,10 @@
  * Forecasts the signals of an intersection that a single node controls: the next start and end of
  * green for each signal group. The forecast is a pure function of the controller state.
  *
- * As in SAE J2735, the bounds hold unless a new event occurs: a preemption, an operator command, a
- * new plan, a fault, or the loss or recovery of sensors. Rejected alternative: bounds that hold
- * unconditionally. A call for green can arrive at any time, so there would be no latest time, and
- * the earliest time could never be later than the next minimum green allows.
+ * As in SAE J2735, the earliest and latest times hold unless a new event occurs: a preemption, an
+ * operator command, a new plan, a fault, or the loss or recovery of sensors. Rejected alternative:
+ * bounds that hold unconditionally. A call can arrive at any time, so there would be no latest
+ * time, and the earliest time would always be limited to the end of the next minimum green.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';

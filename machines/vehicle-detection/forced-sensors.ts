@@ -48,8 +48,8 @@ const groupsFrom = ({ groups }: Groups, from: string): string[] =>
 
 /**
  * Returns the sensors that an operator override applies to. The district file and the sensors may
- * use different names for a lane. If no name matches, returns the sensors that serve only that
- * lane's signal groups.
+ * use different names for the same lane. If no sensor matches the name in the override, returns the
+ * sensors that serve only the signal groups of the named lane.
  */
 const findSelectedSensors = (
   intersection: Groups,
@@ -92,7 +92,7 @@ export const findForcedCalls = (
   return [...new Set(called)];
 };
 
-/** Adds the forced states of push buttons and pedestrian detectors to the readings. */
+/** Applies operator overrides of push buttons and pedestrian detectors to the sensor readings. */
 export const withForcedPedestrians = (
   read: SensorFrame,
   { groups }: Pick<Intersection, 'groups'>,

@@ -37,8 +37,8 @@ export interface GreenUtilisation {
 const STEPS_MAX = 300;
 /**
  * A moving vehicle counts towards green utilisation if it can reach the stop line within this many
- * seconds. A vehicle that has stopped earlier always counts, because it belongs to the discharging
- * queue and its headway on a fast street can exceed this time.
+ * seconds. A vehicle that was previously stopped always counts, because it belongs to the
+ * discharging queue, and queue headways on high-speed roads can exceed this limit.
  */
 const AT_LINE_S = 2;
 

@@ -45,8 +45,8 @@ export const trackLanes = (
 };
 
 /**
- * Returns the reading nearest to the stop line, which best identifies the signal groups of the
- * lane.
+ * Returns the reading from the sensor nearest to the stop line. That sensor is the most reliable
+ * source for the lane's signal groups.
  */
 const findNearestReading = (laneReadings: readonly (LoopReading | LaneReading)[]) => {
   const distance = (reading: LoopReading | LaneReading) =>
@@ -76,14 +76,14 @@ const trackByAreas = (steps: readonly LaneStep[], areas: readonly LaneReading[])
 };
 
 /**
- * A vehicle that should have reached the stop line this many seconds ago at free-flow speed has
- * either been delayed or has already crossed it.
+ * If a vehicle is this many seconds past its free-flow arrival time at the stop line, it has either
+ * been delayed or has already crossed the line.
  */
 const LATE_S = 2;
 
 /**
- * A detection zone of at least this length, in metres, counts as long: one vehicle rarely leaves it
- * in the same sensor update in which another enters.
+ * Minimum length, in metres, of a detection zone whose count is used without smoothing. In a zone
+ * this long, one vehicle rarely leaves during the same sensor update in which another enters.
  */
 const LONG_ZONE_M = 30;
 /**
@@ -144,9 +144,9 @@ const countsOf = (laneReadings: readonly LaneReading[]): AreaCounts => ({
 });
 
 /**
- * Detects a departure that the counts miss because another vehicle arrived in the same sensor
- * update. A departure is assumed if the first vehicle should have left by now and more vehicles are
- * moving than expected.
+ * Detects a departure that left the vehicle count unchanged because another vehicle arrived in the
+ * same sensor update. A departure is assumed if the first vehicle should have left by now and more
+ * vehicles are moving than expected.
  */
 const hasUnseenDeparture = (
   { previous, stepS }: LaneStep,
@@ -163,7 +163,10 @@ const hasUnseenDeparture = (
   return isLate && moving > approaching;
 };
 
-/** Adjusts each vehicle's arrival time to match the detection zone in which it is counted. */
+/**
+ * Adjusts each vehicle's estimated arrival time at the stop line, so that the time is consistent
+ * with the detection zone in which the vehicle was counted.
+ */
 const alignWithAreas = (
   cars: readonly TrackedVehicle[],
   laneReadings: readonly LaneReading[],

@@ -17,8 +17,9 @@
 import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 
 /**
- * A tracked vehicle with its earliest arrival at the stop line and its stopped time, both in
- * seconds. `etaS` is negative if the vehicle should have arrived but is not detected as stopped.
+ * A tracked vehicle: the earliest time at which it can reach the stop line, and how long it has
+ * been stopped, both in seconds. The arrival time is negative if the vehicle is overdue but is not
+ * detected as stopped.
  */
 export interface TrackedVehicle {
   readonly etaS: number;
@@ -63,16 +64,19 @@ export interface LaneTrack {
    */
   readonly counts: readonly AreaCounts[];
   /**
-   * `turns` counts the departures per signal group, with older departures decaying exponentially.
-   * `departed` is the total number of departures.
+   * The number of departures per signal group, with exponentially less weight for older departures,
+   * and the total number of departures.
    */
   readonly turns: readonly number[];
   readonly departed: number;
-  /** The signal groups that may serve the first vehicle, inferred from its behaviour so far. */
+  /**
+   * The signal groups that may control the movement of the first vehicle in the lane, inferred from
+   * that vehicle's behaviour so far.
+   */
   readonly candidateGroups: readonly string[];
   /**
-   * The fraction of a vehicle left over from rounding when arrivals were distributed over the
-   * lanes. It carries over to the next distribution, and is at most one vehicle.
+   * The rounding remainder, at most one vehicle, from the last distribution of arriving vehicles
+   * over the lanes. It is carried over to the next distribution.
    */
   readonly credit: number;
   /**
@@ -120,8 +124,9 @@ export const VEHICLE_SPACE_M = 7.5;
 /** Time without a departure after which a lane is considered not to be discharging, in seconds. */
 export const NO_DEPARTURE_S = 3;
 /**
- * Time that a vehicle needs to clear the intersection after crossing the stop line, in seconds: for
- * a protected movement, and for a permissive movement that may wait inside.
+ * Time in seconds that a vehicle needs to clear the intersection after crossing the stop line. One
+ * value applies to protected movements, and the other to permissive movements, which may wait
+ * inside the intersection.
  */
 const PROTECTED_CLEAR_S = 1;
 const PERMISSIVE_CLEAR_S = 5;
@@ -134,12 +139,11 @@ export const CARS_MAX = 100;
 
 /**
  * True if a vehicle from this lane may still be inside the intersection. A yielding vehicle may
- * wait there until its signal turns red.
- * The vehicles behind a yielding vehicle are also blocked, and loops cannot detect when cross
- * traffic traps them. Two alternatives were rejected. Postponing the next green for these vehicles
- * too raised the mean delay in SUMO's cologne8 scenario from 20 s to 27 s. Making the planner
- * assume three more seconds for such a stage change gave results that were 8 to 29 % worse in all
- * five generated test networks.
+ * wait there until its signal turns red. The vehicles behind it are also blocked, and loop
+ * detectors cannot tell when cross traffic traps them. Two ways to allow for those vehicles were
+ * rejected. Postponing the next green raised the mean delay in SUMO's cologne8 scenario from 20 s
+ * to 27 s. Adding three seconds to such stage changes in the planner's model made the results 8 to
+ * 29 % worse in all five generated test networks.
  */
 export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
   noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
@@ -180,9 +184,9 @@ export const finishStep = (
   const isIdle = observation.isStopped && departures === 0 && hasGreen;
   const idleS = isIdle ? previous.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
-  // A vehicle that does not move while one of its lane's signal groups is green is waiting for a
+  // If a vehicle does not move while one of its lane's signal groups is green, it is waiting for a
   // different signal group or for a gap in opposing traffic. If all of the lane's signal groups are
-  // green, its exit is blocked.
+  // green, the road beyond the intersection is blocked.
   const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : previous.candidateGroups;
   return {
     ...previous,
@@ -297,6 +301,6 @@ const GOLDEN_STEP = 0.618_033_988_75;
 
 /**
  * Returns the `k`th value of a low-discrepancy sequence between 0 and 1. Consecutive values are
- * evenly spread, so each choice receives its share without random numbers.
+ * evenly spread, so they can replace random numbers in weighted sampling.
  */
 export const lowDiscrepancyValue = (k: number): number => (k * GOLDEN_STEP) % 1;

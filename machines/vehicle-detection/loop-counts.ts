@@ -118,9 +118,9 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
 };
 
 /**
- * Distributes the fraction `part` of the arriving vehicles over lanes. It is first divided among
- * the advance loops, in proportion to how many more vehicles left each loop's lanes than the loop
- * counted. Each loop's share is then divided among its lanes in proportion to their departures.
+ * Distributes a fraction of the arriving vehicles over lanes in two steps. First, each advance loop
+ * gets a share in proportion to its undercount (departures from its lanes minus vehicles counted by
+ * the loop). Then each loop's share is divided among its lanes in proportion to their departures.
  */
 const divideShare = (
   part: number,
@@ -187,8 +187,8 @@ export const COVERED_OCCUPANCY = 0.95;
  */
 const EMPTY_S = 3;
 /**
- * A vehicle that is stopped on the advance loop for this many seconds indicates that the queue
- * reaches the loop.
+ * If a vehicle is stopped on the advance loop for this many seconds, the queue is assumed to reach
+ * that loop.
  */
 const FULL_S = 3;
 
@@ -206,8 +206,8 @@ interface LaneBalance {
 }
 
 /**
- * Tracks one lane from its loops. `arrived` is the number of vehicles from the advance loops that
- * are assigned to this lane.
+ * Updates the vehicle tracking of one lane from its loop detector readings. `arrived` is the number
+ * of vehicles that passed the advance loops and were assigned to this lane.
  */
 const trackLoopLane = (
   step: LaneStep,

@@ -29,7 +29,10 @@ import { FREE_SPEED_SHARE, type TrafficEstimate } from './traffic-estimate.ts';
  */
 export interface Platoon {
   readonly from: string;
-  /** Past and predicted departure times at the neighbour, in ascending order, in milliseconds. */
+  /**
+   * Past and predicted times at which vehicles leave the neighbouring intersection, in milliseconds
+   * and in ascending order.
+   */
   readonly departMs: readonly number[];
   /**
    * Mean departures per second over the last few minutes, and the number of sensor updates that the
@@ -68,8 +71,8 @@ const RETENTION_MS = 180_000;
 const DEPARTURES_MAX = 100;
 
 /**
- * Predicts the departures towards each neighbour during the current greens, for the broadcast to
- * neighbours.
+ * Predicts which vehicles will depart towards each neighbouring intersection during the current
+ * greens. The result is broadcast to those intersections.
  */
 export const forecastDepartures = (
   { intersection: { id }, links }: Neighbourhood,
@@ -157,8 +160,8 @@ export const expectedFromNeighbours = (
     const pastDepartures = departMs.filter((ms) => ms <= at).length;
     departMs.forEach((ms, k) => {
       const etaS = (ms - at) / 1000 + link.lengthM / freeMps;
-      // Derive the quasi-random sample from the vehicle's sequence number, so that the vehicle gets
-      // the same sample in every sensor update.
+      // The quasi-random value is derived from the vehicle's sequence number, so that a vehicle
+      // gets the same value in every sensor update.
       const sample = lowDiscrepancyValue(departed - pastDepartures + k);
       if (etaS <= rangeS || etaS > rangeS + LOOKAHEAD_S || sample >= arrivalShare) return;
       const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);
@@ -180,8 +183,8 @@ const sensorRangeM = ({ readings }: SensorFrame): number =>
   }, 0) || SENSOR_RANGE_M;
 
 /**
- * Selects a signal group in proportion to its flow. `position` is a value between 0 and the total
- * flow.
+ * Selects a signal group by weighted sampling, with the flows as weights. `position` is the sample,
+ * between 0 and the total flow.
  */
 const groupAtShare = (linkFlows: TrafficEstimate['flows'], position: number): string => {
   let remainder = position;

@@ -37,15 +37,15 @@ export interface SensorState {
   readonly groups: readonly string[];
   readonly fault: SensorFault | null;
   /**
-   * `idleS` is the time since the sensor last detected anything. `longestIdleS` is the longest such
-   * gap so far, and decays slowly.
+   * Time since the sensor's last detection, and the longest gap between detections so far. The
+   * stored longest gap decays slowly.
    */
   readonly idleS: number;
   readonly longestIdleS: number;
   readonly pauses: number;
   /**
-   * `coveredS` is the time for which the sensor has been occupied without interruption.
-   * `coveredLitS` is the part of that time during which its signal was green.
+   * How long the sensor has been continuously occupied, and how much of that time its signal was
+   * green.
    */
   readonly coveredS: number;
   readonly coveredLitS: number;
@@ -67,21 +67,22 @@ const MIN_IDLE_S = 300;
 const IDLE_FACTOR = 5;
 const PAUSES_MIN = 20;
 /**
- * The stored longest gap between detections is multiplied by this factor after each new gap, so
- * that old maxima fade.
+ * After each new gap between detections, the stored longest gap is multiplied by this factor, so
+ * that an old maximum decays over time.
  */
 const LONGEST_IDLE_DECAY = 0.995;
 /**
- * Thresholds for a maximum presence fault, in seconds: one for the total continuous occupancy of a
- * loop, and one for its occupancy during green. No real queue exceeds both.
+ * A loop detector has a maximum presence fault if its continuous occupancy exceeds the first
+ * threshold in total and the second threshold during green. Both are in seconds. No real queue
+ * exceeds both.
  */
 const COVERED_S_MAX = 300;
 const COVERED_LIT_S_MAX = 60;
 /** A sensor with a maximum presence fault recovers after being unoccupied for this many seconds. */
 const CLEAR_S = 10;
 /**
- * Number of implausible readings that marks a sensor as erratic. The count decreases by one every
- * `IMPLAUSIBLE_DECAY_S` seconds.
+ * A sensor is considered erratic when its count of implausible readings reaches this value. The
+ * count decreases by one every `IMPLAUSIBLE_DECAY_S` seconds.
  */
 const IMPLAUSIBLE_MAX = 3;
 const IMPLAUSIBLE_DECAY_S = 60;

@@ -37,7 +37,7 @@ const FULL_SHARE = 0.9;
  */
 const REPORT_VALIDITY_MS = 5_000;
 
-/** Returns the neighbouring intersections whose link to this intersection has spillback. */
+/** Returns the upstream intersections that are affected by spillback from this intersection. */
 export const findFullStreets = (
   { intersection, links }: Neighbourhood,
   { lanes }: Pick<TrafficEstimate, 'lanes'>,
@@ -61,9 +61,9 @@ export const findFullStreets = (
 };
 
 /**
- * Returns the signal groups whose traffic can only enter internal links that have spillback from a
- * red signal. An internal link connects two junctions within one intersection. Such links are
- * short, and no neighbouring intersection reports on them.
+ * Returns the signal groups that are blocked because every internal link that they lead into is
+ * filled by a queue at a red signal. An internal link connects two junctions within one
+ * intersection. Such links are short, and no neighbouring intersection reports on them.
  */
 export const findInternallyBlockedGroups = (
   { groups, lanes: configuredLanes = [] }: Intersection,

@@ -41,14 +41,15 @@ export interface GroupState {
   /** Time for which the signal group's first vehicle has been stopped at red, in seconds. */
   readonly waitAtRedS: number;
   /**
-   * Seconds for which the signal group is still treated as blocked, after its first vehicle failed
-   * to move during green. `stuckS` applies to every green, and `barredS` only to permissive greens.
+   * Remaining seconds for which the signal group is treated as blocked because its first vehicle
+   * did not move during green. The first value applies to every green, and the second only to
+   * permissive greens.
    */
   readonly stuckS: number;
   readonly barredS: number;
   /**
-   * True if the sensors have lost track of a vehicle approaching this signal group since its last
-   * green.
+   * True if, since this signal group's last green, the sensors have lost track of a vehicle on one
+   * of its lanes.
    */
   readonly hasMissingVehicle?: boolean;
   /** Mean arrivals per second over the last few minutes. */
@@ -72,15 +73,18 @@ const AT_LINE_M = 2;
  * waiting for the signal.
  */
 const NEAR_LINE_M = 12;
-/** Speed below which a vehicle inside the intersection blocks the traffic of the next stage. */
+/**
+ * A vehicle inside the intersection that is slower than this is considered to block the traffic of
+ * the next stage.
+ */
 const BLOCKING_MPS = 2;
 /**
  * A vehicle that has been stopped inside the intersection for this many seconds is treated as part
- * of a jam. It then counts as blocking the intersection until it exceeds a higher speed threshold,
- * because the traffic of the next stage would otherwise cause gridlock. In 50 runs of SUMO's
- * cologne1 scenario, this rule reduced the number of gridlocks from 3 to 0. Rejected alternatives:
- * applying the rule to every vehicle that has stopped, or applying it until the vehicle exits. Both
- * add delay where turning vehicles wait for gaps.
+ * of a jam. The vehicle then counts as blocking the intersection until its speed exceeds a higher
+ * threshold than usual. Otherwise the traffic of the next stage would cause gridlock. In 50 runs of
+ * SUMO's cologne1 scenario, this rule reduced the number of gridlocks from 3 to 0. Rejected
+ * alternatives: applying the rule to every vehicle that has stopped, or applying the rule until the
+ * vehicle exits. Both add delay where turning vehicles wait for gaps.
  */
 const JAMMED_AFTER_S = 10;
 const JAMMED_MPS = 4;
@@ -96,8 +100,8 @@ const STUCK_AFTER_S = 6;
 const BARRED_S = 20;
 const STUCK_S = 8;
 /**
- * Maximum wait of the first vehicle at red before its signal group becomes overdue and must be
- * served next.
+ * Maximum time that the first vehicle in a queue may wait at red. After this time, its signal group
+ * must be served next.
  */
 export const MAX_WAIT_AT_RED_S = 120;
 /** Averaging window for flows, in sensor updates (one per second). */
@@ -222,8 +226,8 @@ const observeVehicles = (
   const waited = new Map(previous.waits.map(({ vehicle, waitedS }) => [vehicle, waitedS]));
   const waits = near.map(({ vehicle, speedMps }) => ({
     vehicle,
-    // A vehicle keeps its waiting time after it starts moving, so that the green is not cut off
-    // while its queue is discharging.
+    // A vehicle's waiting time is not reset when the vehicle starts moving, so that the green does
+    // not end while the queue is still discharging.
     waitedS: (waited.get(vehicle) ?? 0) + (speedMps < STOPPED_MPS ? stepS : 0),
   }));
   const lanes: TrafficEstimate['lanes'] = [];
@@ -333,8 +337,8 @@ const nextGroupState = (
 };
 
 /**
- * Returns the signal groups that have exceeded their maximum wait and must be served next, most
- * overdue first.
+ * Returns the signal groups that have exceeded their maximum waiting time and must be served next,
+ * most overdue first.
  */
 const findOverdueGroups = (
   { groups: configured }: Intersection,

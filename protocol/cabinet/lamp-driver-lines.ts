@@ -2,12 +2,12 @@
  * The protocol between a node and a lamp driver: one JSON object per line, over a Unix socket or
  * loopback TCP.
  *
- * A node sends timelines: for each signal group, a list of lamp states with end times, ending in
- * red. There is no "show this now" command, because a line that arrives late, or from a node that
- * has crashed, must do no harm. All timestamps refer to the driver's monotonic clock, which a node
- * reads with `lamps.time`.
+ * For each signal group, a node sends a schedule of lamp states with end times. The last state is
+ * always red. No command changes the lamps immediately, because a message must be harmless even if
+ * it arrives late or its sender has crashed. All timestamps refer to the driver's monotonic clock,
+ * which a node reads with `lamps.time`.
  *
- * Rejected alternative: a list of states for the whole intersection. It does not work for a shared
+ * Rejected alternative: a single schedule for the whole intersection. It does not work for a shared
  * intersection, which has several nodes.
  */
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
@@ -19,7 +19,7 @@ import { LATCHED_PREFIX } from './latch-refusal.ts';
 
 /** Maximum size of one line in either direction, in bytes. */
 export const LAMP_LINE_BYTES_MAX = 65_536;
-/** Maximum number of lamp states that one command can schedule for one signal group. */
+/** Maximum number of lamp states per signal group in a single command to the lamp driver. */
 export const TIMELINE_STEPS_MAX = 64;
 
 const closed = { additionalProperties: false };
@@ -74,7 +74,7 @@ export const clearedSchema = Type.Object(
     reason: Type.Optional(
       Type.String({
         description:
-          'The fault that latched the driver. The field is absent if the driver was not latched.',
+          'The fault that caused the lamp driver to latch in flashing mode. The field is absent if the driver was not latched.',
       }),
     ),
     refused: Type.Optional(Type.String({ description: 'Reason why the latch was not cleared.' })),
@@ -136,7 +136,7 @@ export const processRequestSchema = Type.Object(
   {
     ...closed,
     description:
-      'Request for the process id and shutdown state of the driver. A starting lamp driver sends this request if its socket is already in use.',
+      'Request for the process id and shutdown state of a running lamp driver. A new lamp driver sends this request at start-up if its socket is already in use.',
   },
 );
 
@@ -187,7 +187,7 @@ export const flashSchema = Type.Object(
     }),
     untilMs: Type.Number({
       description:
-        'Expiry time of the override on the driver’s clock, in milliseconds. After the override expires, the lamps revert to fail-safe flashing. The expiry time may be at most five minutes ahead, so the node must renew the override periodically.',
+        'Expiry time of the override on the driver’s clock, in milliseconds. After the override expires, the lamps revert to fail-safe flashing. The expiry time must be within the next five minutes, so the node must renew the override periodically.',
     }),
   },
   {
@@ -299,7 +299,7 @@ export const statusSchema = Type.Object(
         ),
         ordered: Type.Optional(
           Type.Enum(['amber', 'dark', 'red'], {
-            description: 'Lamp state that an operator override imposes, as in `lamps.flash`.',
+            description: 'The lamp state that an operator override has set with `lamps.flash`.',
           }),
         ),
       }),

@@ -14,11 +14,14 @@
 import type { Group, Intersection } from '../district/district.ts';
 import type { Lamp, Lamps } from './lamp.ts';
 
-/** Tolerance for timestamps, which are taken slightly before or after a lamp change. */
+/**
+ * Tolerance for timestamp errors. A timestamp is recorded slightly before or after the actual lamp
+ * change.
+ */
 export const TIMESTAMP_TOLERANCE_MS = 50;
 /**
- * Tolerance for checking the minimum green. If a late timer delays the start of a green, the green
- * still ends on schedule, because the time granted for it expires then.
+ * Tolerance for checking the minimum green. If a timer fires late, the green starts late but still
+ * ends on schedule, so it is slightly shorter than planned.
  */
 export const GREEN_TOLERANCE_MS = 300;
 /** Maximum number of violations that are listed. Further violations are only counted. */
@@ -32,8 +35,8 @@ export interface LampObservation {
   readonly t: number;
   /**
    * The time of the observation on the monotonic clock of the lamp driver's host. If two successive
-   * observations have this field, it is used to measure durations, because the wall clock may be
-   * adjusted between them.
+   * observations have this timestamp, the checker uses it to measure the time between them, because
+   * the wall clock may have been adjusted.
    */
   readonly nowMs?: number;
   readonly intersection: string;
@@ -113,8 +116,8 @@ interface GroupHistory {
   readonly group: Group;
   lamp: Lamp | undefined;
   /**
-   * Time at which the current lamp state began. Undefined if it was already shown in the first
-   * observation.
+   * Time at which the current lamp state began. Undefined if the lamp state has not changed since
+   * the first observation.
    */
   sinceMs: number | undefined;
   greenSinceMs: number | undefined;
@@ -139,9 +142,9 @@ interface IntersectionState {
 }
 
 /**
- * Measures the time since the first observation of an intersection. If the monotonic timestamp
- * decreases between two observations (a different process or a rebooted host), the wall clock is
- * used for that interval.
+ * Measures the time since the first observation of an intersection. The monotonic timestamp can
+ * decrease between two observations if they come from different processes or the host was rebooted.
+ * In that case, the interval is measured with the wall clock.
  */
 class ObservationClock {
   #last: LampObservation | undefined;
@@ -176,7 +179,8 @@ const createIntersectionState = ({
     const yieldsTo = (from: string, to: string) => yields.some(([x, y]) => x === from && y === to);
     return [{ pair: [a, b], mayYield: [yieldsTo(first, second), yieldsTo(second, first)] }];
   });
-  // A pair of signal groups that is listed twice in the configuration must be reported only once.
+  // If the configuration lists a pair of conflicting signal groups twice, each violation must still
+  // be reported only once.
   const names = conflictPairs.map(({ pair }) =>
     pair
       .map(({ group }) => group.id)
@@ -315,8 +319,8 @@ const checkConflict = ({
 
 /**
  * Detects a signal group that starts too soon after a conflicting green changed from protected to
- * permissive without amber. Drivers who entered under protection do not expect conflicting traffic,
- * so they need the full amber and red clearance time to leave.
+ * permissive without amber. Motorists who entered on the protected green do not expect conflicting
+ * traffic, so they need the full amber and red clearance time to leave the intersection.
  */
 const checkProtectionLoss = (
   { pair, mayYield }: ConflictPair,

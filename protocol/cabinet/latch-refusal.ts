@@ -11,8 +11,8 @@
 export const LATCHED_PREFIX = 'latched to flashing: ';
 
 /**
- * Returns the error code `latched` if the rejection reason in a `lamps.answer` reports a latch,
- * otherwise undefined.
+ * Returns the error code `latched` if the rejection reason in a `lamps.answer` states that the lamp
+ * driver is latched after a fault. Otherwise returns undefined.
  */
 export const parseRefusalCode = (refused: string): 'latched' | undefined =>
   refused.startsWith(LATCHED_PREFIX) ? 'latched' : undefined;

@@ -1,8 +1,8 @@
 /**
- * Sensor readings: the data that the sensors of an intersection report for one sampling interval (a
- * step), as plain JSON. Sensors may be induction loops, cameras, radar, or vehicles that report
- * their own position. A controller receives no other traffic information, so that it can be
- * evaluated on realistic inputs only.
+ * Defines sensor readings: the data that the sensors of an intersection report for one sampling
+ * interval, as plain JSON. Sensors may be induction loops, cameras, radar, or vehicles that report
+ * their own position. A controller receives no other traffic information, so its evaluation is
+ * based on realistic inputs only.
  */
 import { idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
@@ -23,7 +23,7 @@ export type Sensing = (typeof SENSING)[number];
 /** Maximum number of sensor readings per intersection and sampling interval. */
 export const READINGS_MAX = 5000;
 
-/** Range of the sensors upstream of the stop line, in metres. */
+/** Detection range of the sensors, in metres upstream of the stop line. */
 export const SENSOR_RANGE_M = 200;
 
 const distanceSchema = Type.Number({
@@ -35,7 +35,7 @@ const groups = Type.Array(idSchema, {
 });
 const lane = Type.String({ description: 'The vehicle’s lane at the stop line.' });
 const lanes = Type.Array(Type.String(), {
-  description: 'Lanes at the stop line that the detected vehicles can reach.',
+  description: 'The lanes that the detected vehicles can use when they reach the stop line.',
 });
 
 export const loopReadingSchema = Type.Object(
@@ -118,7 +118,7 @@ export const pedestrianReadingSchema = Type.Object(
     waiting: Type.Integer({
       minimum: 0,
       description:
-        'Number of pedestrians waiting to cross; 1 if a push button reports only presence.',
+        'Number of pedestrians waiting to cross. A push button cannot count pedestrians, so it reports 1 if anyone is waiting.',
     }),
   },
   {

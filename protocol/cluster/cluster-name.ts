@@ -11,7 +11,7 @@ import type { Voter } from './log-commands.ts';
 
 /**
  * Maximum length of the node id in a cluster name. The limit is low because every datagram contains
- * the name.
+ * the cluster name.
  */
 const NODE_CHARS = 24;
 const SUFFIX_CHARS = 8;
@@ -21,7 +21,10 @@ export interface ClusterOrigin extends Voter {
   readonly generation: number;
   /** Number of nodes that bootstrapped the cluster. */
   readonly founders: number;
-  /** The round of the bootstrap ballot, or the number of the recovery, that created the cluster. */
+  /**
+   * The Paxos round in which the cluster was bootstrapped. If the cluster was created by a
+   * recovery, this is the recovery number instead.
+   */
   readonly round: number;
 }
 

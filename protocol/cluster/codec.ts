@@ -14,14 +14,15 @@ import { nameSchema } from './log-commands.ts';
 export const PROTOCOL_VERSION = 1;
 
 /**
- * Maximum nesting depth of a message. Valid messages reach half this depth. The limit bounds the
- * recursion of all code that processes a message.
+ * Maximum nesting depth of a message. Valid messages are at most half as deep. The limit bounds the
+ * recursion depth of all code that processes a message.
  */
 const DEPTH_MAX = 32;
 
 /**
- * Invalid messages above this size are rejected without locating the error. TypeBox needs about 3
- * µs per byte to locate it, so the largest frame would block a node for most of a second.
+ * Invalid messages above this size are rejected without a detailed validation error. TypeBox needs
+ * about 3 µs per byte to locate an error, so the largest frame would block a node for almost a
+ * second.
  */
 const DIAGNOSED_BYTES_MAX = 4_096;
 
@@ -98,8 +99,8 @@ export type Decoded =
       readonly message: Omit<InboundMessage, 'at'>;
       readonly counter: number;
       /**
-       * Identifies the sender by its id and incarnation. The counters of two messages can be
-       * compared only if this key is the same in both.
+       * Returns a key that identifies the sender by its id and incarnation. The sequence numbers of
+       * two messages are comparable only if both messages have the same key.
        */
       readonly life: string;
     }
@@ -111,8 +112,8 @@ export type DecodeFault = 'not JSON' | 'too deep' | 'prototype' | 'header' | 'ty
 export interface Malformed {
   readonly fault: DecodeFault;
   /**
-   * Human-readable description of the error. It is computed lazily, because it costs more than the
-   * validation.
+   * Human-readable description of the error. The description is computed lazily, because building
+   * it takes longer than validating the message.
    */
   readonly refused: string;
 }

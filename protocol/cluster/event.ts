@@ -64,7 +64,7 @@ export const SUBSCRIPTION_MS_MAX = 3_600_000;
 const FLOW_MAX = 100_000;
 const entityId = Type.String({ maxLength: 200 });
 /**
- * Maximum number of sensors that a node reports to operators, and maximum length of a sensor name.
+ * Limit on both the number of sensors in a node's status report and the length of each sensor name.
  */
 export const REPORTED_SENSORS_MAX = 500;
 export const SENSOR_CHARS_MAX = 210;
@@ -95,11 +95,16 @@ const expectedLanes = Type.Array(
  * green continues for at least this long.
  */
 export const FORECAST_S_MAX = 10;
-/** Maximum number of streets per intersection, and of vehicles per street, in a forecast. */
+/**
+ * Size limits of a vehicle departure forecast: the maximum number of streets per intersection, and
+ * the maximum number of vehicles per street.
+ */
 const STREETS_MAX = 32;
 const DEPARTING_MAX = 64;
 
-/** Maximum number of challenges that one `wire.proof` responds to. */
+/**
+ * Maximum number of anti-replay challenges that a node can answer in one response (`wire.proof`).
+ */
 export const NONCES_MAX = 16;
 const nonceSchema = Type.String({ pattern: '^[A-Za-z0-9_-]{22}$' });
 
@@ -122,15 +127,16 @@ const proposalSchema = Type.Object(proposalFields);
 export type Proposal = Static<typeof proposalSchema>;
 
 /**
- * Messages between nodes. A message with the scope `open` is accepted from any cluster of the
- * district, because nodes must discover each other before they share a cluster. A message with the
- * scope `group` is accepted only from the node's own cluster.
+ * Messages between nodes. Each message type has a scope. Messages with the scope `open` are
+ * accepted from any cluster of the district, because nodes must discover each other before they
+ * share a cluster. Cluster-internal messages (scope `group`) are accepted only from the node's own
+ * cluster.
  */
 export const messages = {
   /**
-   * Challenges an unknown sender to prove that its messages are not replays. The challenge is
-   * multicast, and only if authentication keys are configured. The network actor handles challenges
-   * without involving a machine.
+   * Challenges an unknown sender to prove that its messages are not replays. Challenges are
+   * multicast, and are used only if authentication keys are configured. The network actor handles
+   * challenges itself, without involving a state machine.
    */
   'wire.challenge': {
     scope: 'open',
@@ -148,8 +154,8 @@ export const messages = {
     }),
   },
   /**
-   * Multicast announcement of a node. If `asks` is set, the recipients announce themselves
-   * immediately.
+   * Multicast message by which a node announces itself. If the `asks` flag is set, each recipient
+   * immediately responds with its own announcement.
    */
   'membership.announce': {
     scope: 'open',
@@ -170,15 +176,18 @@ export const messages = {
       intersection: Type.Optional(Type.Object({ id: Type.String({ maxLength: 200 }), digest })),
       leader: Type.Optional(nameSchema),
       term: count,
-      /** Set by an observer to request `node.alarms` in response. */
+      /** An observer sets this flag to request the node's active alarms (`node.alarms`). */
       alarms: Type.Optional(Type.Boolean()),
-      /** Set by an observer to request `node.forecast` in response. */
+      /**
+       * An observer sets this flag to request the node's signal timing forecast (`node.forecast`).
+       */
       forecast: Type.Optional(Type.Boolean()),
     }),
   },
   /**
-   * Reports the node's active alarms and operator overrides to an observer. A node without alarms
-   * or overrides does not respond to an observer's announcement.
+   * Reports the node's active alarms and operator overrides to an observer (a monitoring client).
+   * The node sends this report in response to the observer's announcement only if it has alarms or
+   * overrides.
    */
   'node.alarms': {
     scope: 'open',
@@ -207,8 +216,9 @@ export const messages = {
     }),
   },
   /**
-   * Multicast by an operator to acknowledge the alarms of the intersection, sensor or node named in
-   * `about`. Nodes that have a matching alarm respond with `node.alarms`.
+   * An operator multicasts this message to acknowledge the alarms of one intersection, sensor or
+   * node, which the `about` field identifies. Nodes that have a matching alarm respond with
+   * `node.alarms`.
    */
   'node.acknowledge': {
     scope: 'open',
@@ -219,7 +229,7 @@ export const messages = {
       reply: addressSchema,
     }),
   },
-  /** Multicast by a node that leaves the cluster gracefully. */
+  /** A node multicasts this message when it leaves the cluster gracefully. */
   'membership.goodbye': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, why: Type.Enum(['goodbye', 'refused']) }),
@@ -242,7 +252,10 @@ export const messages = {
       district: nameSchema,
       store: nameSchema,
       reply: addressSchema,
-      /** Time for which the sender has continuously had a leader and peers, in milliseconds. */
+      /**
+       * How long the sender has been connected to a leader and to peers without interruption, in
+       * milliseconds.
+       */
       presentMs: Type.Optional(milliseconds),
     }),
   },
@@ -326,16 +339,16 @@ export const messages = {
     payload: Type.Object({ district: nameSchema, store: nameSchema, ballot: ballotSchema }),
   },
   /**
-   * Multicast request to join the cluster named in `wanted`. The sender may leave its current
-   * cluster once the leader of the requested cluster responds.
+   * Multicast request to join another cluster, whose name is in the `wanted` field. The sender may
+   * leave its current cluster once the leader of the other cluster responds.
    */
   'merge.ask': {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, wanted: nameSchema, reply: addressSchema }),
   },
   /**
-   * Accepts a `merge.ask` request. The leader of the requested cluster sends this response, and the
-   * message header contains the name of that cluster.
+   * Accepts a node's request to join this cluster (`merge.ask`). The leader sends this response,
+   * and the message header contains the name of the cluster.
    */
   'merge.welcome': { scope: 'open', payload: Type.Object({ district: nameSchema }) },
   /**
@@ -360,9 +373,15 @@ export const messages = {
    * to the peers that monitor it.
    */
   'detector.pulse': { scope: 'group', payload: Type.Object({}) },
-  /** Liveness probe (SWIM's ping). `for` is set if the probe is sent on behalf of another node. */
+  /**
+   * Liveness probe (SWIM's ping). In an indirect probe, the `for` field identifies the node that
+   * requested the probe.
+   */
   'detector.probe': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
-  /** Response to a probe (SWIM's ack). `for` is copied from the probe. */
+  /**
+   * Response to a liveness probe (SWIM's ack). The `for` field, which identifies the requester of
+   * an indirect probe, is copied from the probe.
+   */
   'detector.alive': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
   /** Request to probe `peer` on the sender's behalf (SWIM's ping-req). */
   'detector.ask': { scope: 'group', payload: Type.Object({ peer: nameSchema }) },
@@ -471,8 +490,8 @@ export const messages = {
     }),
   },
   /**
-   * Multicast by the leader to request a read lease. Each request has its own sequence number
-   * (`round`).
+   * The leader multicasts this message to request a read lease. Each request has its own sequence
+   * number (`round`).
    */
   'lease.renew': { scope: 'group', payload: Type.Object({ term: count, round: count }) },
   /**
@@ -485,8 +504,8 @@ export const messages = {
   },
   /**
    * Requests the cluster time from the leader. `sentMs` is the sender's local time, which the
-   * response echoes. The `heard` field echoes the term and cluster time of the leader's previous
-   * response, which proves that the sender was in this cluster at that time.
+   * response echoes. The request also echoes the term and timestamp of the leader's previous
+   * response, as proof that the sender was a cluster member at that time.
    */
   'timekeeper.ask': {
     scope: 'group',
@@ -509,8 +528,9 @@ export const messages = {
     }),
   },
   /**
-   * Reports a cabinet's pedestrian calls, and whether its lamps are unavailable, to the leader.
-   * Only nodes at shared intersections send this report. The report expires unless it is repeated.
+   * Reports to the leader which pedestrian calls are pending at a cabinet and whether the cabinet's
+   * lamps are out of service. Only nodes at shared intersections send this report. The report
+   * expires unless it is repeated.
    */
   'demand.tell': {
     scope: 'group',
@@ -527,9 +547,9 @@ export const messages = {
    */
   'arrivals.tell': { scope: 'group', payload: Type.Object(flowFields) },
   /**
-   * Multicast forecast of the vehicles that are about to leave an intersection towards its
-   * neighbours. The forecast also lists the neighbours whose link to this intersection is blocked
-   * by queue spillback.
+   * Multicast forecast of the vehicles that are about to leave an intersection towards neighbouring
+   * intersections. The forecast also lists the incoming links that are blocked by queue spillback,
+   * identified by the neighbouring intersection.
    */
   'arrivals.forecast': {
     scope: 'group',
@@ -548,24 +568,27 @@ export const messages = {
     }),
   },
   /**
-   * Multicast by an operator to request each node's control status, and to subscribe to status
-   * changes for `forMs` milliseconds.
+   * An operator multicasts this message to request each node's control status and to subscribe to
+   * status changes for `forMs` milliseconds.
    */
   'phases.ask': {
     scope: 'group',
     payload: Type.Object({
       reply: addressSchema,
       forMs: Type.Integer({ minimum: 0, maximum: SUBSCRIPTION_MS_MAX }),
-      /** Also requests `node.alarms`, even from nodes without active alarms. */
+      /**
+       * If true, nodes also respond with their alarm list (`node.alarms`), even if the list is
+       * empty.
+       */
       alarms: Type.Optional(Type.Boolean()),
       /** If true, the sender also subscribes to `node.forecast` for `forMs` milliseconds. */
       forecast: Type.Optional(Type.Boolean()),
     }),
   },
   /**
-   * Reports the control status of an intersection. `moment` gives the trigger: a status request
-   * (`asked`), a committed plan or call that the node has applied (`taken`), or a stage that has
-   * turned green as a result (`lit`).
+   * Reports the control status of an intersection. The `moment` field states what triggered the
+   * report: a status request (`asked`), the application of a committed plan or call (`taken`), or
+   * the resulting start of a green (`lit`).
    */
   'phases.tell': {
     scope: 'group',
@@ -708,8 +731,8 @@ export const facts = {
     overdue: Type.Array(text),
   }),
   /**
-   * The leader's own sensors have measured new traffic flows. Only the leader emits this event,
-   * which has the same fields as `arrivals.tell`.
+   * The leader's own sensors have measured new traffic flows. Only the leader emits this event. Its
+   * fields are the same as in the flow reports that followers send (`arrivals.tell`).
    */
   'arrivals.counted': Type.Object(flowFields),
   /** Sensor readings are absent or have stopped, so no traffic estimate is available. */
@@ -767,16 +790,16 @@ export const facts = {
   /** Another node has this node's id. */
   'membership.duplicate': Type.Object({ reason }),
   /**
-   * This node has joined the cluster whose name is in `group`. `voters` lists the cluster's initial
-   * voters, if known.
+   * This node has joined a cluster. The event contains the cluster name (`group`) and, if known,
+   * the cluster's initial voters (`voters`).
    */
   'genesis.formed': Type.Object({
     group: nameSchema,
     voters: Type.Optional(Type.Array(voterSchema)),
   }),
   /**
-   * This node has left its cluster to join the cluster whose name is in `group`. The node must now
-   * restart and reload its store.
+   * This node has left its cluster to join another one. The event contains the name of the new
+   * cluster (`group`). The node must now restart and reload its store.
    */
   'merge.yielded': Type.Object({ group: nameSchema }),
   /**
@@ -825,7 +848,7 @@ export const facts = {
   /** The log entry at `index` is committed. */
   'replica.committed': Type.Object({ index: count, term: count, command }),
   /**
-   * The leader rejected a peer's command. If `code` is set, the event instead reports that
+   * The leader rejected a peer's command. If `code` is set, this event has a different meaning:
    * committed log entries have been lost.
    */
   'replica.refused': Type.Object({
@@ -834,8 +857,8 @@ export const facts = {
     code: Type.Optional(Type.Enum(['entriesLost'])),
   }),
   /**
-   * The leader is shutting down and accepts no more commands. The `holders` field lists the voters
-   * that have all of the leader's log entries.
+   * The leader is shutting down and accepts no more commands. The event lists the voters whose logs
+   * are fully up to date (`holders`).
    */
   'replica.drained': Type.Object({ holders: Type.Array(nameSchema) }),
   /**
@@ -852,8 +875,8 @@ export const facts = {
     transient: Type.Boolean(),
   }),
   /**
-   * Response to the `lease.ask` with the same request id (`ticket`): all entries up to `index` are
-   * committed and applied.
+   * Response to the read request (`lease.ask`) with the same request id (`ticket`). All log entries
+   * up to `index` are committed and applied.
    */
   'lease.answered': Type.Object({
     owner: text,
@@ -865,14 +888,14 @@ export const facts = {
   /** The monotonic clock paused or jumped by approximately `byMs` milliseconds. */
   'clock.jumped': Type.Object({ byMs: milliseconds }),
   /**
-   * The leader has evidence that `peer` was a member of this cluster at time `sinceMs` or later.
-   * `sinceMs` is measured on the clock of the leader of `term`. Only the leader emits this event.
+   * The leader has evidence that `peer` was still a member of this cluster at time `sinceMs`. The
+   * time is measured on the clock of the leader of `term`. Only the leader emits this event.
    */
   'timekeeper.present': Type.Object({ peer, term: count, sinceMs: milliseconds }),
   /**
-   * The leader has defined the cluster time for its term as its local clock plus `offsetMs`. For
-   * each earlier term, newest first, `related` gives the maximum difference between that term's
-   * cluster time and the new one. Only the leader emits this event.
+   * The leader has defined the cluster time for its term as its local clock plus `offsetMs`. The
+   * `related` field lists upper bounds on the offset between the new cluster time and the cluster
+   * time of each earlier term, newest first. Only the leader emits this event.
    */
   'timekeeper.kept': Type.Object({
     term: count,
@@ -882,22 +905,23 @@ export const facts = {
   /** The node's estimate of the cluster time is no longer valid. */
   'timekeeper.voided': Type.Object({ reason }),
   /**
-   * All green intervals that a previous cluster may have granted to this node have expired. The
-   * node may now confirm its membership to the current leader and show the greens that this cluster
+   * All right-of-way leases that this node may have held in a previous cluster have expired. The
+   * node may now confirm its membership to the current leader and use the leases that this leader
    * grants.
    */
   'holder.settled': Type.Object({}),
   /** The log contains a newer incarnation (`by`) of this node. */
   'holder.outlived': Type.Object({ by: count }),
   /**
-   * The node's mode at its shared intersection has changed. In `settling` mode, the node waits for
-   * green intervals granted by a previous cluster to expire. In `entering` mode, the node registers
-   * in the replicated log. In `following` mode, the node shows the greens that the leader grants.
+   * The node's mode at its shared intersection has changed. In `settling` mode, the node waits
+   * until its right-of-way leases from a previous cluster have expired. In `entering` mode, the
+   * node registers itself in the replicated log. In `following` mode, the node shows green as
+   * allowed by the leases that the leader grants.
    */
   'holder.changed': Type.Object({ mode: text }),
   /**
-   * The pedestrian calls or the availability of the lamps at this node's cabinet have changed. The
-   * event has the same fields as `demand.tell`.
+   * The pedestrian calls at this node's cabinet have changed, or its lamps have become available or
+   * unavailable. The event has the same fields as the report to the leader (`demand.tell`).
    */
   'demand.changed': Type.Object({
     intersection: text,
@@ -948,8 +972,8 @@ type Payloads = { [K in MessageType]: Static<(typeof messages)[K]['payload']> };
  */
 export type Message = { [K in MessageType]: { type: K } & Payloads[K] }[MessageType];
 /**
- * A message as a machine receives it, with the sender's id, cluster and incarnation, and the
- * arrival time. `counter` is used only for the journal.
+ * A received message, as delivered to a state machine. It includes the sender's id, cluster and
+ * incarnation, and the arrival time. The sequence number (`counter`) is used only for the journal.
  */
 export type InboundMessage<M extends Message = Message> = M & {
   from: string;
@@ -978,7 +1002,10 @@ type InternalFieldsOf<K> = K extends keyof InternalFields ? InternalFields[K] : 
 export type Fact = {
   [K in FactType]: { type: K } & Static<(typeof facts)[K]> & InternalFieldsOf<K>;
 }[FactType];
-/** Returns the event without the replicated state, for journals and inspectors. */
+/**
+ * Returns a copy of the event without the replicated state that is attached to it. Journals and
+ * inspectors use this smaller copy.
+ */
 export const withoutState = <E extends { readonly type: string }>(event: E): E => {
   if (event.type !== 'replica.committed') return event;
   const { state: _, ...rest } = event as E & { state?: unknown };
@@ -998,7 +1025,7 @@ export type Send<M extends Message = Message> = {
   to: string | { host: string; port: number };
   message: M;
 };
-/** The recipient id that addresses all nodes. No node may have this id. */
+/** The broadcast recipient id, which addresses all nodes. A node must not use it as its own id. */
 export const ALL = '*';
 
 /**
@@ -1010,13 +1037,16 @@ export type Write = {
   owner: string;
   ticket: number;
   puts: { key: string; value: unknown }[];
-  /** Removes all keys from `from` (inclusive) to `until` (exclusive), before `puts` are written. */
+  /**
+   * A range of keys to delete before the batch's new values (`puts`) are written. The range
+   * includes `from` and excludes `until`.
+   */
   removes: { from: string; until: string }[];
 };
 /**
- * Request to clear the store, assign it a new id and write `puts`, in one atomic and durable step.
- * The response is `storage.written`. Afterwards, the node performs no more writes and sends no more
- * messages until it restarts.
+ * Request to clear the store, assign it a new id and write the given key-value pairs (`puts`), as
+ * one atomic and durable operation. The response is `storage.written`. Afterwards, the node
+ * performs no more writes and sends no more messages until it restarts.
  */
 export type Reset = {
   type: 'storage.reset';
@@ -1040,22 +1070,24 @@ export type ShowLampsRequest = {
   /** Request id, which `lamps.accepted` echoes. */
   ticket?: number;
   /**
-   * Maximum permitted error of the node's estimate of the lamp driver's clock. If the actual error
-   * bound is larger, the lamp sequence is not sent, and `lamps.ready` reports the actual bound.
+   * Maximum permitted error of the node's estimate of the lamp driver's clock. If the estimate is
+   * less accurate than this, the lamp sequence is not sent, and a `lamps.ready` event reports the
+   * current error bound.
    */
   boundMs?: number;
   notAfterMs: number;
   timelines: Record<string, { lamp: Static<typeof lampSchema>; untilMs: number }[]>;
   /**
-   * An operator override that applies instead of the scheduled lamp states. The driver ends every
-   * green, then flashes the lamps or switches them off until `untilMs` or the next lamp command.
+   * An operator override that replaces the scheduled lamp states. The lamp driver terminates all
+   * greens, then flashes the lamps or switches them off. The override lasts until `untilMs` or
+   * until the next lamp command.
    */
   flash?: Flash;
 };
 export interface Flash {
   /**
-   * The lamp state to show. `red` means flashing red, which is shown until the other cabinets of a
-   * shared intersection have also left normal operation.
+   * The lamp state during an operator override. The value `red` means flashing red, which is shown
+   * until all other cabinets of a shared intersection have stopped their normal signal cycle.
    */
   lamps: 'amber' | 'dark' | 'red';
   untilMs: number;

@@ -1,22 +1,23 @@
 /**
  * Incarnation numbers. Each start of a node is a new incarnation with a higher number, so that
- * peers can recognise late messages from an earlier run. The store persists the last number. The
- * wall-clock time in milliseconds is a lower bound, so a node without a store usually gets a higher
- * number too.
+ * peers can recognise late messages from an earlier run. The store persists the last number. A new
+ * number is at least the wall-clock time in milliseconds, so the number usually increases even on a
+ * node without a store.
  *
- * If the disk was lost and the clock was set back, the number is too low. The lamp driver, the
- * peers and the log then know a newer incarnation and reject this one, and the node restarts above
- * the number that they report. The functions here limit how far such reports can raise the number.
+ * If the disk was lost and the clock was set back, the new number is too low. The lamp driver, the
+ * peers and the log then reject the node and report the newest incarnation that they have recorded.
+ * The node restarts with a higher number than the reported one. The functions here limit how far
+ * such reports can raise the number.
  *
- * Rejected alternatives: incrementing the number at each rejection, because a board whose clock
- * starts in 1970 would need years; relying on NTP to set the clock before the node starts; and
- * random ids, because fencing requires an order.
+ * Rejected alternatives: incrementing the number at each rejection, because a device whose clock
+ * starts in 1970 would need years to catch up; relying on NTP to set the clock before the node
+ * starts; and random ids, because fencing tokens must be ordered.
  */
 
 /**
- * Maximum amount by which an incarnation number (a timestamp in milliseconds) reported by another
- * party may exceed the node's own. No clock that counts seconds in 32 bits can be wrong by more
- * than this limit (2^42 ms is 139 years). A device whose clock starts in 1970 can therefore
+ * Limits how far a reported incarnation number may exceed the node's own number. Incarnation
+ * numbers are timestamps in milliseconds, and the limit of 2^42 ms (139 years) covers any error of
+ * a clock that counts seconds in 32 bits. A device whose clock starts in 1970 can therefore
  * recover, but an attacker cannot exhaust the range by reporting the highest possible number.
  */
 export const INCARNATION_STEP_MAX = 2 ** 42;
@@ -34,9 +35,9 @@ export const INCARNATION_BUMPS_MAX = 3;
  */
 export const INCARNATION_JITTER = 2 ** 20;
 /**
- * Size of the range from which the next incarnation is sampled if the clock is behind the stored
- * incarnation. Without this jitter, a node and a clone of its disk that start together would choose
- * the same number, and neither would detect the other.
+ * Range of the random jitter that is added to the next incarnation number if the wall-clock time is
+ * lower than the stored number. Without jitter, two nodes that start together from copies of the
+ * same disk would choose the same number, and neither would detect the other.
  */
 const CLONE_JITTER = 2 ** 10;
 
@@ -56,10 +57,10 @@ export interface IncarnationInputs {
 }
 
 /**
- * Computes the next incarnation number. It exceeds both the stored number and any number that other
- * parties have reported for this node. The wall-clock time is a lower bound, capped at
- * `INCARNATION_STEP_MAX`. Because of the cap, a node that later loses both its disk and its clock
- * setting still accepts this number when a peer reports it.
+ * Computes the next incarnation number, which exceeds both the stored number and any number that
+ * has been reported for this node. The result is also at least the wall-clock time, after that time
+ * has been capped at `INCARNATION_STEP_MAX`. The cap ensures that the node can still accept a
+ * peer's report of this number if the node later loses both its disk and its clock setting.
  */
 export const nextIncarnation = ({
   stored = -1,

@@ -25,7 +25,8 @@ export const MEMBERS_MAX = 1000;
 export const nameSchema = Type.String({
   minLength: 1,
   maxLength: 64,
-  // Names are used as object keys, and `__proto__` would set the prototype.
+  // The name `__proto__` is rejected, because names are used as object keys and this key would set
+  // the object's prototype.
   pattern: '^(?!__proto__$)',
 });
 
@@ -43,11 +44,15 @@ export const voterSchema = Type.Object(
 );
 export type Voter = Static<typeof voterSchema>;
 
-/** Maximum number of concurrent preemptions. Beyond this limit, the oldest preemption ends. */
+/**
+ * Maximum number of concurrent preemptions. If a new preemption exceeds this limit, the oldest one
+ * is ended.
+ */
 export const PREEMPTIONS_MAX = 64;
 
 /**
- * Duration of a preemption call, in seconds. It is bounded because the call might never be cleared.
+ * Duration of a preemption call, in seconds. The duration has an upper limit, because the caller
+ * might never clear the call.
  */
 const callDurationSchema = Type.Number({ exclusiveMinimum: 0, maximum: 600 });
 
@@ -101,8 +106,9 @@ export const commandTable = {
   /** Adopts a plan for the intersections that the plan lists. */
   'plan.adopt': Type.Object({ plan: planSchema }),
   /**
-   * Makes the current leader's clock the time reference for green intervals at shared
-   * intersections. `to` gives the maximum offset from an earlier leader's clock, if known.
+   * Makes the current leader's clock the time reference for right-of-way leases at shared
+   * intersections. The optional `to` field gives an upper bound on the offset between this clock
+   * and an earlier leader's clock.
    */
   'timescale.open': Type.Object({
     ...timescaleFields,
@@ -110,13 +116,14 @@ export const commandTable = {
   }),
   /**
    * Registers the current incarnation of a node at a shared intersection. Only the registered
-   * incarnation may release the node's granted green intervals.
+   * incarnation may release the node's right-of-way leases early.
    */
   'right.enter': Type.Object({ node: nameSchema, incarnation: count }),
   /**
-   * Grants green intervals (rights of way) at a shared intersection. Times refer to the clock of
-   * the latest leader, identified by `term`. For each node of the intersection, the `present` field
-   * gives the latest time at which the node was known to be in this cluster.
+   * Grants right-of-way leases, which allow signal groups of a shared intersection to show green
+   * for a limited time. Times are measured on the clock of the latest leader, identified by `term`.
+   * The `present` field records when each node of the intersection was last known to be a member of
+   * this cluster.
    */
   'right.grant': Type.Object({
     intersection: idSchema,
@@ -129,8 +136,8 @@ export const commandTable = {
     grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
   }),
   /**
-   * Reserves an interval in which no green is granted at a shared intersection. During that
-   * interval, all cabinets may flash amber or go dark for an operator override.
+   * Reserves a period in which no signal group of a shared intersection may show green. During that
+   * period, an operator override may make all lamps flash amber or go dark.
    */
   'right.rest': Type.Object({
     intersection: idSchema,
@@ -143,8 +150,8 @@ export const commandTable = {
     untilMs: Type.Number(),
   }),
   /**
-   * Gives up the part of a granted green interval after `untilMs`. The node to which the interval
-   * was granted proposes this command.
+   * Releases a right-of-way lease early, so that it ends at `untilMs`. The node that holds the
+   * lease proposes this command.
    */
   'right.release': Type.Object({
     intersection: idSchema,
@@ -159,12 +166,11 @@ export const commandTable = {
    * Starts a preemption: a signal group receives green regardless of the plan. A call with an
    * existing id replaces the earlier call.
    *
-   * The call specifies delays instead of cluster timestamps, and each node measures the delays on
-   * its own clock. A node that is partitioned or has just started does not know the cluster time,
-   * and the cluster time jumps if all nodes that knew it have failed. Using delays has two
-   * drawbacks. A node that restarts during a call times the call from the beginning again. A
-   * snapshot may also restore a call that has already ended, in which case the node clears the call
-   * again.
+   * The call specifies relative delays, which each node measures on its own clock. Timestamps in
+   * cluster time would be unreliable: a partitioned or newly started node does not know the cluster
+   * time, and the cluster time jumps if all synchronised nodes fail. Relative delays have two
+   * drawbacks. If a node restarts during a call, the call's timer also restarts. A snapshot may
+   * also restore a call that has already ended, in which case the node clears the call again.
    */
   'preempt.call': Type.Object(preemptionFields),
   /** Ends a preemption. */
@@ -204,10 +210,11 @@ export const commandTable = {
   'contract.prepare': Type.Object({ from: timingSchema, to: timingSchema }),
   /**
    * Confirms that a node has applied and persisted the first step of a cluster configuration
-   * change. `next` is the digest of the pending configuration. The confirmation is a log entry
-   * instead of a heartbeat field for two reasons: in a large cluster the leader does not receive a
-   * heartbeat from every node, and a new leader must know which nodes have confirmed. The
-   * confirmations cost one log entry per member, as does admitting the members.
+   * change. `next` is the digest of the pending configuration. The confirmation is written to the
+   * log for two reasons: a new leader must know which nodes have confirmed, and heartbeats cannot
+   * carry it because the leader of a large cluster does not receive them from every node. Each
+   * configuration change therefore adds one log entry per member, the same number as was needed to
+   * admit the members.
    */
   'contract.ready': Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
   /**
@@ -297,7 +304,7 @@ export const stateSchema = Type.Object(
 );
 /**
  * The replicated state that results from applying the committed log: voters, members, plan, cluster
- * configuration, rights of way, preemptions and operator overrides. Arrays are sorted by node, term
- * or intersection.
+ * configuration, right-of-way leases, preemptions and operator overrides. Arrays are sorted by
+ * node, term or intersection.
  */
 export type State = Static<typeof stateSchema>;

@@ -28,12 +28,15 @@ export type Author = 'node' | 'operator';
 /** Reasons why authentication fails. Protocol constants: do not reword. */
 export type AuthenticationFault = 'unsealed' | 'unknown key' | 'forged';
 
-/** Delimiters of the MAC field, which enclose the key id, a dot and the tag. */
+/**
+ * The strings that start and end the MAC field. Between them are the key id, a dot and the
+ * authentication tag.
+ */
 export const MAC_PREFIX = ',"mac":"';
 export const MAC_SUFFIX = '"}';
 export const KEY_ID_CHARS = 8;
 export const TAG_CHARS = 22;
-/** Length of the MAC field, which replaces the closing brace of the message. */
+/** Length of the MAC field, which is appended to a JSON message in place of its closing brace. */
 export const MAC_FIELD_CHARS = MAC_PREFIX.length + KEY_ID_CHARS + 1 + TAG_CHARS + MAC_SUFFIX.length;
 
 const macPrefixBytes = [...MAC_PREFIX].map((character) => character.charCodeAt(0));
@@ -61,8 +64,8 @@ export interface MessageAuthenticator {
   /** True if this process has the private operator key. */
   readonly isOperator: boolean;
   /**
-   * Appends the MAC to a message. Throws if `as` is `operator` and the private operator key is
-   * missing.
+   * Appends the MAC to a message. Throws if the message is to be signed as an operator but the
+   * private operator key is missing.
    */
   seal(bytes: Uint8Array, as: Author): Uint8Array;
   /** Verifies a message and returns its author. Replayed messages are not detected here. */
@@ -70,9 +73,9 @@ export interface MessageAuthenticator {
   /** Generates an unpredictable nonce. */
   nonce(): string;
   /**
-   * Returns the reason why a restricted operator key may not issue `command`. Without `command`, it
-   * checks the permission to acknowledge alarms instead. If an authenticator does not implement
-   * this method, all messages from restricted keys are rejected.
+   * Returns the reason why a restricted operator key may not issue `command`. If `command` is
+   * omitted, the method checks the permission to acknowledge alarms. If an authenticator does not
+   * implement this method, all messages from restricted keys are rejected.
    */
   objection?(limits: OperatorLimits, command?: Command): string | undefined;
 }

@@ -67,8 +67,9 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       intersection: 'Intersection that the node controls, with the digest of its configuration.',
       leader: 'Id of the sender’s current leader.',
       term,
-      alarms: 'Set by an observer to request `node.alarms` in response.',
-      forecast: 'Set by an observer to request `node.forecast` in response.',
+      alarms: 'An observer sets this flag to request the node’s active alarms (`node.alarms`).',
+      forecast:
+        'An observer sets this flag to request the node’s signal timing forecast (`node.forecast`).',
     },
   },
   'node.alarms': {
@@ -88,10 +89,10 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     },
   },
   'node.forecast': {
-    from: 'a node whose lamp driver is executing the node’s lamp sequences',
+    from: 'a node that is currently controlling the lamps through its lamp driver',
     to: 'an observer that requested forecasts in its announcement, or the `reply` address of `phases.ask`',
     via: 'one',
-    when: 'Sent immediately on request. After a `phases.ask` request, the forecast is also sent for `forMs` milliseconds whenever the lamps change or a new lamp sequence is scheduled.',
+    when: 'Sent immediately on request. For `forMs` milliseconds after a status request (`phases.ask`), the node also sends a new forecast whenever the lamps change or a new lamp sequence is scheduled.',
     fields: {
       district,
       intersection,
@@ -138,7 +139,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       store,
       reply,
       presentMs:
-        'Time for which the sender has continuously had a leader and peers, in milliseconds. If the sender has been connected longer than the recipient by more than `heartbeatTimeoutMs`, the recipient exits without responding.',
+        'How long the sender has been connected to a leader and to peers without interruption, in milliseconds. If this duration exceeds the recipient’s own by more than `heartbeatTimeoutMs`, the recipient exits without responding.',
     },
   },
   'membership.life': {
@@ -157,7 +158,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'the challenged node',
     to: 'the `reply` address of the challenge',
     via: 'one',
-    when: 'A cluster member responds to `membership.challenge` immediately. A joining node responds only if its store id is lower than the challenger’s, or if the store ids are equal and its incarnation is older.',
+    when: 'A cluster member responds immediately to a duplicate id check (`membership.challenge`). A joining node responds only if its store id is lower than the challenger’s, or if the store ids are equal and its incarnation is older.',
     fields: { store },
   },
   'membership.compare': {
@@ -232,7 +233,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
   },
   'merge.welcome': {
     from: 'the leader of the cluster that the requester wants to join',
-    to: 'the `reply` address of the request',
+    to: 'the reply address given in the request',
     via: 'one',
     when: 'Sent immediately in response to `merge.ask`.',
     fields: { district },
@@ -253,7 +254,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
   },
   'detector.pulse': {
     from: 'a node in a cluster of more than 16 nodes',
-    to: 'the peers that monitor the sender, round-robin',
+    to: 'the peers that monitor the sender, one at a time in round-robin order',
     via: 'one',
     when: 'Sent every `beatMs`.',
     fields: {},
@@ -293,7 +294,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node that monitors the peer, in a cluster of more than 16 nodes',
     to: 'every node',
     via: 'all',
-    when: 'Sent when a node declares a monitored peer failed. A peer is declared failed immediately if its host refuses the connection, or after a timeout during which messages from other nodes still arrived. A running node that is wrongly reported as failed announces itself again. Clusters of up to 16 nodes do not use failure notices, because every node monitors all others.',
+    when: 'Sent when a node declares that a monitored peer has failed. This happens immediately if the peer’s host refuses the connection. It also happens if the peer times out while messages from other nodes still arrive. A running node that is wrongly reported as failed announces itself again. Clusters of up to 16 nodes do not use failure notices, because every node monitors all others.',
     fields: {
       peer: 'Peer that has failed.',
       peerIncarnation: 'Incarnation of the failed peer.',
@@ -304,7 +305,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a voter that has no leader, once its election delay has elapsed',
     to: 'every node',
     via: 'all',
-    when: 'Sent after the leader is lost, with a delay of `placeSpacingMs` multiplied by the sender’s rank among the voters. A pre-vote request does not change the state of any node.',
+    when: 'Sent when a voter has lost contact with the leader. The voter first waits for `placeSpacingMs` multiplied by its rank among the voters. A pre-vote request does not change the state of any node.',
     fields: {
       term: 'Term of the prospective election: the sender’s term plus one.',
       lastTerm,
@@ -317,7 +318,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     via: 'one',
     when: 'Sent immediately in response to a pre-vote request. A node rejects the pre-vote if it has a leader or if its own log is more up to date than the candidate’s.',
     fields: {
-      term: 'The requested term if the pre-vote is granted, otherwise the sender’s current term.',
+      term: 'If the pre-vote is granted, this is the term from the request. Otherwise it is the sender’s current term.',
       store,
       granted: 'True if the sender would vote for the candidate.',
       lastTerm,
@@ -363,7 +364,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'the leader',
     to: 'every node, or a single node that lacks entries',
     via: 'both',
-    when: 'Sent when the leader appends commands, when the commit index advances and there is no new entry to send with it, or when a node lacks entries. A message that does not fit in a datagram is sent to each node over TCP.',
+    when: 'The leader sends this message when it appends commands, when a node is missing entries, or when the commit index advances and no new entry is available to carry the update. A message that does not fit in a datagram is sent to each node over TCP.',
     fields: {
       term: 'Term of the leader.',
       prevIndex: 'Index of the entry that precedes `entries`.',
@@ -445,7 +446,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'the leader',
     to: 'every node',
     via: 'all',
-    when: 'Sent when the leader must serve a read and has no valid lease. The leader makes at most three renewal attempts for the pending reads, at intervals of `retryMs`.',
+    when: 'Sent when the leader must serve a read and has no valid read lease. While reads are pending, the leader tries to renew the lease up to three times, at intervals of `retryMs`.',
     fields: { term, round: 'Sequence number of the lease renewal.' },
   },
   'lease.grant': {
@@ -467,7 +468,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: {
       sentMs: 'Time on the sender’s monotonic clock, in milliseconds.',
       heard:
-        'Term and cluster time from the last `timekeeper.tell` that the sender received in this term. The echoed time proves that the sender was in this cluster at that time. A node omits the field until all green intervals that a previous cluster granted to it have expired.',
+        'The term and cluster time from the leader’s latest clock synchronisation response (`timekeeper.tell`) in this term. By echoing them, the sender proves that it was a cluster member at that time. A node omits the field until all its right-of-way leases from a previous cluster have expired.',
     },
   },
   'timekeeper.tell': {
@@ -490,7 +491,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: {
       intersection,
       calls: 'Signal groups with pedestrian calls.',
-      isDark: 'True if the node’s lamps are unavailable.',
+      isDark: 'True if the node cannot currently control its lamps.',
     },
   },
   'arrivals.tell': {
@@ -508,7 +509,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node with sensors, or a gateway that relays the forecast from another district',
     to: 'every node',
     via: 'all',
-    when: 'Sent every two seconds while vehicles are departing or an approach has queue spillback, and once more after the departures and the spillback have ended.',
+    when: 'Sent every two seconds while vehicles are departing or an approach has queue spillback. One final message is sent when neither condition holds any longer.',
     fields: {
       intersection:
         'Id of the intersection from which the vehicles depart. The intersection may belong to another district if the district file lists it in `borders`.',
@@ -532,7 +533,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
   },
   'phases.tell': {
     from: 'a node that serves an intersection',
-    to: 'the `reply` address of the request',
+    to: 'the reply address given in the request',
     via: 'one',
     when: 'Sent immediately in response to `phases.ask`. For the next `forMs` milliseconds, the status is also sent whenever a stage turns green or the node applies a committed plan or call for its intersection. Only the eight most recent subscribers receive status updates.',
     fields: {

@@ -72,8 +72,8 @@ const requiredPermissionOf = (command: Command): Permission | undefined => {
       return { command: 'priority', intersections: [command.intersection] };
     case 'plan.adopt':
       return { command: 'plan', intersections: command.plan.intersections.map(({ id }) => id) };
-    // A timetable affects all intersections, so a key that is restricted to specific intersections
-    // may not set one.
+    // A plan schedule (`timetable`) affects all intersections, so an operator key that is
+    // restricted to specific intersections may not set one.
     case 'timetable.set':
       return { command: 'plan', intersections: ['the whole district'] };
     default:

@@ -27,7 +27,7 @@ export const formatOverride = ({
   }
 };
 
-/** Describes the overrides that an `order.end` command ends. */
+/** Returns a description of the operator overrides that are cancelled by an `order.end` command. */
 export const formatEndedOverride = ({
   order,
   of,

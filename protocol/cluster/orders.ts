@@ -1,10 +1,10 @@
 /**
- * Operator overrides (orders), which apply to an intersection until further notice, such as
- * flashing during roadworks. They are part of the replicated state, so they survive the end of the
- * operator's session, leader changes and power cuts.
+ * Operator overrides, such as flashing during roadworks, which apply to an intersection until
+ * further notice. Overrides are part of the replicated state, so they persist across operator
+ * sessions, leader changes and power cuts.
  *
  * An override expires at a wall-clock time instead of after a duration, because a restarted node
- * could not know how much of a duration remains.
+ * could not determine how much of the duration remains.
  */
 import { idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
@@ -69,7 +69,7 @@ export const orderEndFields = {
   untilMs: Type.Optional(
     Type.Number({
       description:
-        'If set, only the overrides with this expiry time are ended. Nodes set the expiry time to remove expired overrides without affecting newer ones.',
+        'If this field is set, the command ends only the overrides with this expiry time. Nodes use the field to remove expired overrides without affecting newer ones.',
     }),
   ),
 };
@@ -80,7 +80,7 @@ export const orderSchema = Type.Object(
     ready: Type.Optional(
       Type.Array(Type.Object({ node: idSchema, incarnation: Type.Integer({ minimum: 0 }) }), {
         description:
-          'Nodes of a shared intersection whose lamp drivers have left normal signal operation. No cabinet flashes amber or goes dark until all nodes of the intersection have left normal operation.',
+          'The nodes of a shared intersection whose lamp drivers have stopped the normal signal cycle. The lamps may flash amber or go dark only after all nodes of the intersection are in this list.',
       }),
     ),
   },

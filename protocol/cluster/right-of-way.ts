@@ -1,21 +1,25 @@
 /**
- * Schemas for rights of way (the intervals in which the signal groups of a shared intersection may
- * be green) and for timescales (the leaders' clocks on which those intervals are measured). Both
- * are part of the replicated state. `machines/replicated-state/right-of-way.ts` contains the rules
- * for granting rights of way.
+ * Schemas for right-of-way leases, which are part of the replicated state. The leader grants a
+ * lease that allows a signal group of a shared intersection to show green for a limited time. Lease
+ * times are measured on the leader's clock, so the state also describes the clock of each term's
+ * leader. `machines/replicated-state/right-of-way.ts` contains the rules for granting leases.
  */
 import { idSchema, STAGES_MAX } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const timestamp = Type.Number({
-  description: 'Timestamp on the clock of one term’s leader, in milliseconds.',
+  description:
+    'Timestamp in milliseconds, measured on the clock of the leader of a given Raft term.',
 });
 const duration = Type.Number({ minimum: 0, description: 'Duration in milliseconds.' });
 
 export const timescaleFields = {
   term: count,
-  /** The time on the leader's clock at which that clock became the time reference for its term. */
+  /**
+   * The time at which the leader made its clock the time reference for its Raft term, measured on
+   * that clock.
+   */
   startMs: timestamp,
   /**
    * Maximum permitted error of a node's estimate of the leader's clock. A node with a larger error
@@ -23,8 +27,8 @@ export const timescaleFields = {
    */
   clockBoundMs: duration,
   /**
-   * Limits how far ahead green intervals are granted. An interval must end within this time after
-   * its nodes last confirmed their cluster membership.
+   * Limits how far into the future a right-of-way lease may extend. The limit is measured from the
+   * time at which the intersection's nodes last confirmed their cluster membership.
    */
   horizonMs: duration,
   /** Maximum drift of any clock, in parts per million. */
@@ -35,15 +39,15 @@ export const timescaleSchema = Type.Object(
   {
     ...timescaleFields,
     /**
-     * For each earlier term, the maximum offset between its leader's clock and this term's leader's
-     * clock, measured when this term's clock became the time reference.
+     * Upper bounds on the offset between this leader's clock and the clock of each earlier leader.
+     * The bounds are measured when this leader's clock becomes the time reference.
      */
     related: Type.Array(Type.Object({ term: count, boundMs: duration })),
   },
   {
     title: 'Timescale',
     description:
-      'The clock of one term’s leader, used as a time reference. The start and end of each green interval granted at a shared intersection are measured on such a clock.',
+      'The leader’s clock during one Raft term. The start and end times of right-of-way leases at shared intersections are measured on this clock.',
   },
 );
 export type Timescale = Static<typeof timescaleSchema>;
@@ -54,50 +58,53 @@ export type NodeRegistration = Static<typeof registrationSchema>;
 
 export const grantSchema = Type.Object({
   group: idSchema,
-  /** True for a permissive green, which may overlap the greens that it yields to. */
+  /**
+   * True for a permissive green, during which traffic must yield to conflicting movements that are
+   * also green.
+   */
   permissive: Type.Boolean(),
   fromMs: timestamp,
   untilMs: timestamp,
-  /** Id of the preemption or priority call for which this green interval was granted. */
+  /** Id of the preemption or priority call for which the leader granted this right-of-way lease. */
   call: Type.Optional(Type.String({ minLength: 1, maxLength: 64 })),
 });
 export type Grant = Static<typeof grantSchema>;
 
 /**
- * A right of way: an interval in which a signal group may be green, measured on the clock of the
- * leader of `term`. The start time `fromMs` never changes, so it identifies the interval.
+ * A right-of-way lease, which allows a signal group to show green for a limited time. Its times are
+ * measured on the clock of the leader of `term`. The start time `fromMs` never changes, so it
+ * identifies the lease.
  */
 export const intervalSchema = Type.Object({
   ...grantSchema.properties,
   /**
-   * The node that controlled the signal group when the green interval was granted. Only this node
-   * may release the interval.
+   * The node that controlled the signal group when the leader granted the right-of-way lease. Only
+   * this node may release the lease early.
    */
   node: idSchema,
   term: count,
   /**
-   * True if the node has given up the remainder of its granted green interval. A released interval
-   * is never extended.
+   * True if the node has released its right-of-way lease early. A released lease is never extended.
    */
   released: Type.Boolean(),
   /**
-   * True if the interval is for an operator override instead of a green: all signal groups flash
-   * amber or are dark.
+   * True if the right-of-way lease is for an operator override, during which all signal groups
+   * flash amber or are dark.
    */
   byOrder: Type.Optional(Type.Boolean()),
 });
 export type Interval = Static<typeof intervalSchema>;
 
 /**
- * The stage for which the leader most recently granted green. The current leader, or a new leader
- * after an election, schedules the next stages from this one.
+ * The most recent stage for which the leader granted right-of-way leases. The next stages are
+ * scheduled to follow this stage, even after a leader change.
  */
 export const lastStageSchema = Type.Object({
   stage: idSchema,
   fromMs: timestamp,
   /**
-   * The end of the stage's green: `greenUntilMs` is the end that has been granted so far, and
-   * `plannedMs` is the planned end.
+   * End times of the stage's green. The current right-of-way leases allow green until
+   * `greenUntilMs`, and the green is planned to end at `plannedMs`.
    */
   greenUntilMs: timestamp,
   plannedMs: timestamp,
@@ -115,7 +122,8 @@ export const rightOfWaySchema = Type.Object(
   },
   {
     title: 'Right of way',
-    description: 'The green intervals that the leader has granted at one shared intersection.',
+    description:
+      'The right-of-way leases of one shared intersection. Each lease allows a signal group to show green for a limited time.',
   },
 );
 export type RightOfWay = Static<typeof rightOfWaySchema>;

@@ -18,8 +18,8 @@ export interface Stop {
 export interface Leg extends Stop {
   readonly id: string;
   /**
-   * Arrival time of the vehicle, in seconds from now. Null if the route so far uses a link that the
-   * district file does not define.
+   * Arrival time of the vehicle, in seconds from now. Null if the route to this intersection uses a
+   * link that the district file does not define.
    */
   readonly arrivalS: number | null;
   readonly afterS: number;
@@ -37,8 +37,8 @@ const CALL_S_MAX = 600;
 
 /**
  * Returns the id of the preemption call for one intersection on a route. The id depends only on the
- * intersection and signal group, so a repeated call restarts the preemption, and any operator can
- * clear it by naming them.
+ * intersection and the signal group. A repeated call therefore restarts the preemption, and any
+ * operator can clear the call by specifying the same intersection and signal group.
  */
 export const callId = ({ intersection, group }: Stop): string => {
   const id = `${intersection}/${group}`;

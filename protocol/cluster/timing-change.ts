@@ -1,26 +1,25 @@
 /**
- * Changes of the cluster configuration (`contract`): the state that the log stores about a change,
- * and the changes that a running district allows. `timing.ts` defines the configuration itself, and
+ * Defines the replicated state of a cluster configuration (`contract`) change, and which changes
+ * are allowed while a district is running. `timing.ts` defines the configuration itself, and
  * `machines/consensus/contract.ts` implements the two steps of a change.
  *
- * A node reads each timeout from the configuration when it starts the timer, so most keys may
- * change at any time. The following keys affect safety:
+ * A node reads each timeout from the configuration when it starts the timer, so most settings may
+ * change at any time. The following settings affect safety:
  *
- * - *Rights of way*, the green intervals granted at shared intersections (`RIGHT_OF_WAY_KEYS`):
- *   each leader keeps the values with which its term started, so new values apply from the next
- *   leader's term. The values may only be lowered. A node that has lost its store waits until all
- *   intervals granted by its previous cluster have expired. It reads the waiting time
- *   (`rightHorizonMs`) from its own district file, which no command rewrites. No interval may
- *   therefore be granted further ahead than any node's file allows.
- * - *The lease*: its duration may change in either direction, because a new leader waits for the
- *   longest lease that was ever configured (`longest`).
+ * - *Right-of-way leases*, which allow green at shared intersections (`RIGHT_OF_WAY_KEYS`): new
+ *   values apply from the next leader's term, and may only be lower than the old ones. A node that
+ *   has lost its store waits until all leases from its previous cluster have expired. The node
+ *   reads the waiting time (`rightHorizonMs`) from its own district file, which no command
+ *   rewrites. A lease must therefore never extend further ahead than any node's file allows.
+ * - *The read lease*: its duration may be raised or lowered, because a new leader waits for the
+ *   longest lease duration that was ever configured (`longest`).
  * - *Heartbeats*: nodes switch one at a time, so the longer heartbeat interval must be compatible
  *   with the shorter timeout.
  *
  * The discovery address and ports cannot change, because nodes would lose contact during the
- * transition. To raise a value that may only be lowered, stop all nodes, change all district files,
- * and restart the nodes. If the configuration has ever been changed by command, run `greenwave
- * recover --by-file` on one store before the restart; otherwise the stores restore the earlier
+ * transition. To raise a right-of-way lease setting, stop all nodes, change all district files, and
+ * restart the nodes. If the configuration has ever been changed by command, run `greenwave recover
+ * --by-file` on one store before the restart; otherwise the stores restore the earlier
  * configuration.
  */
 import type { Problem } from '../assert.ts';
@@ -34,14 +33,17 @@ import { type Static, Type } from '../schema.ts';
 export const FORMER_CONTRACTS_MAX = 4;
 
 /**
- * The timing keys that govern the green intervals granted at shared intersections. Each leader
- * records their values in the log and uses them for its whole term.
+ * The timing parameters for right-of-way leases at shared intersections. Each leader records these
+ * values in the log and uses them for its whole term.
  */
 export const RIGHT_OF_WAY_KEYS = ['clockBoundMsMax', 'clockDriftPpmMax', 'rightHorizonMs'] as const;
 
 const name = Type.String({ minLength: 1, maxLength: 64 });
 
-/** The longest lease and largest clock drift that a new leader must assume for earlier leaders. */
+/**
+ * The longest read lease duration and the largest clock drift that any earlier leader may have been
+ * configured with.
+ */
 export const leaseBoundSchema = Type.Object({
   leaseMs: timingSchema.properties.leaseMs,
   clockDriftPpmMax: timingSchema.properties.clockDriftPpmMax,
@@ -82,7 +84,10 @@ export const contractStateSchema = Type.Object(
  */
 export type ContractState = Static<typeof contractStateSchema>;
 
-/** Combines two lease bounds by taking the longer lease and the larger drift. */
+/**
+ * Merges two sets of read lease limits by taking the longer lease duration and the larger clock
+ * drift.
+ */
 export const maxLeaseBound = (a: LeaseBound, b: LeaseBound): LeaseBound => ({
   leaseMs: Math.max(a.leaseMs, b.leaseMs),
   clockDriftPpmMax: Math.max(a.clockDriftPpmMax, b.clockDriftPpmMax),
@@ -90,13 +95,16 @@ export const maxLeaseBound = (a: LeaseBound, b: LeaseBound): LeaseBound => ({
 
 const sortedKeysOf = (timing: Timing) => Object.keys(timing).sort() as (keyof Timing)[];
 
-/** Lists the keys that differ, each formatted like `beatMs 320 → 400`. */
+/**
+ * Lists the timing parameters that differ between two configurations, each formatted like `beatMs
+ * 320 → 400`.
+ */
 export const listTimingChanges = (from: Timing, to: Timing): string[] =>
   sortedKeysOf(to)
     .filter((key) => from[key] !== to[key])
     .map((key) => `${key} ${from[key]} → ${to[key]}`);
 
-/** Describes when the new value of a key takes effect. */
+/** Describes when a change to a timing parameter takes effect. */
 export const describeEffectiveTime = (key: keyof Timing): string => {
   if ((RIGHT_OF_WAY_KEYS as readonly string[]).includes(key)) {
     return 'takes effect when the next leader starts its term';
@@ -138,7 +146,8 @@ export const checkTimingChange = (from: Timing, to: Timing): Problem[] => {
         'raising the timeout first',
     );
   };
-  // If the heartbeat interval is unchanged, validating the new timing is sufficient.
+  // If the heartbeat interval is unchanged, the new timing parameters need no compatibility check
+  // against the old ones.
   checkMixedTimeout('heartbeatTimeoutMs', 4);
   checkMixedTimeout('leaderSilenceMs', 3);
   return problems;

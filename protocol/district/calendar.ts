@@ -1,9 +1,10 @@
 /**
- * Determines the days on which a plan's hours apply: days of the week, holidays and specific dates.
+ * Determines the days on which a plan's time range applies: days of the week, holidays and specific
+ * dates.
  *
  * If two plans are scheduled at the same time, the one with the more specific day takes precedence:
  * a date, then a holiday, then a day of the week, then every day. The schedule for ordinary days
- * therefore needs no exceptions. A holiday does not count as a day of the week.
+ * therefore needs no exceptions. On a holiday, schedules for that day of the week do not apply.
  */
 import type { ConfiguredPlan } from './plan.ts';
 
@@ -15,8 +16,8 @@ export const HOLIDAY = 'holiday';
 const DAY_MINUTES = 24 * 60;
 
 /**
- * The names by which a plan schedule (`hours.days`) can refer to today and to yesterday: a day of
- * the week, `holiday` or a date.
+ * The names that match today and yesterday in a plan's schedule (`hours.days`). Each name is a day
+ * of the week, `holiday` or a date.
  */
 export interface Days {
   readonly today: string[];
@@ -80,8 +81,8 @@ export const hoursConflict = (a: Hours, b: Hours): boolean => {
 };
 
 /**
- * Returns the number of days from `day` to `other`, from -1 to 1. Returns undefined if the days are
- * further apart or of different kinds (date, holiday or day of the week).
+ * Returns the difference in days between `day` and `other` (-1, 0 or 1). Returns undefined if the
+ * days are further apart or of different kinds (date, holiday or day of the week).
  */
 const daysBetween = (day: string, other: string): number | undefined => {
   if (specificity(day) !== specificity(other)) return undefined;
@@ -92,7 +93,10 @@ const daysBetween = (day: string, other: string): number | undefined => {
   return day.endsWith(other) || other.endsWith(day) ? 0 : undefined;
 };
 
-/** Returns true if the time ranges overlap when `b` starts `daysLater` days after `a`. */
+/**
+ * Returns true if two plans' time ranges overlap, assuming that range `b` starts `daysLater` days
+ * after range `a`.
+ */
 const rangesOverlap = (a: Hours, b: Hours, daysLater: number): boolean => {
   const [rangeA, rangeB] = [toMinuteRange(a, 0), toMinuteRange(b, daysLater)];
   return rangeA.from < rangeB.to && rangeB.from < rangeA.to;

@@ -30,7 +30,10 @@ import { checkTiming, lan, type Timing } from './timing.ts';
 
 const districtValidator = schemaCheck(districtSchema);
 
-/** The command that is suggested if a file is too large for one district. */
+/**
+ * The CLI command that the error message suggests if a file has too many intersections for one
+ * district.
+ */
 export const SPLIT_COMMAND = 'greenwave split CITY.json -o FOLDER';
 
 /**
@@ -181,8 +184,8 @@ const reportIntersections = (
 const reportLinks = ({ links = [], intersections }: DistrictFile, report: Report) => {
   const groupsById = indexGroups(intersections);
   links.forEach((link, k) => {
-    // One end of a link may be defined only in another node's district file, because a district can
-    // grow one node at a time.
+    // A link may lead to an intersection that only another node's district file defines, because
+    // nodes can be added to a district one at a time.
     if (!groupsById.has(link.from) && !groupsById.has(link.to)) {
       report(['links', k], `neither ${link.from} nor ${link.to} is an intersection`);
     }
@@ -228,9 +231,9 @@ const reportEnds = (link: Link, groupsById: GroupsByIntersection, report: Report
 };
 
 /**
- * JSON Schema keywords that a value can violate while still having the right type, so that
- * validation can continue. `maxItems` is excluded, because the end of an oversized array may not
- * have been validated.
+ * JSON Schema keywords whose violation does not imply a wrong type, so the semantic checks can
+ * still run on the value. `maxItems` is excluded, because the last items of an oversized array may
+ * not have been validated.
  */
 const TYPE_PRESERVING_KEYWORDS = new Set([
   'boolean',
@@ -260,7 +263,8 @@ const findSchemaProblems = (
   const malformed: string[] = [];
   const seen = new Set<string>();
   const errors = validator.errors(value, ERRORS_MAX);
-  // Validation stops at the error limit, so the rest of the file must be treated as malformed.
+  // Schema validation stops at the maximum number of errors. The rest of the file is then unchecked
+  // and must be treated as malformed.
   if (errors.length >= ERRORS_MAX) malformed.push('');
   for (const error of errors) {
     if (!TYPE_PRESERVING_KEYWORDS.has(error.keyword)) malformed.push(error.instancePath);

@@ -13,8 +13,8 @@ export type Path = readonly (string | number)[];
 export type Report = (path: Path, message: string) => void;
 
 /**
- * Caches a lookup table by id for each list of intersections. Caching is effective because the list
- * in the replicated state rarely changes.
+ * Caches the index by intersection id for each list of intersections. The cache is effective
+ * because the list in the replicated state rarely changes.
  */
 const indexCache = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
 
@@ -116,13 +116,19 @@ export const conflictsOf = (intersection: Pick<Intersection, 'conflicts' | 'yiel
   const yields = new Set(intersection.yields.map(([a, b]) => key(a, b)));
   const conflicts = new Set(intersection.conflicts.flatMap(([a, b]) => [key(a, b), key(b, a)]));
   return {
-    /** Returns true if `a` and `b` may never be green together, even with a permissive green. */
+    /**
+     * Returns true if signal groups `a` and `b` may never be green together, even if one of the
+     * greens is permissive.
+     */
     forbids: (a: string, b: string) =>
       conflicts.has(key(a, b)) && !yields.has(key(a, b)) && !yields.has(key(b, a)),
-    /** Returns true if `a` may have a permissive green while `b` is green. */
+    /**
+     * Returns true if signal group `a` may have a permissive green while signal group `b` is green.
+     */
     yields: (a: string, b: string) => yields.has(key(a, b)),
     /**
-     * Returns true if the greens of `a` and `b` may overlap, given which of them are permissive.
+     * Returns true if signal groups `a` and `b` may be green at the same time, taking into account
+     * whether each green is protected or permissive.
      */
     allows: (a: string, aPermissive: boolean, b: string, bPermissive: boolean) => {
       const aYields = yields.has(key(a, b));

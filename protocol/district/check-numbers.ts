@@ -9,7 +9,10 @@ import type { Numbered } from './numbers.ts';
 interface AssignedNumber {
   readonly path: Path;
   readonly number: number | undefined;
-  /** Id of the item that has this number in event logs and field protocols. */
+  /**
+   * Id of the item, such as a signal group or a lane, to which this number is assigned in event
+   * logs and field protocols.
+   */
   readonly owner: string;
 }
 
@@ -31,9 +34,9 @@ const collectNumbers = (items: readonly NumberedItem[], at: Path, key: Key): Ass
   items.map((item, k) => ({ path: [...at, k, key], number: item[key], owner: item.id }));
 
 /**
- * Returns an intersection's numbers for event logs and field protocols, as lists within which each
- * number must be unique. Pedestrian and vehicle signal groups are listed separately, because a
- * crossing often shares the number of the parallel vehicle signal group.
+ * Returns the numbers that an intersection uses in event logs and field protocols, grouped into
+ * lists. A number must be unique within its list. Pedestrian and vehicle signal groups are listed
+ * separately, because a crossing often has the same number as the parallel vehicle signal group.
  */
 const listNumberSpaces = ({ groups, lanes = [] }: NumberedIntersection): AssignedNumber[][] => {
   const numbers = collectNumbers(groups, ['groups'], 'number');

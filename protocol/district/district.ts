@@ -19,7 +19,7 @@ export const INTERSECTIONS_MAX = 1000;
 export const CITY_INTERSECTIONS_MAX = 20_000;
 export const GROUPS_MAX = 64;
 export const STAGES_MAX = 32;
-/** Maximum number of pairs of signal groups. */
+/** Maximum number of signal group pairs in a list such as an intersection's conflict list. */
 const PAIRS_MAX = GROUPS_MAX * GROUPS_MAX;
 export const PROGRAMS_MAX = 64;
 export const LINKS_MAX = 10_000;
@@ -59,7 +59,7 @@ export const groupSchema = Type.Object(
       description: 'Type of road user that the signal group controls.',
     }),
     minGreenS: seconds('Minimum green (for pedestrians, the walk interval)'),
-    maxGreenS: seconds('Maximum green while another stage is waiting'),
+    maxGreenS: seconds('Maximum green time while there is demand for another stage'),
     amberS: seconds('Duration of amber (for pedestrians, the clearance interval)'),
     redClearanceS: Type.Number({
       minimum: 0,
@@ -77,7 +77,7 @@ export const groupSchema = Type.Object(
     onCall: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the signal group stays red until it receives a call. The setting takes effect when the intersection runs without a plan, and at all times at a shared intersection. By default, the signal group is served in every cycle.',
+          'If true, the signal group stays red until it receives a call. The setting always applies at a shared intersection; at other intersections, it applies only when no plan is running. By default, the signal group is served in every cycle.',
       }),
     ),
     recall: Type.Optional(
@@ -183,7 +183,9 @@ export const greenSchema = Type.Object(
       Type.Boolean({ description: 'True if traffic must yield during this green.' }),
     ),
     amberS: Type.Optional(
-      seconds('Duration of amber (if longer than the signal group’s `amberS`)'),
+      seconds(
+        'Duration of the amber after this green (needed only if longer than the signal group’s `amberS`)',
+      ),
     ),
   },
   { additionalProperties: false, title: 'Green' },
@@ -269,13 +271,13 @@ export const intersectionSchema = Type.Object(
     yields: Type.Array(pair('group', 'to'), {
       maxItems: PAIRS_MAX,
       description:
-        'Pairs of signal groups that may be green together only while the first has a permissive green.',
+        'Pairs of signal groups in which the first yields to the second. The two may be green together only if the first has a permissive green.',
     }),
     merges: Type.Optional(
       Type.Array(pair('group', 'group'), {
         maxItems: PAIRS_MAX,
         description:
-          'Pairs of signal groups whose traffic comes from the same edge and merges. SUMO lists these pairs as foes, but they do not conflict. The list is informational only.',
+          'Pairs of signal groups whose traffic comes from the same SUMO edge and then merges. SUMO lists these pairs as foes, but Greenwave does not treat them as conflicts. The list is informational only.',
       }),
     ),
     lanes: Type.Optional(Type.Array(laneSchema, lanesOptions)),

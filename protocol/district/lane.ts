@@ -3,8 +3,8 @@ import { extendSchema, type Static, Type } from '../schema.ts';
 import { NUMBER_MAX } from './numbers.ts';
 
 /**
- * Creates an optional schema field for an external number, as used in event logs and field
- * protocols.
+ * Creates an optional schema field for a number that identifies an item in event logs and field
+ * protocols, such as a detector channel.
  */
 export const numberField = (description: string, maximum = NUMBER_MAX) =>
   Type.Optional(Type.Integer({ minimum: 1, maximum, description }));

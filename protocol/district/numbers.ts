@@ -1,11 +1,12 @@
 /**
- * External numbers and names, which identify the parts of a district in event logs, metrics, field
- * protocols and displays. All external interfaces obtain them from `numbersOf`.
+ * External numbers and display names, which identify the parts of a district in event logs,
+ * metrics, field protocols and displays. All external interfaces obtain them from `numbersOf`.
  *
- * They are written inline in the district file but removed when the file is read. Nodes exchange
- * intersection descriptions and compare their digests, so a number must neither change a digest nor
- * reach an older node, which would reject it. Two files of the same district may therefore differ
- * in their numbers and names.
+ * The numbers and names are written in the district file, but are removed from the intersection
+ * descriptions when the file is read. Nodes exchange these descriptions and compare their digests.
+ * An external number would change the digest, and a node with an older software version would
+ * reject the unknown field. Because they are removed, the numbers and names may differ between two
+ * files of the same district.
  */
 import type { DistrictFile, Intersection, NumberedIntersection } from './district.ts';
 import type { ConfiguredPlan, NumberedPlan } from './plan.ts';
@@ -14,7 +15,10 @@ import type { ConfiguredPlan, NumberedPlan } from './plan.ts';
 export const NUMBER_MAX = 255;
 /** Highest intersection number in SAE J2735. */
 export const INTERSECTION_NUMBER_MAX = 65_535;
-/** Highest pattern number in NTCIP 1202. The values above it mean free operation and flashing. */
+/**
+ * Highest timing pattern number in NTCIP 1202. Higher values are reserved for free operation and
+ * flashing.
+ */
 export const PLAN_NUMBER_MAX = 253;
 
 /** The parts of a district file that can have numbers for use in event logs and field protocols. */
@@ -79,7 +83,10 @@ export interface DistrictNumbers {
   readonly plans: ReadonlyMap<string, number>;
 }
 
-/** Input for assigning numbers: a district that was read from a file or built in code. */
+/**
+ * The district whose signal groups, detectors and plans are to be numbered. It may have been read
+ * from a file or built in code.
+ */
 interface NumberSource {
   readonly intersections: readonly NumberedIntersection[];
   readonly plans?: readonly NumberedPlan[];
@@ -114,7 +121,8 @@ const numberIntersection = (
         groups.map((group, k) => ({ explicit: group[field], preferred: groupNumbers[k] ?? 1 })),
       ),
     );
-  // By default, the two loops of a lane get consecutive channels.
+  // By default, the stop-line loop and the advance loop of a lane get consecutive detector
+  // channels.
   const loops = assignNumbers(
     lanes.flatMap(({ number, advanceNumber }, k) => [
       { explicit: number, preferred: 2 * k + 1 },
@@ -156,8 +164,8 @@ const requestByPosition = (
 });
 
 /**
- * Assigns each item a number for event logs and field protocols. An item gets undefined if no free
- * number remains.
+ * Assigns each item a number for event logs and field protocols. The result is undefined for an
+ * item if all numbers are already in use.
  */
 const assignNumbers = (
   requests: readonly NumberRequest[],

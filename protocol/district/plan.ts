@@ -91,7 +91,7 @@ export const configuredPlanSchema = extendSchema(
               minItems: 1,
               maxItems: DAYS_MAX,
               description:
-                'Days on which the time range starts: `mon` to `sun`, `holiday`, or dates. Default: every day.',
+                'Days on which the plan’s time range applies: `mon` to `sun`, `holiday`, or dates. A range that crosses midnight belongs to the day on which it starts. Default: every day.',
             }),
           ),
         },

@@ -36,9 +36,10 @@ export const greenGroupsOf = (stage: Stage): string[] => [
 ];
 
 /**
- * Returns the signal groups that are protected in stage `from` and permissive in stage `to`, and
- * that must yield to a movement starting in `to`. These signal groups must pass through amber and
- * red, because vehicles that entered on the protected green may still be in the intersection.
+ * Returns the signal groups that need amber and red during a stage change because their green
+ * changes from protected to permissive, and they must yield to a movement that starts in the new
+ * stage. The clearance is needed because vehicles that entered on the protected green may still be
+ * in the intersection.
  */
 export const findGroupsLosingProtection = (
   { yields }: Pick<Intersection, 'yields'>,
@@ -65,8 +66,8 @@ export const findGroupsLosingProtection = (
 export const streetOf = (lane: string): string => lane.replace(/_\d+$/, '');
 
 /**
- * Default time limit for an override that forces a sensor or an input on or off. It allows enough
- * time to repair a vehicle detector on a working day.
+ * Default time limit for an override that forces a sensor or an input on or off. The limit is long
+ * enough for a technician to repair a vehicle detector on a working day.
  */
 const DEFAULT_FORCED_HOURS = 24;
 

@@ -35,8 +35,9 @@ export interface District {
   readonly timing: Timing;
   readonly discovery: Discovery;
   /**
-   * The intersections and plans with their display names and their numbers for event logs and field
-   * protocols, if the file specifies any. Use `numbersOf` to read the numbers.
+   * The display names and external numbers of the intersections and plans, if the district file
+   * specifies any. The numbers are used in event logs and field protocols; read them with
+   * `numbersOf`.
    */
   readonly numbered?: Numbered;
 }

@@ -22,14 +22,20 @@ export interface GreenPart {
   readonly untilS: number;
 }
 
-/** An uninterrupted green, parts of which may be permissive. */
+/**
+ * A continuous green period of one signal group, which may consist of protected and permissive
+ * parts.
+ */
 export interface GreenRun {
   readonly group: string;
   readonly fromS: number;
   readonly untilS: number;
   readonly parts: readonly GreenPart[];
   readonly amberS: number;
-  /** Duration of red-amber before the green. Zero if the preceding red is too short for it. */
+  /**
+   * Duration of red-amber before the green, in seconds. The duration is zero if the preceding red
+   * is too short to include a red-amber.
+   */
   readonly redAmberS: number;
   /** True if the green lasts for the whole cycle. */
   readonly isEndless: boolean;
@@ -75,8 +81,8 @@ type Report = (group: string, message: string) => void;
 type ConflictDescription = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
 
 /**
- * Returns the reasons why the lamps could not follow a timetable. The result is empty if the
- * timetable is valid.
+ * Validates a fixed-time timetable against the minimum signal times and the conflict table. Returns
+ * all violations, or an empty list if the timetable is valid.
  */
 export const checkTimetable = (
   { groups, conflicts, yields }: ConflictDescription,
@@ -158,9 +164,10 @@ interface ConflictPair {
 }
 
 /**
- * Returns an error message if signal group `other` is not red while the conflicting signal group
- * `one` is not red or is in its red clearance. It is also an error if `other` starts after `one`
- * has changed from a protected to a permissive green without amber.
+ * Returns an error message if two conflicting signal groups overlap. Signal group `other` must stay
+ * red from the time that `one` leaves red until the red clearance of `one` has elapsed. It is also
+ * an error if `other` starts after `one` has changed from a protected to a permissive green without
+ * amber.
  */
 const findConflict = (
   { one, other, mayYield: [oneYields, otherYields], cycleS }: ConflictPair,
@@ -192,9 +199,9 @@ const findConflict = (
 };
 
 /**
- * Returns the intervals in which traffic occupies the intersection during one continuous green.
- * There is one interval for each protected or permissive part, and the last interval includes amber
- * and red clearance.
+ * Returns the intervals in which a signal group's traffic occupies the intersection during one
+ * continuous green. Each protected or permissive part of the green is a separate interval. The last
+ * interval also includes amber and red clearance.
  */
 const listOccupiedIntervals = (
   { parts, amberS, isEndless }: GreenRun,
@@ -207,8 +214,8 @@ const listOccupiedIntervals = (
   );
 
 /**
- * Returns the intervals in which a signal group shows anything other than plain red for one
- * continuous green, from the start of red-amber to the end of amber.
+ * Returns the intervals that make up one continuous green of a signal group, extended to include
+ * the preceding red-amber and the following amber.
  */
 const listLitIntervals = ({ parts, amberS, redAmberS, isEndless }: GreenRun): GreenPart[] =>
   parts.map((part, k) => ({

@@ -42,7 +42,7 @@ export const timingSchema = Type.Object(
       'Timeout after which a leader steps down if it has no contact with a majority of the voters. If the timeout is too short, a few lost heartbeats make the leader step down; if it is too long, a partitioned leader remains leader for longer.',
     ),
     placeSpacingMs: duration(
-      'Delay between the times at which successive voters start an election. The delay must cover a network round trip, a disk write and timer lag. If the delay is too short, candidates compete; if it is too long, elections take longer.',
+      'Delay by which the election start times of the voters are staggered. The delay must cover a network round trip, a disk write and timer lag. If the delay is too short, candidates compete; if it is too long, elections take longer.',
     ),
     announceMs: duration(
       'Interval between the announcements of a cluster member. A shorter interval increases network traffic; with a longer interval, separate clusters discover each other later.',
@@ -54,7 +54,7 @@ export const timingSchema = Type.Object(
       'Time for which a node listens for an existing cluster before it may bootstrap one. If the time is too short, nodes fail to discover each other; if it is too long, a new district starts later.',
     ),
     settleMs: duration(
-      'Time for which a node must be reachable before it becomes a voter, or a voter must be unreachable before it is replaced. If the time is too short, brief outages change the voter set; if it is too long, failed voters are replaced later.',
+      'How long a node must be reachable before it is promoted to voter, and how long a voter must be unreachable before it is replaced. If the time is too short, brief outages change the voter set; if it is too long, failed voters are replaced later.',
     ),
     retryMs: duration(
       'Timeout after which an unanswered request is retried. If the timeout is too short, requests are retried needlessly; if it is too long, a lost message causes a longer delay.',
@@ -69,16 +69,16 @@ export const timingSchema = Type.Object(
       minimum: 0,
       maximum: 100_000,
       description:
-        'Maximum drift assumed for a monotonic clock, in parts per million. If the assumed drift is too low, a former leader may serve stale reads; if it is too high, a new leader waits longer for the previous lease to expire.',
+        'Maximum drift assumed for a monotonic clock, in parts per million. If the assumed drift is too low, a former leader may serve stale reads; if it is too high, a new leader waits longer for the previous read lease to expire.',
     }),
     clockBoundMsMax: duration(
       'Maximum permitted error of a node’s estimate of the cluster time. A node with a larger error shows no green at a shared intersection. Conflicting greens are separated by an extra margin of twice the permitted error. If the permitted error is too small, signals turn red on a slow network; if it is too large, green time is wasted.',
     ),
     rightHorizonMs: duration(
-      'How far in advance the leader may grant green intervals at a shared intersection. If this horizon is too short, signals stay red during a leader election. A long horizon slows start-up, because a new district, or a node that changes clusters, shows red for the length of the horizon.',
+      'How far into the future a right-of-way lease may extend. A lease allows a signal group of a shared intersection to show green. If this horizon is too short, signals stay red during a leader election. A long horizon slows start-up, because a new district, or a node that changes clusters, shows red for the length of the horizon.',
     ),
     sequenceLeadMs: duration(
-      'How long before the end of a stage the next stage is sent to the lamp driver. If this lead time is too short, a late timer can miss the stage change; if it is too long, stages are chosen earlier than necessary.',
+      'How long before the end of a stage the next stage is sent to the lamp driver. If this lead time is too short, a delayed timer can cause the next stage to be sent too late; if it is too long, stages are chosen earlier than necessary.',
     ),
     timeSyncMs: duration(
       'Interval between clock synchronisations with the leader and with the lamp driver. A shorter interval increases network traffic; a longer interval makes clock estimates less accurate.',

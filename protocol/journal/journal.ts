@@ -136,7 +136,8 @@ export const journalTable = {
     cause,
   }),
   /**
-   * A machine entered a state. The machine named `node` is the supervisor of the other machines.
+   * A state machine entered a state. The supervisor of all other machines is logged under the
+   * machine name `node`.
    */
   state: Type.Object({
     ...common,
@@ -165,9 +166,9 @@ export const journalTable = {
     peer: Type.Optional(text),
   }),
   /**
-   * An error or warning for operators. If the `node` field has the value `city`, the line records
-   * an injected fault, such as `cut n1 → n2`. Faults are injected by a simulation or from the web
-   * UI of `greenwave up`.
+   * An error or warning for operators. A line whose `node` field is `city` instead records a fault
+   * that was injected by a simulation or from the web UI of `greenwave up`. For example, `cut n1 →
+   * n2` records a broken network link.
    */
   error: Type.Object({ ...common, kind: Type.Literal('error'), message: text }),
   /**
@@ -192,9 +193,9 @@ export const journalTable = {
     how: Type.Optional(text),
   }),
   /**
-   * The status of a node, as `greenwave watch` derives it from the node's messages. The value
-   * `there` means that the node is in the observer's membership list, and `gone` means that it has
-   * been removed.
+   * The status of a node, as `greenwave watch` derives it from the node's messages. The status
+   * shows whether the node is in the observer's membership list (`there`) or has been removed from
+   * it (`gone`).
    */
   seen: Type.Object({
     ...common,
@@ -210,8 +211,8 @@ export const journalTable = {
   roads: Type.Object({ ...common, kind: Type.Literal('roads'), ...roadsFields }),
   /**
    * The state of the simulated traffic, written once per second, or once per SUMO step under
-   * `greenwave up --sumo`. Vehicle positions (`vehicles`) are included in every second line if
-   * there are more than 1000 vehicles, and in every third line if there are more than 2000.
+   * `greenwave up --sumo`. With more than 1000 vehicles, only every other line includes the vehicle
+   * positions (`vehicles`). With more than 2000 vehicles, only every third line includes them.
    */
   traffic: Type.Object({ ...common, kind: Type.Literal('traffic'), ...trafficFields }),
   /**

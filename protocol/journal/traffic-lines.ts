@@ -1,11 +1,11 @@
 /**
- * Journal lines for simulated traffic: the road network once, then the positions of all vehicles
- * once per second. Positions are stored in a flat array of numbers, about 14 bytes per vehicle, so
- * that a line with a thousand vehicles stays small.
+ * Journal lines for simulated traffic. The road network is written once, followed by the positions
+ * of all vehicles once per second. Positions are stored in a flat array of numbers, about 14 bytes
+ * per vehicle, so that a line with a thousand vehicles stays small.
  *
- * Rejected alternatives: including speeds, because a web UI that extrapolates would draw vehicles
- * past the end of a queue and then move them back; and a separate stream, which could not be saved
- * or replayed with the journal.
+ * Speeds are omitted, because a web UI that extrapolated from them would draw vehicles past the end
+ * of a queue and then move them back. A separate stream was also rejected, because it could not be
+ * saved or replayed with the journal.
  */
 import { type Static, Type } from '../schema.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Reads a city file, which describes several districts. This module is separate from
- * `district-file.ts` because every node loads that module.
+ * Reads a city file, which describes several districts. This code is kept out of `district-file.ts`
+ * so that nodes, which all import that module, do not have to load it.
  */
 import { checkCity } from '../../protocol/district/check-city.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';

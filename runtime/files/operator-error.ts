@@ -1,4 +1,7 @@
-/** Error classes for problems that the user can fix. The class distinguishes them from bugs. */
+/**
+ * Error classes for problems that the user can fix. Using dedicated classes distinguishes these
+ * problems from bugs.
+ */
 
 /**
  * An error that the user can fix, such as an invalid file, an unusable key or a socket that is

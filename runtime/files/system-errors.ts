@@ -109,7 +109,8 @@ export const checkWritableFolder = (folder: string, mode?: number): string | und
 /** Throws if a file is not writable. An existing file is left unchanged. */
 export const assertWritableFile = (file: string): void => {
   const stats = statSync(file, { throwIfNoEntry: false });
-  // Do not open a named pipe: its reader would see the close as end of file.
+  // Skip the write test for a named pipe, because opening and closing the pipe would signal end of
+  // file to its reader.
   if (stats?.isFIFO()) return;
   closeSync(openSync(file, 'a'));
   if (!stats) rmSync(file);

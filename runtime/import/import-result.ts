@@ -1,4 +1,7 @@
-/** The public result of an import, and the steps that the SUMO and Synchro importers share. */
+/**
+ * Defines the public result type of an import, and the helper functions that the SUMO and Synchro
+ * importers share.
+ */
 import { basename } from 'node:path';
 import { formatProblemPath } from '../../protocol/assert.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
@@ -24,7 +27,7 @@ export interface ImportResult {
    * allows, it describes a city, which `greenwave split` divides into districts.
    */
   readonly district: DistrictFile;
-  /** Everything that the import changed or omitted. */
+  /** One warning for each part of the input that the import changed or omitted. */
   readonly warnings: readonly ImportWarning[];
 }
 
@@ -36,7 +39,7 @@ export const defaultDistrictName = (file: string): string =>
     .replace(/(\.sumocfg|\.csv|\.osm(\.gz)?|(\.net)?(\.xml)?(\.gz)?)$/i, '')
     .slice(0, NAME_LENGTH_MAX) || 'district';
 
-/** Returns true if a file has too many intersections to run as one district. */
+/** Returns true if a district file has more intersections than one district may contain. */
 export const isCity = ({ intersections }: DistrictFile): boolean =>
   intersections.length > INTERSECTIONS_MAX;
 

@@ -50,10 +50,9 @@ let mainQueue: Promise<unknown> = Promise.resolve();
 let appendQueue: Promise<unknown> = Promise.resolve();
 
 /**
- * Runs a disk operation. Operations run in submission order, so the most recent latch state is
- * written last even if the disk stalls. There are two exceptions. Reading a watched file (`find`)
- * runs immediately. Appending to a file (`append`) has its own queue, so that it never delays
- * writing a latch file.
+ * Runs a disk operation. Operations run in submission order, so the most recent state of a fault
+ * latch is written last even if the disk stalls. There are two exceptions. A read of a watched file
+ * runs immediately. Appends have their own queue, so that they never delay a write to a latch file.
  */
 export const runDiskJob = (job: DiskJob): Promise<string | undefined> => {
   if (job.kind === 'find') return readSnapshot(job.file, job.bytesMax);

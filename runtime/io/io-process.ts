@@ -27,7 +27,7 @@ const [OUT, ERR, JOBS] = [0, 3, 4] as const;
 
 /** An output stream whose `write` never blocks. */
 export interface OutputSink {
-  /** Number of buffered bytes. Infinite while the I/O process is not running. */
+  /** The number of buffered bytes, or `Infinity` while the I/O child process is not running. */
   readonly writableLength: number;
   /** Number of times the I/O process has exited. Each exit may have lost buffered text. */
   readonly exitCount: number;
@@ -47,8 +47,9 @@ interface PendingJob {
 }
 
 /**
- * With `inherit`, the I/O process writes this process's standard output and standard error. With
- * `ignore`, it only runs disk jobs, and output is written directly.
+ * The output mode of the I/O child process. In `inherit` mode, the child writes standard output and
+ * standard error on behalf of this process. In `ignore` mode, the child only runs disk operations,
+ * and this process writes its output directly.
  */
 type OutputMode = 'inherit' | 'ignore';
 

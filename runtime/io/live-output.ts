@@ -116,7 +116,8 @@ export const liveJsonPrinter = (): ((line: JournalLine) => void) => {
 };
 
 /**
- * Returns a sink for standard output. It uses the I/O process unless direct writes cannot block.
+ * Returns a sink for standard output. The sink writes directly if writes can never block, and
+ * through the I/O child process otherwise.
  */
 const createStdoutSink = (): OutputSink => {
   if (![1, 2].every(isNonBlocking)) openLog();

@@ -35,8 +35,8 @@ export const onSupervisorLost = (onLost: () => void): void => {
 };
 
 /**
- * Sends the start message to a child that is waiting in `waitForRelease`. Does nothing if the child
- * has already exited.
+ * Sends the start message to a child process that is waiting for it. Does nothing if the child has
+ * already exited.
  */
 export const releaseChild = (child: ChildProcess | undefined): void => {
   if (child?.connected) child.send(START_MESSAGE, () => {});

@@ -63,8 +63,8 @@ export const repairKeys = (newest: string, files: readonly string[]): void => {
 };
 
 /**
- * Formats advice to run `key repair`. Assumes that the operator key file is the outdated file,
- * because nodes with an outdated key file would have lost contact with their peers.
+ * Formats a hint to run `greenwave key repair`. The hint assumes that the operator key file is the
+ * outdated one, because nodes with an outdated key file would have lost contact with their peers.
  */
 const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: string): string => {
   const order = isOperatorKeyFile(first.content) ? [other, first.file] : [first.file, other];
@@ -104,8 +104,8 @@ const serialiseKeys = ({ district }: KeyFile): string =>
   JSON.stringify(district.map(({ id, use, secret }) => [id, use, secret]));
 
 /**
- * Computes the next rotation step. The new key is always listed last, so the position of the
- * signing key (`"use": "seal"`) identifies the current step.
+ * Computes the next step of a key rotation. The new key is always listed last in the key file, so
+ * the current step can be derived from the position of the signing key in that list.
  */
 const computeNextStep = ({ district }: KeyFile): { step: 1 | 2 | 3; district: DistrictKey[] } => {
   const [oldKey, newKey] = district as [DistrictKey, DistrictKey?];

@@ -85,8 +85,8 @@ export const assertOperator = (keyring: Keyring | undefined, { keyFile }: KeyOpt
 };
 
 /**
- * Like `assertOperator`, but also throws for a limited key. Used by commands that require the
- * unrestricted operator key.
+ * Throws unless the keyring holds the unrestricted operator key or the district has no operator
+ * key. Used by commands that a key with limited permissions may not run.
  */
 export const assertUnlimited = (keyring: Keyring | undefined, keys: KeyOptions): void => {
   assertOperator(keyring, keys);

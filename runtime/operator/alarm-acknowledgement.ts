@@ -20,15 +20,18 @@ export class AlarmAcknowledgement {
   readonly #confirmed = new Map<string, Set<string>>();
 
   /**
-   * `about` identifies the intersection, sensor or node that the alarm refers to. `by` is the
-   * operator's name.
+   * The alarm to acknowledge, identified by its intersection, sensor or node (`about`), and the
+   * name of the operator (`by`).
    */
   constructor(about: string, by: string) {
     this.#about = about;
     this.#by = by;
   }
 
-  /** Records confirmations. Pass this function as the client's `onEvent`. */
+  /**
+   * Records the nodes' confirmations of an alarm acknowledgement. Pass this function as the
+   * district client's `onEvent` callback.
+   */
   record = (event: { readonly type: string }): void => {
     if (event.type !== 'node.alarms') return;
     const { from, alarms } = event as InboundMessageOf<'node.alarms'>;

@@ -22,9 +22,12 @@ import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/k
 const RESPONSE_TIMEOUT_MS = 5_000;
 
 export interface ClearOptions extends KeyOptions {
-  /** The Unix socket of the lamp driver. Defaults to the intersection's own socket. */
+  /** The Unix socket of the lamp driver. If omitted, the intersection's default socket is used. */
   readonly socket?: string;
-  /** The directory of the latch file, used if no driver is running. */
+  /**
+   * The directory of the file that records the latched fault. Used only if no lamp driver is
+   * running.
+   */
   readonly latch?: string;
 }
 

@@ -32,7 +32,7 @@ export const requireGroup = (
 };
 
 /**
- * Returns each node that serves an intersection, paired with that intersection and sorted by node
+ * Returns a (node, intersection) pair for each node that controls an intersection, sorted by node
  * id.
  */
 export const servingNodes = (state: State): { node: string; intersection: string }[] =>

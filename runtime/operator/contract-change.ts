@@ -25,18 +25,21 @@ import {
 } from './observer.ts';
 
 /**
- * Timeouts for the two phases of a configuration change: until the nodes are ready, and until they
- * announce the new configuration. The second value is a minimum, which is increased for larger
- * clusters.
+ * Timeouts for the two phases of a configuration change: waiting for the nodes to be ready, and
+ * waiting for them to announce the new configuration. The second timeout is a minimum and is
+ * increased for larger clusters.
  */
 const READY_TIMEOUT_MS = 60_000;
 const ANNOUNCE_TIMEOUT_MS_MIN = 10_000;
-/** Number of announcement intervals to wait for each node, because announcements can be lost. */
+/**
+ * Nodes confirm a new configuration in their periodic announcements, which can be lost. The timeout
+ * for these confirmations therefore covers at least this many announcement intervals.
+ */
 const ANNOUNCE_ROUNDS = 2;
 
 /**
- * The time from the operator's command until a node was ready for the new configuration, and until
- * it announced that configuration.
+ * Latencies of a configuration change at one node, measured from the operator's command: until the
+ * node was ready for the new configuration, and until it announced that it had applied it.
  */
 interface NodeResult {
   readonly node: string;
@@ -46,9 +49,9 @@ interface NodeResult {
 
 export interface ContractResult {
   /**
-   * The outcome of a configuration change. `half-way` means that a live node is not ready for it
-   * yet. `unseen` means that the change is in effect, but some nodes have not confirmed that they
-   * applied it.
+   * The outcome of a cluster configuration change. The value `half-way` means that the change is
+   * still pending because a running node is not ready for it. The value `unseen` means that the
+   * change is in effect, but some nodes have not confirmed that they applied it.
    */
   readonly outcome: 'changed' | 'same' | 'withdrawn' | 'half-way' | 'unseen';
   readonly changes: readonly { readonly text: string; readonly when: string }[];

@@ -21,9 +21,9 @@ type Problems = Parameters<ParsedFile['list']>[0];
 export interface ProposedContract {
   readonly district: District;
   /**
-   * Returns the proposed timing parameters, given the active ones. A district file sets every
-   * parameter, using defaults for those that it omits. A file with only timing parameters changes
-   * just those that it lists.
+   * Computes the proposed timing parameters from the active ones. A district file replaces all
+   * parameters, with defaults for any that it omits. A file that contains only timing parameters
+   * changes only the listed ones.
    */
   readonly applyTo: (active: Timing) => Timing;
   readonly createError: (problems: Problems) => OperatorError;

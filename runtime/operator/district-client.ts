@@ -30,11 +30,14 @@ export interface DistrictClient {
    */
   commit(command: Command): Promise<Committed>;
   /**
-   * Broadcasts one alarm acknowledgement. `about` identifies the intersection, sensor or node that
-   * the alarms refer to, and `by` is the operator's name.
+   * Broadcasts one alarm acknowledgement. The arguments are the intersection, sensor or node that
+   * the alarms refer to (`about`), and the name of the operator (`by`).
    */
   acknowledge(about: string, by: string): void;
-  /** Calls `listener` for each newly committed command, with the state before that command. */
+  /**
+   * Calls `listener` for each newly committed command, and passes the replicated state as it was
+   * before the command was applied.
+   */
   onCommit(listener: (command: Command, before: State) => void): void;
   /** Subscribes to the nodes' lamp status reports, and calls `listener` for each report. */
   onLampStatus(listener: (status: LampStatus) => void): void;

@@ -36,7 +36,7 @@ export interface NodeStatus {
 export interface NodeForecast {
   readonly node: string;
   readonly intersection: string;
-  /** The forecast for each signal group, with times relative to now. */
+  /** The predicted signal changes of each signal group, with times relative to the current time. */
   readonly groups: readonly GroupForecast[];
 }
 
@@ -186,8 +186,8 @@ const collectOrders = (reports: readonly { readonly orders?: readonly Order[] }[
 ];
 
 /**
- * Adjusts the relative times of a forecast for the `ms` milliseconds that have elapsed since it was
- * made.
+ * Updates a signal forecast that is `ms` milliseconds old, so that its times are relative to the
+ * current time.
  */
 export const advanceForecast = (groups: readonly GroupForecast[], ms: number): GroupForecast[] => {
   const shift = (inMs: number) => Math.max(0, inMs - Math.round(ms));

@@ -149,13 +149,16 @@ export class ObservedJournal {
     record.lastAt = at;
   }
 
-  /** Writes the observed state of a node, unless it is unchanged since the last line. */
+  /**
+   * Writes a journal line with the observed state of a node, unless the state is unchanged since
+   * the previous such line.
+   */
   #write(node: string, seen: ObservedNodeStatus): void {
     const { by, wall, write } = this.#options;
     const record = this.#recordOf(node);
     const { leader: _, ...rest } = record.seen;
-    // If a heartbeat or announcement names no leader, its sender has no leader. Other message types
-    // say nothing about the leader.
+    // A heartbeat or announcement without a leader id means that its sender knows of no leader.
+    // Other message types carry no information about the leader.
     const hasLeaderInfo = seen.term !== undefined;
     record.seen = { ...(hasLeaderInfo ? rest : record.seen), ...seen };
     const serialised = JSON.stringify(record.seen);

@@ -40,7 +40,8 @@ import { remedyFor } from './status-listener.ts';
 /** Timeout for finding a district and receiving its state. */
 const JOIN_TIMEOUT_MS = 15_000;
 /**
- * Grace period after one node's rejection, during which another node may still admit the observer.
+ * How long the observer keeps trying to join after one node has rejected it, because another node
+ * may still accept it.
  */
 const REJECTION_GRACE_MS = 2_000;
 /** The retry interval and the overall timeout for a proposed command. */
@@ -308,7 +309,10 @@ class JoinedObserver implements Observer {
 const REASONS_MAX = 5;
 
 export class RejectionReasons {
-  /** The first rejection reason recorded for each combination of sender and rejection code. */
+  /**
+   * The reasons why messages were rejected. Only the first reason is kept for each pair of sender
+   * and rejection code.
+   */
   readonly #reasons = new Map<string, string>();
   readonly #remedies = new Set<string>();
 
@@ -323,10 +327,10 @@ export class RejectionReasons {
   };
 
   /**
-   * The reasons why messages were rejected, formatted for an error message, or an empty string if
-   * there are none. If one reason has a known remedy, the others are omitted because they are only
-   * side effects. For example, an observer without a key also rejects authenticated connections as
-   * `not JSON`.
+   * Formats the reasons why messages were rejected, for use in an error message. Returns an empty
+   * string if there are none. If one reason has a known remedy, the others are omitted because they
+   * are only side effects. For example, an observer without a key cannot parse authenticated
+   * messages, so it also reports them as invalid JSON.
    */
   get text(): string {
     return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons.values())].join('');
@@ -345,8 +349,8 @@ export const rejectionError = (problems: readonly string[]): OperatorError => {
 };
 
 /**
- * Thrown when the district's active cluster configuration differs from the operator's file.
- * `contract` is the active configuration.
+ * Thrown when the district's active cluster configuration differs from the one in the operator's
+ * district file. The error carries the active configuration.
  */
 export class ContractMismatchError extends OperatorError {
   readonly contract: Contract;

@@ -14,7 +14,7 @@ import { servingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
 import type { OrderReports } from './order-reports.ts';
 
-/** Timeout for a node's report. */
+/** Timeout for a node to report its active overrides and lamp states. */
 export const REPORT_TIMEOUT_MS = 10_000;
 
 /** An override as the operator specified it, before validation against the district's state. */
@@ -50,8 +50,9 @@ export const nodesAt = (state: State, intersectionId: string): string[] =>
   );
 
 /**
- * If a `stage` override names no stage, selects the next stage in the sequence. Throws if a
- * `sensor` override refers to a sensor that the intersection does not have.
+ * Completes and validates an operator override. For manual control without a stage argument,
+ * selects the next stage in the sequence. Throws if the override refers to a sensor that the
+ * intersection does not have.
  */
 export const resolveOrder = async (
   { observer, reports }: OrderSession,
@@ -93,8 +94,8 @@ export const resolveOrder = async (
 };
 
 /**
- * The overrides that replace normal signal control. The `normal` command ends these overrides, but
- * not those that force the value of a sensor, input or output.
+ * The overrides that replace normal signal control. Returning an intersection to normal control
+ * (`normal`) ends these overrides, but does not reset forced sensor, input or output values.
  */
 const CONTROL_ORDERS: readonly string[] = ['flash', 'dark', 'stage', 'fixed'];
 
@@ -130,7 +131,10 @@ export const buildOrderCommands = (
   ];
 };
 
-/** Returns true if the overrides that a node reports reflect `command`. */
+/**
+ * Returns true if the active overrides that a node reports show that the node has applied
+ * `command`.
+ */
 export const isApplied = (command: Command, orders: readonly Order[] = []): boolean => {
   if (command.kind === 'order.give') {
     const { kind: _, ...order } = command;
@@ -144,9 +148,9 @@ export const isApplied = (command: Command, orders: readonly Order[] = []): bool
 };
 
 /**
- * Returns true if the lamps are consistent with the override. If the district file configures
- * flashing amber for any signal group, a `flash` override must show it. This distinguishes the
- * override from flashing caused by something else.
+ * Returns true if the lamp states match the operator override. For a `flash` override, at least one
+ * signal group must be flashing amber, unless the district file configures only other flash modes.
+ * This distinguishes the override from flashing that has another cause.
  */
 export const doLampsFollow = (
   { order, of }: OrderSpec,

@@ -21,8 +21,8 @@ export interface LocalDeadline {
 }
 
 /**
- * Returns the first time after `nowMs` at which the local time in `timeZone` matches, in
- * milliseconds since the Unix epoch.
+ * Returns the next occurrence after `nowMs` of the given local time in `timeZone`, in milliseconds
+ * since the Unix epoch.
  */
 export const findNextOccurrence = (
   { date, minute }: LocalDeadline,
@@ -36,8 +36,8 @@ export const findNextOccurrence = (
     const local = localTime(ms);
     return local.minute === minute && (date === undefined || local.date === date);
   };
-  // Search for the requested local time within one day plus the largest daylight saving shift.
-  // Every local time occurs in that window unless a daylight saving change skips it.
+  // Search a window of one day plus the largest daylight saving shift for the requested local time.
+  // Every local time occurs in such a window, unless it is skipped when the clocks go forward.
   const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
   if (startMs - nowMs > DAYS_MAX * DAY_MS) {
     throw new OperatorError(`${label} is more than a year in the future`);

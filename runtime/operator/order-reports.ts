@@ -33,7 +33,10 @@ export class OrderReports {
     });
   }
 
-  /** Must be called with every event on the observer's bus. */
+  /**
+   * Collects the reports. The caller must pass every event on the observer node's event bus to this
+   * method.
+   */
   record = (event: Emitted): void => {
     const message = event as { readonly type: string };
     if (message.type === 'node.alarms') {

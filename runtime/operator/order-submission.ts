@@ -21,7 +21,7 @@ import {
  * still apply.
  */
 const LAMPS_TIMEOUT_MS = 120_000;
-/** Number of intersections whose commands are proposed concurrently. */
+/** Maximum number of intersections for which override commands are proposed concurrently. */
 const BATCH_SIZE = 32;
 
 interface OrderRequest {
@@ -38,8 +38,9 @@ export interface OrderResult extends OrderSpec {
   readonly index: number;
   readonly commitMs: number;
   /**
-   * The time from the command until all nodes of the intersection received the override
-   * (`knownMs`), and until it took effect at the lamps (`lampsMs`).
+   * Latencies of an override, measured from the operator's command: until all nodes of the
+   * intersection received the override (`knownMs`), and until it took effect at the lamps
+   * (`lampsMs`).
    */
   readonly knownMs: number | null;
   readonly lampsMs: number | null;
@@ -82,13 +83,18 @@ export const submitOrder = async (
   return Promise.all(committedTasks.map((item) => waitForEffect(session, item, resolved)));
 };
 
-/** The log commands that apply an override at one intersection. */
+/**
+ * The commands to append to the replicated log in order to apply an override at one intersection.
+ */
 interface OrderTask {
   readonly intersectionId: string;
   readonly commands: readonly Command[];
 }
 
-/** The committed commands of one intersection, with their last log index and commit latency. */
+/**
+ * The override commands that were committed for one intersection, with the log index of the last
+ * command and the commit latency.
+ */
 interface CommittedTask extends OrderTask {
   readonly sinceMs: number;
   readonly index: number;

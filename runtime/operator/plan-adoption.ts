@@ -14,16 +14,16 @@ import type { Committed, DistrictClient } from './district-client.ts';
 import type { Problems } from './plan-file.ts';
 
 /**
- * The timeout for a new plan to take effect is this many signal cycles plus a margin. The new plan
- * applies from the controller's next stage change, so a green that started under the old plan can
- * delay it. At a shared intersection, greens that are already scheduled can delay it too.
+ * Number of signal cycles to wait, plus a margin, for a new plan to take effect. The controller
+ * switches plans at its next stage change, so a green that started under the old plan can delay the
+ * switch. At a shared intersection, greens that are already scheduled can also delay the switch.
  */
 const WAIT_CYCLES = 2;
 const WAIT_MARGIN_MS = 60_000;
 
 /**
- * The time from the command until a node received the plan (`takenMs`), and until its lamps
- * followed the plan (`litMs`).
+ * Latencies of a plan change at one node, measured from the operator's command: until the node
+ * received the plan (`takenMs`), and until the plan took effect at its lamps (`litMs`).
  */
 interface NodeResult {
   readonly node: string;
@@ -33,7 +33,7 @@ interface NodeResult {
   readonly stage: string | null;
   /**
    * True if all of the node's signal groups are demand-actuated, so the node may show no green
-   * until there is a call.
+   * until a vehicle or pedestrian is detected.
    */
   readonly onCall: boolean;
 }
@@ -113,9 +113,9 @@ const intersectionsOf = ({ members }: State) =>
   );
 
 /**
- * Returns true if all of the node's signal groups are demand-actuated, unless the same holds for
- * the whole intersection. A fully actuated intersection serves its groups in rotation even without
- * calls.
+ * Returns true if the node shows green only on demand. This is the case if all of its signal groups
+ * are demand-actuated and another node at the intersection has a group that is not. (If every group
+ * at an intersection is demand-actuated, the groups are served in rotation even without demand.)
  */
 const isOnCall = (
   knownIntersections: readonly Intersection[],
@@ -141,8 +141,8 @@ const checkNotEmpty = (knownIntersections: readonly Intersection[], { intersecti
 };
 
 /**
- * Rejects a plan with the same id as the active plan, because nodes identify the plan that they
- * follow by its id.
+ * Rejects a new plan that reuses the id of the active plan, because nodes distinguish plans only by
+ * id.
  */
 const checkIdIsNew = ({ plan: active }: State, plan: Plan) => {
   if (active?.id !== plan.id) return [];

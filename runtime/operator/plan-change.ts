@@ -64,7 +64,9 @@ export const planChangeError = (plan: Plan, problems: readonly Problem[]): Opera
 
 /** The result of `--automatic`, as printed with `--json`. */
 export interface PlanReleaseResult {
-  /** The id of the operator's plan that was active before automatic plan selection resumed. */
+  /**
+   * The id of the manually applied plan that was active before automatic plan selection resumed.
+   */
   readonly released: string;
   readonly index: number;
   readonly term: number;

@@ -1,7 +1,7 @@
 /**
- * Tracks preemption calls from the operator's command to the lamps: when each node received a call,
- * which nodes gave up their green early, which greens had to run until they expired, and when the
- * requested lamps turned green.
+ * Tracks the progress of an operator's preemption requests. Records when each node received a
+ * request, which nodes ended a conflicting green early, which conflicting greens had to run until
+ * their leases expired, and when the requested lamps turned green.
  */
 
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
@@ -21,8 +21,9 @@ export const GREEN_TIMEOUT_MS = 120_000;
 const SETTLE_MS = 500;
 
 /**
- * The time from the operator's command until a node received the preemption call (`takenMs`), gave
- * up its conflicting green (`gaveMs`) and showed the requested green (`litMs`).
+ * Latencies of a preemption request at one node, measured from the operator's command: until the
+ * node received the request (`takenMs`), ended its conflicting green (`gaveMs`) and showed the
+ * requested green (`litMs`).
  */
 interface NodeTimes {
   readonly node: string;
@@ -35,20 +36,21 @@ interface NodeTimes {
 export interface CallOutcome extends Leg {
   readonly index: number;
   /**
-   * The time from the command until it was committed (`commitMs`), until the first node received it
-   * (`takenMs`) and until the first lamp turned green (`greenMs`).
+   * Latencies of a preemption request, measured from the operator's command: until the request was
+   * committed (`commitMs`), until the first node received it (`takenMs`) and until the first lamp
+   * turned green (`greenMs`).
    */
   readonly commitMs: number;
   readonly takenMs: number | null;
   readonly greenMs: number | null;
   /**
-   * True if the call was cleared before the lamps turned green. The leader clears a call if no live
-   * node controls the signal group.
+   * True if the preemption request was cancelled before the lamps turned green. The leader cancels
+   * a request if no running node controls the signal group.
    */
   readonly isCleared: boolean;
   /**
-   * Nodes that had a conflicting green and did not respond, so the preemption had to wait until
-   * their scheduled green time expired.
+   * Nodes that were showing a conflicting green and did not respond. The preemption was delayed
+   * until their right-of-way leases (time-limited permissions to show green) expired.
    */
   readonly waitedFor: readonly string[];
   readonly nodes: readonly NodeTimes[];
@@ -70,7 +72,7 @@ class CallRecord {
     return this.greenAt.size > 0 || this.isCleared;
   }
 
-  /** Updates the call's progress from a committed command. */
+  /** Updates the progress of a preemption request when a command is committed to the log. */
   record(leg: Leg, command: Command, before: State): void {
     const { intersection, id, group } = leg;
     const now = performance.now();

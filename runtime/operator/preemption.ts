@@ -18,7 +18,10 @@ export interface LocalCall extends Stop {
   readonly greenMs: number | null;
 }
 
-/** Sets or resets the preempt inputs of the cabinets on this host, and waits for their lamps. */
+/**
+ * Sets or resets the preemption inputs of the cabinets on this host, and waits for the lamps to
+ * change.
+ */
 export const preemptLocally = (
   district: District,
   route: readonly Stop[],

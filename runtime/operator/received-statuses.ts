@@ -2,8 +2,8 @@
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /**
- * Maximum number of tracked nodes. Without keys, any host can send arbitrarily many node ids, so
- * further ids are ignored.
+ * Maximum number of nodes to track. Further node ids are ignored, because without authentication
+ * any host could send an unlimited number of ids.
  */
 const NODES_MAX = 2_000;
 

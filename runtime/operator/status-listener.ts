@@ -39,8 +39,8 @@ const REMEDIES: Readonly<Record<string, string>> = {
 } satisfies Partial<Record<KeyFault, string>>;
 
 /**
- * Returns advice for the operator about a rejected message (a `wire.refused` event), based on its
- * `code`. Not every code has advice.
+ * Returns troubleshooting advice for a rejected message, based on the rejection code. Some codes
+ * have no advice.
  */
 export const remedyFor = (code: string): string | undefined => REMEDIES[code];
 
@@ -92,7 +92,7 @@ export class StatusListener implements Handlers {
 
   troubled(): void {}
 
-  /** Returns one message for the operator for each kind of rejection. */
+  /** Returns one warning for the operator for each reason why incoming messages were rejected. */
   rejections(): string[] {
     return [...this.#faults].map(
       ([fault, count]) =>

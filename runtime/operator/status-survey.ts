@@ -16,8 +16,8 @@ import type { ReceivedStatuses } from './received-statuses.ts';
 import { StatusListener } from './status-listener.ts';
 
 /**
- * Forecasts are requested this long before the survey ends, so that they are still fresh when
- * printed.
+ * Signal forecasts are requested this long before the listening period ends, so that they are still
+ * up to date when printed.
  */
 const FORECAST_LEAD_MS = 500;
 
@@ -34,7 +34,10 @@ export interface SurveyOptions extends KeyOptions {
   readonly forMs: number;
 }
 
-/** Requests announcements and forecasts, and listens for `forMs` or until a stop signal. */
+/**
+ * Asks all nodes to send their discovery announcements and signal forecasts. Collects the responses
+ * for `forMs` milliseconds, or until the process is interrupted.
+ */
 export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
   const { discovery } = district;
   const keyring = loadKeyring(district.name, options.interface, options);

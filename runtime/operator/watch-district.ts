@@ -50,6 +50,7 @@ export const watchDistrict = async (
     clearInterval(phiTimer);
     clearInterval(requestTimer);
   });
-  // Race against `stopped`, so that the user can also cancel the slow search for the district.
+  // Race the connection attempt against the stop promise, so that the user can cancel while the
+  // district is still being searched for.
   await Promise.race([stopped, watched]);
 };

@@ -15,8 +15,8 @@ import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
 const FILE = 'CONFIRMED';
 /**
- * The size of each of the file's two slots. It equals the largest block size that disks write as a
- * unit.
+ * The size of each of the two slots in which the file stores a sequence number. It equals the
+ * largest block size that disks write as a unit.
  */
 const SLOT_BYTES = 4096;
 const SLOTS = [0, 1];

@@ -135,8 +135,8 @@ const open = async (directory: string, report: StoreReporter, known?: number): P
     attempt.end();
     confirmed = await LastConfirmed.open(directory);
     assertComplete(contents, confirmed);
-    // Stores from earlier releases have no `CONFIRMED` file. Create it now; from then on, a missing
-    // file means data loss.
+    // Stores from earlier releases lack the `CONFIRMED` file, which records the last confirmed
+    // write. Create the file now. From then on, a missing file indicates data loss.
     if (!contents.hasChecksum) await confirmed.initialise(directory, contents.lastWrite);
     const id = contents.meta?.id ?? newStoreId();
     const incarnation = newIncarnation(known, contents.meta?.incarnation);
@@ -182,7 +182,7 @@ interface StoreContents {
   readonly hasChecksum: boolean;
 }
 
-/** The key of the checksum over all other records. */
+/** The database key under which the checksum of all other records is stored. */
 const CHECKSUM_KEY = 'sum';
 
 /** Reads and verifies all records. Throws a `CorruptError` if any record is missing or altered. */
@@ -234,9 +234,9 @@ const readStore = async (db: Level): Promise<StoreContents> => {
 };
 
 /**
- * Throws a `CorruptError` if the store lacks a confirmed write, or if that cannot be determined.
- * Writes after the last confirmed one are allowed, because a crash can occur between a write and
- * its confirmation.
+ * Throws a `CorruptError` if a confirmed write is missing from the store, or if the last confirmed
+ * write is unknown. The store may contain later, unconfirmed writes, because a crash can occur
+ * between a write and its confirmation.
  */
 const assertComplete = (
   { lastWrite, hasChecksum }: StoreContents,

@@ -61,19 +61,19 @@ export const summariseStore = (stored: Stored): StoreSummary => {
 };
 
 /**
- * Builds the contents of a recovered store: a next-generation cluster with `self` as its only
- * voter. If `isByFile` is true, the committed cluster configuration is discarded, so the district
- * file applies.
+ * Builds the contents of a recovered store. They describe a cluster with the next generation number
+ * and this node as its only voter. If `isByFile` is true, the committed cluster configuration is
+ * discarded and the district file is used instead.
  */
 export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = false) => {
   const { index, term, state } = replayLog(stored);
-  // Treat a store that has accepted a cluster bootstrap proposal as a member of that cluster,
+  // If this node accepted a cluster bootstrap proposal, treat it as a member of that cluster,
   // because the bootstrap may have completed on other nodes.
   const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
   const generation = parseClusterRank(previousCluster).generation + 1;
   const group = createClusterName({ generation, founders: 1, ...self, round: index });
-  // Discard the green intervals that the old cluster scheduled. The new cluster schedules none
-  // until the old ones have expired.
+  // Discard the old cluster's right-of-way leases, which allow greens at shared intersections. The
+  // new cluster grants no leases until the old ones have expired.
   const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
   const retained: State = {
     ...rest,

@@ -1,8 +1,8 @@
 /**
- * Records, in a file next to the store, which operator key the node last used. Recovering the store
- * requires that key. File permissions already exclude other users. This check also prevents someone
- * who has only the node key from creating a recovered cluster, into which all other clusters would
- * merge.
+ * Records which operator key the node last used, in a file next to the store. Disaster recovery of
+ * the store requires that key. File permissions already exclude other users. The key check also
+ * stops someone who has only the node key from creating a recovered cluster, which all other
+ * clusters would then merge into.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -14,8 +14,8 @@ const SUM_MODULUS = 2 ** 48;
 export class RecordIndex {
   readonly #hashes = new Map<string, number>();
   /**
-   * The highest log key ever added. Most range deletions start above this key, so they can return
-   * without scanning the index.
+   * The highest key of any Raft log entry added so far. Most range deletions start above this key,
+   * so they can return without scanning the index.
    */
   #lastKey = '';
   #sum = 0;

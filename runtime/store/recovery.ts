@@ -11,9 +11,12 @@ import { buildRecoveredStore, type StoreSummary, summariseStore } from './new-cl
 export interface RecoveryOptions {
   /** The directory of the store. */
   readonly data: string;
-  /** Rewrites the store. Without this option the store is only read. */
+  /** If true, the store is rewritten. Otherwise it is only read. */
   readonly yes?: true;
-  /** Discards the committed cluster configuration, so that the district file applies. */
+  /**
+   * If true, the committed cluster configuration is discarded and the configuration in the district
+   * file is used instead.
+   */
   readonly byFile?: true;
 }
 

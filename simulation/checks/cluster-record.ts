@@ -55,7 +55,10 @@ export const createClusterRecord = (name: string): ClusterRecord => ({
   configurations: new Map(),
 });
 
-/** Removes the voter configurations that a committed change at `index` supersedes. */
+/**
+ * Discards the recorded voter configurations that are obsolete once the configuration change at
+ * `index` is committed.
+ */
 export const dropConfigurationsBefore = (
   configurations: ClusterRecord['configurations'],
   index: number,

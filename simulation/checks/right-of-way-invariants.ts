@@ -1,9 +1,9 @@
 /**
  * Checks the lamps of shared intersections across all of their cabinets, which cannot observe each
- * other. The checks allow no tolerance for late timestamps, because virtual time is exact.
- * The checker can read every leader's clock exactly, and knows every right of way (a time window in
- * which a signal group may be lit) that any node considers committed. It therefore detects a lamp
- * that is lit outside its time window long before two conflicting lamps are lit together.
+ * other. The checks allow no tolerance for late timestamps, because virtual time is exact. The
+ * checker can read every leader's clock exactly, and knows every right-of-way lease (a time window
+ * in which a signal group may be lit) that any node considers committed. It therefore detects a
+ * lamp that is lit outside its lease long before two conflicting lamps are lit together.
  */
 import { LATE_MS, tailMs } from '../../machines/shared-intersection/grant.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -21,11 +21,11 @@ type GrantRecord = Pick<GrantRights, 'intersection' | 'term'> & {
 
 /** Tolerance for clock drift during a clearance interval, plus timer latency. */
 const TOLERANCE_MS = 10;
-/** How long the checker retains the record of a right-of-way grant after the grant ends. */
+/** How long the checker retains the record of a right-of-way lease after the lease expires. */
 const RETENTION_MS = 120_000;
 /**
- * Maximum delay between the commit of a right-of-way grant and the lamp change at the node that
- * received it. Allows for one rejection by the lamp driver.
+ * Maximum delay between the commit of a right-of-way lease and the resulting lamp change. Includes
+ * the time for one retry if the lamp driver rejects the command.
  */
 const REACTION_MS = 1_500;
 
@@ -57,8 +57,8 @@ interface Right {
   readonly fromMs: number;
   untilMs: number;
   /**
-   * The end of a time window in which a node may show green, as known to that node. `knownMs` is
-   * the virtual time at which the node learned of the window.
+   * The end of a time window in which a node may show green, according to that node, and the
+   * virtual time at which the node learned of the window (`knownMs`).
    */
   knownUntilMs: number;
   knownMs: number;
@@ -79,7 +79,8 @@ interface SharedIntersection {
 }
 
 /**
- * Counts of right-of-way grants, right-of-way releases and green intervals at shared intersections.
+ * Numbers of right-of-way leases granted, leases released early, and greens shown at shared
+ * intersections.
  */
 export interface RightOfWayCounts {
   grants: number;
@@ -100,8 +101,7 @@ export class RightOfWayChecker {
   readonly #now: () => number;
   readonly #onViolation: ViolationHandler;
   /**
-   * The time at which each node started to control its lamps according to the right-of-way grants
-   * in the log.
+   * The time at which each node started to drive its lamps from the right-of-way leases in the log.
    */
   readonly #followingSinceMs = new Map<string, number>();
   /** For each node, the leader clocks with which its current incarnation has synchronised. */
@@ -207,7 +207,7 @@ export class RightOfWayChecker {
   }
 
   /**
-   * Records a committed right-of-way grant, even if the nodes ignore it. Recording an ignored grant
+   * Records a committed right-of-way lease, even if the nodes ignore it. Recording an ignored lease
    * can hide a violation, but never causes a false positive.
    */
   #observeGrant(node: ObservedNode, group: string, command: GrantRecord): void {

@@ -118,7 +118,10 @@ function* runAllTests(session: Session, options: ConformanceOptions): Script {
   yield* testLeaving(session, leaveMs);
 }
 
-/** Timeout for the second `membership.goodbye` after the first. Allows for a busy host. */
+/**
+ * How long to wait for the node's second `membership.goodbye` message after the first. The timeout
+ * includes a margin for a busy host.
+ */
 const SECOND_GOODBYE_TIMEOUT_MS = 2_000;
 
 /**

@@ -23,13 +23,16 @@ import type { Session } from './session.ts';
  * disk.
  */
 const RESPONSE_TIMEOUT_MS = 2_000;
-/** Grace period for an expected message, because a busy host may delay it. */
+/** Additional time to wait for an expected message, which a busy host may delay. */
 export const GRACE_PERIOD_MS = 8_000;
 /** Time to wait before concluding that the node sends no response. */
 const QUIET_PERIOD_MS = 60;
 /** Number of consecutive unanswered probes after which the conformance run is aborted. */
 const UNANSWERED_BARRIERS_MAX = 2;
-/** Maximum number of attempts to send the probe that serves as a synchronisation barrier. */
+/**
+ * Maximum number of attempts to send the probe that confirms that the node has received all earlier
+ * messages.
+ */
 const PROBE_ATTEMPTS_MAX = 3;
 const BARRIER_TOKEN_PREFIX = 'conform-fence-';
 

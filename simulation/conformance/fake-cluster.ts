@@ -88,9 +88,9 @@ export class FakeCluster {
   }
 
   /**
-   * Pauses or resumes the fake peers' heartbeats, which are paused while a test waits for a
-   * response. On resuming, overdue heartbeats are sent immediately, because the next request may
-   * pause them again.
+   * Pauses or resumes the fake peers' heartbeats. A test pauses them while it waits for a response.
+   * Overdue heartbeats are sent as soon as the pause ends, because the next request may start
+   * another pause.
    */
   setHeartbeatsPaused(isPaused: boolean): void {
     this.#pausedAtMs = isPaused ? this.#options.clock.now() : undefined;

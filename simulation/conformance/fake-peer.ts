@@ -19,7 +19,8 @@ export interface FakePeerOptions {
 }
 
 /**
- * Overrides for the header or the encoding of a single message, used to send irregular messages.
+ * Options that change the header or the encoding of a single message, so that a test can send an
+ * irregular message.
  */
 export interface MessageOverride extends Partial<Sender> {
   /** Transforms the message's JSON object before it is sent. */

@@ -10,8 +10,8 @@ import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
 /**
- * Thrown if no node announces the target address, or if that node already belongs to another
- * cluster.
+ * Thrown if no node announces itself with the address under test, or if that node already belongs
+ * to another cluster.
  */
 export class NodeNotFoundError extends Error {}
 
@@ -20,7 +20,7 @@ const receivedOfType = <K extends MessageType>({ received }: Session, type: K) =
 
 const announcements = (session: Session) => receivedOfType(session, 'membership.announce');
 
-/** Waits until a node announces the target address and joins the fake cluster. */
+/** Waits until a node announces itself with the address under test and joins the fake cluster. */
 export function* waitForNode(session: Session, waitMs: number): Script {
   const { cluster, recorder, results } = session;
   const { joinAnnounceMs, discoveryMs } = cluster.timing;

@@ -65,7 +65,8 @@ export function* testAnnouncementsAndChallenges(session: Session): Script {
     store,
     reply: a.address,
   };
-  // Send the duplicate-id challenge as if it came from a second node with the same id.
+  // Impersonate a second node that has the same id as the node under test, and send the challenge
+  // that detects duplicate ids.
   const override = {
     id: nodeUnderTest.id,
     group: '',
@@ -96,8 +97,8 @@ export const checkHeartbeatInterval = (session: Session): void => {
   const [lowerQuartile, median, upperQuartile] = [0.25, 0.5, 0.75].map(
     (quantile) => intervals[Math.floor(intervals.length * quantile)] ?? Number.POSITIVE_INFINITY,
   ) as [number, number, number];
-  // Compare quartiles instead of the mean: on a busy host, some heartbeats are delayed and the next
-  // ones follow in a burst.
+  // Check the quartiles of the heartbeat intervals instead of their mean. On a busy host, some
+  // heartbeats are delayed and the next ones follow in a burst.
   const isWithinTolerance =
     lowerQuartile <= beatMs * INTERVAL_TOLERANCE_FACTOR &&
     upperQuartile >= beatMs / INTERVAL_TOLERANCE_FACTOR;

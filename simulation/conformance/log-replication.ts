@@ -1,6 +1,6 @@
 /**
- * Tests how a voter handles log entries that arrive in order, are duplicated, follow a gap, are
- * ahead of its log, or conflict with its log.
+ * Tests how a voter handles replicated log entries: entries in order, duplicates, entries after a
+ * gap, entries beyond the end of its log, and conflicting entries.
  */
 import { checkHeartbeat, checkResponse, exchange } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';

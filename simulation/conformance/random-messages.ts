@@ -115,7 +115,10 @@ const randomEntries = ({ cluster }: Session, rng: Random): Message => {
   return log.prepare(term, prevIndex, rng.below(4));
 };
 
-/** Generates a leader heartbeat whose index may be ahead of the node's log. */
+/**
+ * Generates a leader heartbeat. The log index that it reports may be higher than the node's last
+ * index.
+ */
 const randomHeartbeat = ({ cluster }: Session, rng: Random): Message => {
   if (rng.chance(0.5)) cluster.sentIndex = cluster.log.end.lastIndex;
   return cluster.createHeartbeat(cluster.leader as FakePeer);

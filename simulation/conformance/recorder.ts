@@ -57,7 +57,10 @@ export interface RecorderOptions {
 const decoder = new TextDecoder();
 
 export class Recorder {
-  /** The node under test. Undefined until a node announces the target address. */
+  /**
+   * The node under test. Undefined until a node announces itself with the address that the operator
+   * specified.
+   */
   nodeUnderTest: NodeUnderTest | undefined;
   /** Addresses of the other nodes in the district that have announced themselves, by node id. */
   readonly others = new Map<string, string>();

@@ -38,7 +38,7 @@ export const requirements = {
     'The node ignores a message whose counter value it has already received',
   ),
   window: bytesRequirement(
-    'The node accepts reordered messages, unless their counter is 1024 or more behind',
+    'The node accepts a reordered message, unless its counter is 1024 or more below the highest counter received',
   ),
   unknown: bytesRequirement(
     'The node ignores unknown fields, and tolerates unknown types and malformed messages',
@@ -50,7 +50,7 @@ export const requirements = {
   },
   joins: lifeCycleRequirement(
     1,
-    'The node announces the phase `joining` at least twice, then `member`, each with a reply request (`asks`)',
+    'The node announces the phase `joining` at least twice and then the phase `member`; each of these announcements requests a reply (`asks`)',
   ),
   asked: lifeCycleRequirement(
     1,
@@ -62,16 +62,16 @@ export const requirements = {
   ),
   group: lifeCycleRequirement(
     2,
-    'The node joins the announced cluster and announces itself again as its member',
+    'The node joins the cluster that its peers announce, and then announces itself as a member of that cluster',
   ),
   strangers: lifeCycleRequirement(
     2,
     'The node ignores messages from other clusters and from earlier incarnations',
   ),
-  beats: lifeCycleRequirement(3, 'The node multicasts a heartbeat every beatMs'),
+  beats: lifeCycleRequirement(3, 'The node multicasts a heartbeat every `beatMs` milliseconds'),
   probed: lifeCycleRequirement(
     3,
-    'The node responds to a probe immediately and copies its `for` field',
+    'The node responds to a probe immediately and copies the probe’s `for` field into the response',
   ),
   helps: lifeCycleRequirement(
     3,
@@ -88,11 +88,11 @@ export const requirements = {
   resigned: lifeCycleRequirement(4, 'The node stops following a leader that has stepped down'),
   silence: lifeCycleRequirement(
     4,
-    'The node stops following its leader after leaderSilenceMs without a message from it',
+    'The node stops following a leader that has sent no message for `leaderSilenceMs` milliseconds',
   ),
   fetches: lifeCycleRequirement(
     5,
-    'The node requests the snapshot from the leader at offset 0, and retries every retryMs',
+    'The node requests the snapshot from the leader at offset 0, and retries every `retryMs` milliseconds',
   ),
   parts: lifeCycleRequirement(
     5,
@@ -101,7 +101,7 @@ export const requirements = {
   empty: lifeCycleRequirement(5, 'The node accepts no log entries before it has the snapshot'),
   gap: lifeCycleRequirement(
     6,
-    'On a gap, the node leaves its log unchanged and requests the entries after its last entry',
+    'If received entries would leave a gap in its log, the node leaves the log unchanged and requests the entries after its last entry',
   ),
   contradiction: lifeCycleRequirement(
     6,
@@ -109,7 +109,7 @@ export const requirements = {
   ),
   replaces: lifeCycleRequirement(
     6,
-    'The node replaces its log entries from the first entry whose term differs',
+    'The node replaces its log entries with the leader’s, starting at the first entry whose term differs',
   ),
   anew: lifeCycleRequirement(
     6,
@@ -117,16 +117,16 @@ export const requirements = {
   ),
   commits: lifeCycleRequirement(
     6,
-    'The node applies entries up to `commit` or its match index, whichever is lower',
+    'The node applies entries up to the leader’s commit index or its own match index, whichever is lower',
   ),
   lost: lifeCycleRequirement(
     6,
-    'The node requests entries when the leader’s heartbeat is ahead of its match index',
+    'The node requests missing entries when the leader’s heartbeat reports a log index above the node’s match index',
   ),
   stale: lifeCycleRequirement(6, 'The node ignores log entries sent in an older term'),
   admits: lifeCycleRequirement(
     7,
-    'The node requests admission with its id and store id, and retries every retryMs',
+    'The node requests admission with its id and store id, and retries every `retryMs` milliseconds',
   ),
   admitted: lifeCycleRequirement(7, 'The node stops requesting admission once it is admitted'),
   learner: lifeCycleRequirement(8, 'The node sends no acknowledgements until it is a voter'),
@@ -142,11 +142,11 @@ export const requirements = {
   led: lifeCycleRequirement(9, 'The node grants no pre-vote while it has a leader'),
   late: lifeCycleRequirement(
     9,
-    'When the node loses its leader, it grants a pre-vote that it rejected because of that leader',
+    'When the node loses its leader, it grants a pre-vote that it had rejected because it still had a leader',
   ),
   leans: lifeCycleRequirement(
     9,
-    'Without a leader, the node grants a pre-vote for a higher term and an up-to-date log',
+    'While the node has no leader, it grants a pre-vote to a candidate with a higher term and an up-to-date log',
   ),
   polled: lifeCycleRequirement(9, 'A pre-vote request does not change the node’s state'),
   heeds: lifeCycleRequirement(
@@ -155,11 +155,11 @@ export const requirements = {
   ),
   transfer: lifeCycleRequirement(
     9,
-    'While the node has a leader, it grants a leadership transfer only for an up-to-date log',
+    'While the node has a leader, it votes in a leadership transfer only if the candidate’s log is up to date',
   ),
   votes: lifeCycleRequirement(
     9,
-    'The node votes only for an up-to-date log, compared by last term and then by last index',
+    'The node votes only for a candidate whose log is up to date; logs are compared by last term and then by last index',
   ),
   enters: lifeCycleRequirement(
     9,

@@ -29,8 +29,8 @@ export interface Exchange {
   readonly expected: readonly Send[];
   readonly received: readonly ReceivedMessage[];
   /**
-   * True if the node has requested missing entries so recently that it is allowed not to request
-   * them again.
+   * True if the node has requested missing entries recently, so its rate limit may suppress another
+   * request.
    */
   readonly hasJustRequestedEntries: boolean;
 }

@@ -66,8 +66,8 @@ export class ScriptRunner {
       }
       this.#wait = next.value;
       const ms = Math.max(0, next.value.untilMs - this.#clock.now());
-      // Resume when the timer fires without rechecking the clock, because real timers can fire up
-      // to a millisecond early.
+      // When the timer fires, resume the script without rechecking the clock, because real timers
+      // can fire up to a millisecond early.
       this.#timer = this.#clock.setTimeout(() => this.#step(), ms);
     } catch (error) {
       this.#completion?.reject(error);

@@ -30,8 +30,8 @@ export class Session {
   /** Number of consecutive probes that the node under test did not answer. */
   unansweredBarriers = 0;
   /**
-   * The message counter and arrival time of the node's response to the last probe that was sent as
-   * a barrier. That response proves that the node had received all earlier messages.
+   * The message counter and arrival time of the node's response to the most recent synchronisation
+   * probe. That response proves that the node had received all earlier messages.
    */
   lastBarrier = { counter: 0, at: 0 };
   readonly options: SessionOptions;
@@ -151,8 +151,8 @@ export class Session {
   }
 
   /**
-   * True if the host that runs the test delayed heartbeats for so long that the node may have
-   * considered its leader failed.
+   * True if the test host delayed the leader's heartbeats for so long that the node's leader
+   * timeout may have expired.
    */
   get isHostBusy(): boolean {
     const { beatMs, acceptablePauseMs } = this.cluster.timing;
@@ -160,8 +160,8 @@ export class Session {
   }
 
   /**
-   * True if the node sent this message after it answered the last barrier probe, and therefore
-   * after it had received all messages before that probe.
+   * True if the node sent this message after it answered the most recent synchronisation probe. The
+   * node had then received all messages that were sent before that probe.
    */
   isAfterBarrier({ counter, message: { at } }: ReceivedMessage): boolean {
     const { lastBarrier, cluster } = this;

@@ -24,7 +24,10 @@ const countProbeResponses = ({ received }: Session, token: string): number =>
 
 let tokenCount = 0;
 
-/** Sends a probe `times` times and checks that the node responds `expected` times. */
+/**
+ * Sends a probe repeatedly and checks the number of responses. `times` is the number of probes, and
+ * `expected` is the required number of responses.
+ */
 function* checkProbe(
   session: Session,
   id: RequirementId,

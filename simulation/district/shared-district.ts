@@ -33,8 +33,8 @@ const NODE_OF_APPROACH: Readonly<Record<NodesPerIntersection, Readonly<Record<Ap
   };
 
 /**
- * Returns a list that assigns `nodeCount` nodes to each intersection. The list has enough
- * intersections for at least `nodes` nodes in total.
+ * Returns a list of node counts, one per intersection, each equal to `nodeCount`. The list is long
+ * enough for the counts to total at least `nodes`.
  */
 export const createUniformNodeCounts = (
   nodes: number,

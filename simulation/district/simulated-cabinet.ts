@@ -18,7 +18,10 @@ const LATENCY_MS = 0.2;
 /** The time that the driver needs to accept a node's connection and synchronise clocks with it. */
 const HANDSHAKE_MS = 5;
 
-/** The reason why the lamps show a state that no node requested. */
+/**
+ * The cause of a lamp change outside normal operation: the hardware watchdog or an operator
+ * override.
+ */
 export interface LampChangeCause {
   /** True if the lamp hardware set the state while the driver was suspended. */
   readonly byHardware: boolean;
@@ -49,8 +52,8 @@ export class Cabinet {
   readonly #onLampsChanged: CabinetOptions['onLampsChanged'];
   #isHardwareFlashing = false;
   /**
-   * True while the driver resumes after a host suspension. The driver may then switch to flashing
-   * immediately, as the hardware watchdog would have done.
+   * True while the lamp driver is resuming after a host suspension. During this time the driver may
+   * switch to flashing immediately, as the hardware watchdog would have done.
    */
   #isResuming = false;
   readonly #connections = new Set<Connection>();

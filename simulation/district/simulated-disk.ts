@@ -22,8 +22,8 @@ const SPIKE_MS_MAX = 80;
 interface PendingWrite {
   readonly batch: Batch;
   /**
-   * If set, the write replaces the whole store with a new one that contains only the entries that
-   * this function returns.
+   * If set, the write replaces the whole store. The new store contains only the entries returned by
+   * this callback.
    */
   readonly newStore?: (id: string) => Batch['puts'];
   readonly done: () => void;
@@ -43,8 +43,8 @@ export interface DiskLoss {
 }
 
 /**
- * The values that the next incarnation number is derived from, apart from the number stored on
- * disk.
+ * The inputs from which a starting node derives its incarnation number, in addition to the number
+ * stored on disk.
  */
 export interface StartConditions {
   /** The host's wall-clock time in milliseconds since the Unix epoch. */
@@ -126,15 +126,18 @@ export class Disk {
   }
 
   /**
-   * Records a process crash. The `settle` method decides later which of the unconfirmed writes
-   * survive it.
+   * Records a process crash. Which of the unconfirmed writes survive the crash is decided later, by
+   * the `settle` method.
    */
   crash(): void {
     this.#unfinished = [...this.#stopWriting(), ...this.#pending];
     this.#pending = [];
   }
 
-  /** Applies a prefix of the writes that were unconfirmed at the crash, and discards the rest. */
+  /**
+   * Persists the oldest of the writes that were unconfirmed when the process crashed, and discards
+   * the remaining ones.
+   */
   settle({ lost = Number.POSITIVE_INFINITY, wipe = false }: DiskLoss): void {
     const durableCount = Math.max(0, this.#unfinished.length - lost);
     for (const write of this.#unfinished.slice(0, durableCount)) this.#apply(write);

@@ -15,18 +15,19 @@ import type { VirtualClock } from './virtual-clock.ts';
  * errors from firing a timer early.
  */
 const TIMER_LATENCY_MS = 0.001;
-/** Delay after a resume before a process checks whether the host was suspended. */
+/** The time between a host resuming and a process detecting that the host was suspended. */
 const SUSPENSION_CHECK_DELAY_MS = 50;
 /**
- * Maximum number of timer firings per second before a process counts as being in a busy loop. Busy
- * nodes, and nodes that are recovering from a suspension, stay below a tenth of this limit.
+ * Maximum number of timers that a process may fire per second. A higher rate is reported as a busy
+ * loop. Heavily loaded nodes, and nodes that are recovering from a suspension, stay below a tenth
+ * of this limit.
  */
 const FIRINGS_MAX = 500;
 const FIRINGS_WINDOW_MS = 1_000;
 
 interface HostTimer {
   readonly fire: () => void;
-  /** The deadline on the host's clock. */
+  /** The timer's deadline, measured on the host's clock. */
   readonly dueMs: number;
   timer: ReturnType<VirtualClock['setTimeout']> | undefined;
   isCleared: boolean;
@@ -36,7 +37,10 @@ interface HostTimer {
 export class HostClock implements Clock {
   readonly #virtual: VirtualClock;
   #rate: number;
-  /** The clock's reading at the virtual time `#sinceVirtualMs`. */
+  /**
+   * The host clock's reading at the reference point in virtual time that is stored in
+   * `#sinceVirtualMs`.
+   */
   #sinceMs: number;
   #sinceVirtualMs: number;
   #isSuspended = false;
@@ -164,8 +168,8 @@ export class EventLoop implements Clock {
   #firingsSinceMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * `reportBusyLoop` is called if timers fire too often. Without this check, a busy loop would
-   * never end.
+   * Creates the event loop. It calls `reportBusyLoop` if timers fire too often, because a busy loop
+   * would otherwise never end.
    */
   constructor(host: HostClock, reportBusyLoop = (message: string): void => assert(false, message)) {
     this.#host = host;

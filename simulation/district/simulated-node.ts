@@ -45,8 +45,8 @@ export interface SimulatedNodeOptions {
   /** Called when the node has left its cluster to merge into another one, and must restart. */
   readonly yielded: () => void;
   /**
-   * Called when peers have seen a newer incarnation of this node; `by` is its number. The node must
-   * restart with a higher incarnation number.
+   * Called with the incarnation number when peers have seen a newer incarnation of this node. The
+   * node must then restart with a higher number.
    */
   readonly outlived: (by: number) => void;
 }
@@ -72,16 +72,19 @@ export class SimulatedNode {
   #processState: ProcessState = 'down';
   #loop: EventLoop | undefined;
   #node: GreenwaveNode | undefined;
-  /** Delivers sensor readings to the current incarnation. */
+  /** Delivers sensor readings to the running node process. */
   #deliverReadings: SensorListener | undefined;
-  /** The state of the current incarnation that the invariant checker reads. */
+  /** The data about the running node process that the invariant checker reads. */
   observed: ObservedNode;
   /**
    * The offset of the host's wall clock in milliseconds. Correctness must not depend on the wall
    * clock.
    */
   wallAheadMs = 0;
-  /** The number of consecutive restarts caused by peers having seen a newer incarnation. */
+  /**
+   * The number of consecutive times this node has restarted because its peers had seen a newer
+   * incarnation of it.
+   */
   #incarnationBumps = 0;
   /** The virtual time at which the suspended host resumes, in milliseconds. */
   wakesMs = 0;
@@ -185,9 +188,10 @@ export class SimulatedNode {
   }
 
   /**
-   * Stalls the process's event loop.
+   * Stalls the event loop of the node's process.
    *
-   * @returns A function that ends the stall. It has no effect on a later incarnation.
+   * @returns A function that ends the stall. The function has no effect once the node has
+   * restarted.
    */
   stall(): () => void {
     const loop = this.#loop;

@@ -65,7 +65,7 @@ export interface FaultCounts {
   stops: number;
   /** The number of times a node left its cluster to merge into another one. */
   yields: number;
-  /** The number of restarts caused by peers having seen a newer incarnation. */
+  /** The number of times a node restarted because its peers had seen a newer incarnation of it. */
   outbids: number;
   partitions: number;
   cuts: number;
@@ -344,7 +344,7 @@ export class Simulation {
     this.#applyPartition();
   }
 
-  /** Removes all link cuts, delays and partitions. */
+  /** Restores all disconnected links, and removes all link delays and network partitions. */
   heal(): void {
     this.#recordFault(faultNotes.heal());
     this.network.heal();
@@ -389,7 +389,10 @@ export class Simulation {
     this.place(id).wallAheadMs = aheadMs;
   }
 
-  /** Multiplies the write latency of a node's disk by `times`. Pass 1 to restore normal speed. */
+  /**
+   * Multiplies the write latency of a node's disk by the given factor. Pass 1 to restore normal
+   * speed.
+   */
   slow(id: string, times: number): void {
     this.#recordFault(`disk of ${id} is slowed by a factor of ${times}`);
     this.place(id).disk.slowness = times;
@@ -405,8 +408,8 @@ export class Simulation {
   }
 
   /**
-   * Restarts a node with its existing disk, because it has moved to another cluster or its peers
-   * have seen a newer incarnation of it.
+   * Restarts a node with its existing disk. A node needs this restart when it moves to another
+   * cluster, or when its peers have seen a newer incarnation of it.
    */
   #startNextIncarnation(id: string, knownIncarnation?: number): void {
     if (knownIncarnation === undefined) this.counts.yields += 1;

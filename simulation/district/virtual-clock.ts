@@ -103,12 +103,12 @@ export class VirtualClock {
   }
 
   #removeCleared(): void {
-    // A sorted array is a valid min-heap.
+    // Sorting restores the heap order, because a sorted array is a valid min-heap.
     this.#heap = this.#heap.filter(({ isCleared }) => !isCleared).sort(compareTimers);
     this.#cleared = 0;
   }
 
-  /** Appends a timer to the heap and moves it up past all later timers. */
+  /** Inserts a timer into the min-heap and sifts it up. */
   #siftUp(timer: Timer): void {
     const heap = this.#heap;
     let index = heap.length;
@@ -122,7 +122,7 @@ export class VirtualClock {
     heap[index] = timer;
   }
 
-  /** Replaces the root of the heap with a timer and moves it down past all earlier timers. */
+  /** Replaces the root of the min-heap with a timer and sifts that timer down. */
   #siftDown(timer: Timer): void {
     const heap = this.#heap;
     let index = 0;

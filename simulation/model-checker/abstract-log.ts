@@ -14,10 +14,11 @@ import type { NodeView } from './node-model.ts';
 
 /** One possible effect of a transition on the abstract log. */
 export interface LogOutcome {
-  /** The resulting log, as plain data. */
+  /** The state of the log after the transition, as plain data. */
   readonly log: unknown;
   /**
-   * The kind of fault that this outcome counts as in the fault budget, or null if it is fault-free.
+   * The type of fault that this outcome involves, such as a lost message, or null if it involves no
+   * fault.
    */
   readonly fault: FaultKind | null;
 }
@@ -39,12 +40,12 @@ export interface AbstractLog {
   /** Returns true if an event on a node's bus can affect the abstract log. */
   readonly isRelevant: (event: BusEvent, node: string) => boolean;
   /**
-   * Returns the possible outcomes of a node's transition, the fault-free outcome first. There are
-   * at most `OUTCOMES_MAX`.
+   * Returns the possible effects of a node's transition on the log, starting with the fault-free
+   * one. There are at most `OUTCOMES_MAX`.
    */
   readonly outcomes: (log: unknown, transition: Transition) => readonly LogOutcome[];
   /**
-   * Returns the transitions that the abstract log can take by itself. In each of them, one
+   * Returns the transitions of the simplified log that involve no node. In each of them, one
    * in-flight request reaches the log.
    */
   readonly arrivals: (log: unknown) => readonly LogOutcome[];

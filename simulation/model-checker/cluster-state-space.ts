@@ -32,13 +32,14 @@ import { computeLayout, MessageBagWriter, type StateVectorLayout } from './state
 import { findRepresentatives } from './state-merging.ts';
 
 /**
- * The kinds of move (transition of the global state):
- * - `act`: a node takes a local step, or receives a message, which is removed from the bag.
- * - `keep`: a message is delivered and also stays in the bag (duplication).
+ * The kinds of transition of the global state:
+ * - `act`: a node takes a local step, or receives a message, which is then no longer in flight.
+ * - `keep`: a message is delivered and also stays in flight (duplication).
  * - `drop`: a message is lost.
  * - `tick`: all clocks advance.
- * - `arrive`: a request reaches the abstract log.
- * - `second` to `keepThird`: like `act` and `keep`, with another outcome in the abstract log.
+ * - `arrive`: a request reaches the simplified log that replaces Raft in some models.
+ * - `second`, `third`, `keepSecond`, `keepThird`: the same as `act` and `keep`, but the transition
+ *   has its second or third possible effect on that log.
  */
 const moveKinds = [
   ...(['act', 'keep', 'drop', 'tick', 'arrive'] as const),
@@ -66,22 +67,22 @@ export interface Move {
   /** The result of the node's local transition. */
   readonly result: TransitionResult;
   /**
-   * The amount by which each node's clock advances in a tick. Although a tick affects all nodes,
-   * the other fields of this transition describe only the first node.
+   * The amount by which each node's clock advances, if the transition is a clock tick. A tick
+   * affects all nodes, but the transition's other fields describe only the first node.
    */
   readonly advances: readonly number[];
 }
 
 /**
- * The id of the model's auxiliary state after a transition: either its history variables or its
- * abstract log.
+ * The id of the state that the model tracks outside the nodes, after a transition. That state is
+ * either the history variables or the simplified log that replaces Raft.
  */
 interface InternedOutcome {
   readonly number: number;
   readonly violation: string | undefined;
   /**
-   * The kind of fault that this outcome counts as in the fault budget, as an index, or -1 if it
-   * involves no fault.
+   * The index of the fault type (such as a crash or a lost message) that this outcome involves, or
+   * -1 if it involves no fault.
    */
   readonly fault: number;
 }
@@ -112,8 +113,9 @@ export class StateSpace implements TransitionSystem {
   readonly #next: Int32Array;
   readonly #budget: FaultBudget;
   /**
-   * For each fault budget, a bit mask of whether crashes and timeouts can still occur. This
-   * determines which in-flight messages can be discarded as irrelevant.
+   * For each value of the remaining fault budget, a bit mask that indicates whether crashes and
+   * timeouts can still occur. The mask determines which in-flight messages can no longer have an
+   * effect and can be discarded.
    */
   readonly #faultsLeft: Int32Array;
   readonly #relevance: MessageRelevance | undefined;
@@ -266,7 +268,10 @@ export class StateSpace implements TransitionSystem {
     return fault < 0 ? remaining : this.#budget.spend(remaining, fault);
   }
 
-  /** Returns the events that the abstract log can deliver to a node. */
+  /**
+   * Returns the events that the simplified log, which replaces Raft in this model, can deliver to a
+   * node.
+   */
   #offersTo(state: Int32Array, node: number): readonly LocalStep[] {
     const { abstractLog } = this.model;
     if (!abstractLog) return [];
@@ -282,7 +287,10 @@ export class StateSpace implements TransitionSystem {
     return choices;
   }
 
-  /** Generates the successor states in which an in-flight request reaches the abstract log. */
+  /**
+   * Generates the successor states in which an in-flight request reaches the simplified log that
+   * replaces Raft.
+   */
   #expandArrivals(state: Int32Array, { arrivals }: AbstractLog, visit: SuccessorVisitor): void {
     const log = state[this.#layout.history] as number;
     this.#arrivals[log] ??= arrivals(this.#logs.get(log)).map((outcome) =>
@@ -348,9 +356,8 @@ export class StateSpace implements TransitionSystem {
   }
 
   /**
-   * Returns, for each node, whether it has an unprocessed message or log event. In models whose
-   * clocks count up from the start of the node, a node that still has unprocessed input when time
-   * advances counts as stalled.
+   * Returns, for each node, whether it has an unprocessed message or log event. In models with
+   * absolute clocks, a node is considered stalled if time advances while it has unprocessed input.
    */
   #findStalledNodes(state: Int32Array): readonly boolean[] {
     const { setup } = this.model;

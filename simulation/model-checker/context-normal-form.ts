@@ -46,7 +46,8 @@ export interface NormaliseOptions {
   /** The machine's state, as a dotted path. */
   readonly state: string;
   /**
-   * The node's current time. Used only in models whose clocks count up from the start of the node.
+   * The node's current time. Used only in models with absolute clocks, which measure the time since
+   * the node started.
    */
   readonly nowMs?: number;
 }
@@ -105,11 +106,15 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
 };
 
 /**
- * The machines that match a completed storage write to its request by request number (`ticket`).
+ * The machines that use a request number (`ticket`) to identify which of their storage writes has
+ * completed.
  */
 const MACHINES_WITH_TICKETS = ['genesis', 'election', 'replica'];
 
-/** Returns the offset that can be subtracted from all request numbers (`ticket`) of a machine. */
+/**
+ * Returns the offset to subtract from all of a machine's request numbers (`ticket`), so that states
+ * that differ only in their numbering become equal.
+ */
 export const computeTicketOffset = (
   machineId: string,
   context: unknown,

@@ -93,8 +93,8 @@ interface DrawnMove {
 }
 
 /**
- * Suffixes for a row's annotation. They mark duplicated messages, lost messages and alternative
- * outcomes of a log request.
+ * Suffixes for the annotation of a diagram row. They show that a message was duplicated or lost, or
+ * that a request to the log had an outcome other than the default.
  */
 const outcomeTexts: Readonly<Partial<Record<Move['kind'], string>>> = {
   keep: ', duplicated',

@@ -31,20 +31,21 @@ import type { Normalise } from './context-normal-form.ts';
 
 export interface TimeModel {
   /**
-   * Machines whose timers have deadlines. The timers of all other machines may fire at any time.
+   * The machines whose timers fire at a modelled deadline. The timers of all other machines may
+   * fire at any time.
    */
   readonly timedMachines: readonly string[];
   /** The amounts by which a clock may advance in one tick. */
   readonly advances: readonly number[];
   /**
-   * The amounts by which specific nodes' clocks may advance in one tick. These replace the default
-   * amounts in `advances`.
+   * Per-node exceptions to the default clock increments (`advances`): the amounts by which a given
+   * node's clock may advance in one tick.
    */
   readonly advancesByNode?: Readonly<Record<string, readonly number[]>>;
   readonly latenessMax: number;
   /**
-   * True if each clock counts up from the start of its node. Otherwise clocks stay at zero, and
-   * each tick shifts the stored timestamps backwards.
+   * True if each node's clock measures the time since that node started. Otherwise clocks stay at
+   * zero, and each tick shifts the stored timestamps into the past.
    */
   readonly hasAbsoluteClocks?: true;
 }
@@ -60,7 +61,8 @@ export const isTimed = (time: TimeModel | undefined, timerId: string): boolean =
   time?.timedMachines.includes(timerId.split(':')[0] ?? '') ?? false;
 
 /**
- * Returns the deadlines after a clock has advanced. A timer's lateness is capped at `latenessMax`.
+ * Returns the timer deadlines after a clock has advanced. No timer is recorded as overdue by more
+ * than `latenessMax`.
  */
 export const advanceDeadlines = (
   deadlines: Deadlines,
@@ -72,9 +74,9 @@ export const advanceDeadlines = (
   );
 
 /**
- * Returns true if a tick makes a timer more than `latenessMax` late, which means that the node is
- * stalled. In models whose clocks count from the start of the node, a tick is longer than the gap
- * between most deadlines, so lateness is measured before the tick.
+ * Returns true if a tick makes a timer overdue by more than `latenessMax`, which means that the
+ * node is stalled. Models with absolute clocks measure the delay before the tick, because one of
+ * their ticks is longer than the gap between most deadlines.
  */
 export const isLate = (
   deadlines: Deadlines,
@@ -144,10 +146,10 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
     const best = [...samples].sort((a, b) => bound(a) - bound(b)).slice(0, 1);
     return { ...rest, samples: best };
   },
-  // The models never reply to proposals, so request numbers (`ticket`) can be reset. A proposal
-  // that is old enough to be retried is dropped. The offsets between a new leader's clock and
-  // earlier leaders' clocks are needed only until the log records that cluster time now follows the
-  // new leader's clock.
+  // The models never reply to proposals, so request numbers (`ticket`) can be reset. A pending
+  // proposal that is old enough to be retried is dropped. A new leader stores the offsets between
+  // its own clock and the clocks of earlier leaders. These offsets can be cleared once the log
+  // records the change to the new leader's clock.
   schedule: (context, { nowMs = 0 }) => {
     const { pendingProposals, timescale, present, ...rest } = context as Schedule;
     const oldestMs = nowMs - 2 * rest.timing.retryMs;
@@ -163,9 +165,10 @@ export const timedNormalForms: Readonly<Record<string, Normalise>> = {
       timescale: isOpen ? { ...timescale, startedAtMs: 0, related: [] } : timescale,
     };
   },
-  // The last lamp sequence sent can be removed from the state once its green and amber intervals
-  // have ended, because it is never compared with a sequence that lights a lamp. The modelled lamp
-  // driver replies immediately, so no request is ever pending.
+  // A node stores the last lamp sequence that it sent to its lamp driver. The model can discard
+  // that sequence once its green and amber intervals have ended, because it is then never compared
+  // with a sequence that contains a green or amber. The modelled lamp driver replies immediately,
+  // so no request is ever pending.
   holder: (context, { nowMs = 0 }) => {
     const { sentTimelines, litUntilMs, ...rest } = context as Holder;
     const isLit = litUntilMs > nowMs;

@@ -1,8 +1,8 @@
 /**
- * Passes each sent message through the real codec and creates one envelope (in-flight message) per
+ * Passes each sent message through the real codec and creates one in-flight copy (an envelope) per
  * receiver. The message counter in the header is constant. The incarnation is constant too, unless
  * a machine reads it. Modelled nodes therefore accept duplicates and messages from earlier
- * incarnations. This over-approximates the real wire layer, which drops some of these messages.
+ * incarnations. This over-approximates the real network layer, which drops some of these messages.
  */
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import { ALL, type InboundMessage, type Send } from '../../protocol/cluster/event.ts';

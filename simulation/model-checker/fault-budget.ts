@@ -16,7 +16,10 @@ export const faultKinds = [
 ] as const;
 export type FaultKind = (typeof faultKinds)[number];
 
-/** Maximum number of combinations of remaining fault counts. */
+/**
+ * Maximum number of distinct fault budgets. A budget is one combination of the remaining counts of
+ * each fault type.
+ */
 const BUDGETS_MAX = 1 << 20;
 
 export class FaultBudget {
@@ -46,7 +49,10 @@ export class FaultBudget {
     });
   }
 
-  /** Returns the budget after one more fault of this kind, or -1 if no such fault remains. */
+  /**
+   * Returns the remaining fault budget after one more fault of this kind, or -1 if the budget
+   * allows no more faults of this kind.
+   */
   spend(remaining: number, fault: number): number {
     return this.#after[fault]?.[remaining] ?? -1;
   }

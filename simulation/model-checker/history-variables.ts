@@ -40,8 +40,8 @@ export const affectsHistory = (event: BusEvent, node: string): boolean =>
   (event.type === 'election.elected' && event.leader === node);
 
 /**
- * Returns a key that is equal for two transitions if they update the history variables in the same
- * way.
+ * Returns a comparison key for a transition. Two transitions have the same key if they update the
+ * history variables in the same way.
  */
 export const historyKey = (view: NodeView, events: readonly BusEvent[]): string => {
   const { node, group } = view.local;

@@ -78,7 +78,7 @@ export class MessageRelevance {
     return relevance;
   }
 
-  /** Returns all possible replies to a message that does not change its receiver's state. */
+  /** Returns all replies that a message can trigger without changing the receiver's state. */
   #findReplies(envelope: number, local: number, faultsLeft: number): number[] {
     const { edges } = this.#graphOf(envelope);
     const replies = new Set<number>();
@@ -144,8 +144,8 @@ const findPredecessors = (edges: NodeGraph['edges'], faultsLeft: number): Predec
 };
 
 /**
- * Propagates bit sets backwards along the edges, until each state has the bits of all states
- * reachable from it.
+ * Propagates bit sets backwards through the state graph, until each state's set includes the sets
+ * of all states that are reachable from it.
  */
 const propagateBackwards = (
   bits: Map<number, BitSet>,

@@ -10,8 +10,8 @@ import type { Envelope } from './envelope.ts';
 import type { NodeSetup, NodeView, Stimulus, Timer } from './node-model.ts';
 
 /**
- * Upper bounds on the number of faults and events of each kind in one execution. `greenwave check`
- * prints the keys.
+ * Upper bounds on the number of faults and events of each kind in one execution. The field names
+ * appear in the output of `greenwave check`.
  */
 export interface Bounds {
   readonly crashes: number;
@@ -34,8 +34,8 @@ export interface Bounds {
   /** Maximum number of messages in flight at the same time. */
   readonly letters: number;
   /**
-   * Maximum number of process stalls in a timed model. Each tick counts once for every node that is
-   * stalled during it. Defaults to 0.
+   * Maximum number of process stalls in a timed model. One stall is counted for each node that is
+   * stalled during a tick. Defaults to 0.
    */
   readonly stalls?: number;
   /** Maximum number of ticks in a timed model. Unbounded by default. */
@@ -134,7 +134,7 @@ export type InitStep =
    */
   | { readonly cutsOff: string }
   /**
-   * Delays all subsequent messages of this type to this node, from any sender, so that they are
+   * Holds back all later messages of this type that are addressed to this node, so that they are
    * still in flight when the search starts.
    */
   | { readonly delays: string; readonly to: string };

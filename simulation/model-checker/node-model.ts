@@ -53,7 +53,10 @@ export interface NodeState {
   readonly snapshots: readonly number[];
   readonly timers: readonly Timer[];
   readonly clockTimers: readonly string[];
-  /** The deadline of each pending `clock.wake` timer that has one. Set only in timed models. */
+  /**
+   * The deadlines of the pending `clock.wake` timers. Set only in timed models, and only for timers
+   * that have a deadline.
+   */
   readonly deadlines?: Deadlines;
   /** Pending writes, which are not yet durable. */
   readonly writes: readonly Write[];
@@ -61,7 +64,8 @@ export interface NodeState {
   /** The cluster id that the node's network layer uses. */
   readonly group: string;
   /**
-   * The node's current time. Used only in models whose clocks count up from the start of the node.
+   * The node's current time. Used only in models with absolute clocks, which measure the time since
+   * the node started.
    */
   readonly nowMs?: number;
   /**
@@ -114,8 +118,8 @@ export interface NodeSetup {
   /** Returns the input of each machine when the node starts. */
   readonly inputs: (node: string, disk: Disk) => Readonly<Record<string, unknown>>;
   /**
-   * Returns the start-up events that the model must supply on behalf of the machines that it does
-   * not run.
+   * Returns the events that the omitted machines would emit at start-up. The model supplies these
+   * events in their place.
    */
   readonly startEvents: (node: string, disk: Disk) => readonly Emitted[];
   /** Returns true if the modelled network carries a message. All other messages are discarded. */
@@ -290,8 +294,8 @@ class NodeStep {
   #group: string;
   #environment: unknown;
   /**
-   * The node's current time. It is always zero, except in models whose clocks count up from the
-   * start of the node.
+   * The node's current time. It is always zero, unless the model uses absolute clocks, which
+   * measure the time since the node started.
    */
   readonly #nowMs: number;
   readonly #sends: { send: Send; group: string }[] = [];

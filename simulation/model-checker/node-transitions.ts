@@ -18,13 +18,13 @@ import type { Representatives } from './state-merging.ts';
 export interface LocalStep {
   readonly stimulus: number;
   /**
-   * The kind of fault that the step counts as in the fault budget, as an index, or -1 if it
+   * The index of the fault type (such as a crash or a timeout) that the step involves, or -1 if it
    * involves no fault.
    */
   readonly fault: number;
 }
 
-/** One possible advance of a node's clock. */
+/** One amount by which a node's clock can advance in a tick, with the resulting state. */
 export interface Tick {
   readonly by: number;
   readonly stimulus: number;
@@ -40,7 +40,10 @@ export interface TransitionResult {
   readonly stimulus: number;
   next: number;
   readonly envelopes: readonly number[];
-  /** True if the transition updates the history variables or affects the abstract log. */
+  /**
+   * True if the transition updates the history variables or affects the simplified log that
+   * replaces Raft.
+   */
   readonly affectsHistory: boolean;
   readonly isWithinBounds: boolean;
   isStuttering: boolean;
@@ -58,8 +61,8 @@ export class NodeTransitions {
   readonly stimuli = new Interner<Stimulus>();
   readonly envelopes = new Interner<Envelope>();
   /**
-   * Maps the id of each in-flight message to the id of its delivery event. `receivers` maps the
-   * message id to the index of the receiving node.
+   * Two lookup tables indexed by the id of an in-flight message: the first holds the id of the
+   * event that delivers the message, and the second holds the index of the receiving node.
    */
   readonly deliveries: number[] = [];
   readonly receivers: number[] = [];
@@ -161,7 +164,10 @@ export class NodeTransitions {
     return choices;
   }
 
-  /** Returns the local step in which a node receives an event from the abstract log. */
+  /**
+   * Returns the transition in which a node receives an event from the simplified log that replaces
+   * Raft.
+   */
   logEventStep(event: Emitted, fault: FaultKind | null): LocalStep {
     const stimulus = this.#internStimulus({ kind: 'inject', event });
     return { stimulus, fault: fault === null ? -1 : faultKinds.indexOf(fault) };

@@ -59,8 +59,8 @@ class ReachabilitySearch implements Reachability {
   readonly #seenEnvelopes = new Set<number>();
   readonly #envelopesTo: readonly number[][];
   /**
-   * Work list of [node, local state, message id]. A message id of -1 selects the transitions that
-   * the node can take without receiving a message.
+   * The work list. Each item is a node, a local state and a message id. The id -1 stands for the
+   * transitions that the node can take without receiving a message.
    */
   readonly #worklist: [number, number, number][] = [];
 

@@ -53,8 +53,8 @@ interface Behaviour {
 }
 
 /**
- * Computes the observable behaviour of each local state. A message that has no effect is a
- * self-loop.
+ * Computes the observable behaviour of each local state. A message that has no effect is treated as
+ * a transition back to the same state.
  */
 const computeBehaviours = (
   locals: readonly number[],

@@ -22,8 +22,8 @@ interface MembershipContext {
 export type Progress = ReadonlyMap<string, number>;
 
 /**
- * Returns the reason why a simulation has not converged, or undefined if it has. Every node must
- * have committed an entry after the index in `since`.
+ * Returns the reason why a simulation has not converged, or undefined if it has. Convergence
+ * requires every node to have committed an entry beyond the log index given in `since`.
  */
 export const findConvergenceProblem = (
   simulation: Simulation,

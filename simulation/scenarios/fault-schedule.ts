@@ -83,7 +83,7 @@ const heavy: Severity = {
 
 const severities = { light, heavy } as const;
 
-/** Returns the bounds of the clock errors for a fault level. */
+/** Returns the maximum clock offset and drift for a given intensity of fault injection. */
 export const clockErrorsOf = (level: FaultLevel) =>
   level === 'none'
     ? undefined
@@ -178,8 +178,8 @@ const generateFault = (
 };
 
 /**
- * Generates link cuts: one direction of a link, both directions, or all outgoing or all incoming
- * links of one node.
+ * Generates link failures. A failure affects one direction of a link, both directions, all outgoing
+ * links of one node, or all of its incoming links.
  */
 const generateCuts = (rng: Random, nodes: readonly string[]): [string, string][] => {
   const [first = '', ...others] = rng.shuffle(nodes);

@@ -58,7 +58,8 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
     case 'wipe': {
       const { node } = fault;
       simulation.kill(node);
-      // Set the wall clock back, so that the node cannot derive a newer incarnation number from it.
+      // Set the wall clock back, so that the node cannot derive a higher incarnation number from
+      // the current time.
       simulation.setWall(node, simulation.place(node).wallAheadMs - SET_BACK_MS);
       // Decide only at restart whether to wipe the disk, because the cluster's ability to tolerate
       // a lost disk changes over time.

@@ -40,8 +40,9 @@ export interface SimulateOptions {
   /** The intensity of fault injection. */
   readonly faults: FaultLevel;
   /**
-   * Generates shared intersections. A number sets the nodes per intersection; `true` chooses the
-   * numbers randomly from the seed.
+   * If set, each generated intersection is controlled by several nodes. A number specifies the
+   * nodes per intersection, and `true` selects a random number for each intersection, based on the
+   * seed.
    */
   readonly shared?: boolean | NodesPerIntersection;
   /**
@@ -94,18 +95,21 @@ export interface Outcome {
   readonly groups: number;
   /** The number of times a node left its cluster to merge into another one. */
   readonly yields: number;
-  /** The number of restarts caused by peers having seen a newer incarnation. */
+  /** The number of times a node restarted because its peers had seen a newer incarnation of it. */
   readonly outbids: number;
   /**
    * The simulated time in intersection-hours: the number of shared intersections multiplied by the
    * simulated hours.
    */
   readonly intersectionHours: number;
-  /** The number of committed right-of-way grants at shared intersections. */
+  /**
+   * The number of committed right-of-way leases. Each lease allows a signal group at a shared
+   * intersection to show green.
+   */
   readonly grants: number;
   /**
-   * The number of committed log entries in which a node of a shared intersection gave up its right
-   * of way.
+   * The number of committed log entries in which a node at a shared intersection released its
+   * right-of-way lease early.
    */
   readonly releases: number;
   /** The number of green intervals shown at shared intersections. */

@@ -7,7 +7,8 @@ const SHRINK_RUNS_MAX = 300;
 
 /**
  * Returns the indices of a subset of the faults that still reproduces the first invariant violation
- * of the run `failed`. Calls `onAttempt` before each run, with the number of faults in that run.
+ * of a failed run. Calls `onAttempt` before each attempt, with the number of faults in that
+ * attempt.
  */
 export const shrinkSchedule = (
   { only, ...base }: SimulateOptions,

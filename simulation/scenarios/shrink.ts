@@ -9,7 +9,7 @@ export interface ShrinkOptions {
   readonly indices: readonly number[];
   /** Resolves to true if this subset of the faults still causes the failure. */
   readonly fails: (indices: readonly number[]) => Promise<boolean>;
-  /** Maximum number of runs. */
+  /** Maximum number of simulation runs that the search may perform. */
   readonly runsMax: number;
 }
 

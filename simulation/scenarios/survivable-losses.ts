@@ -25,8 +25,8 @@ export const canLoseDisk = (simulation: Simulation, id: string): boolean => {
   if (clusters.length === 0) return false;
   return clusters.every(([, { configurations }]) => {
     const isSafe = [...configurations.values()].every(({ voters }) => {
-      // Count a non-voter that loses its disk as a lost voter, because a leader that has not yet
-      // detected the loss may be about to promote it.
+      // Treat a non-voter that loses its disk as a lost voter, because the leader may promote that
+      // node before it detects the disk loss.
       const isVoter = voters.some(({ node }) => node === id);
       const lost = voters.filter(isLost).length + (isVoter ? 0 : 1);
       return lost * 2 < voters.length + (isVoter ? 0 : 1);

@@ -88,8 +88,8 @@ export const proposeOverrides = (simulation: Simulation, intervalMs: number): vo
 const READER_COUNT = 3;
 
 /**
- * Requests a read from the leader and from several random nodes every `intervalMs`, so that former
- * leaders are tested too.
+ * Every `intervalMs`, sends a read request to the leader and to several random nodes, so that
+ * former leaders are tested too.
  */
 export const requestReads = (simulation: Simulation, intervalMs: number): void => {
   const rng = simulation.random('readers');

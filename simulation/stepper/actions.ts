@@ -128,7 +128,10 @@ const evaluateFields = (fields: Fields, actionArgs: object, params: unknown): Fi
   return values;
 };
 
-/** Returns true if the context already contains all of these values. May return false negatives. */
+/**
+ * Returns true if an update would leave the context unchanged. The check is conservative: it may
+ * return false for such an update.
+ */
 const isContainedIn = (context: Fields, changes: Fields): boolean => {
   for (const key in changes) {
     const value = changes[key];

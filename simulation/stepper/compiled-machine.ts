@@ -35,8 +35,8 @@ type TransitionFunction = (
  */
 const needsInterpreter = ({ status }: Snapshot, { type }: EventObject) =>
   status !== 'active' ||
-  // Check the first character of the event type first, which avoids three string comparisons for
-  // almost all events.
+  // Most events can be ruled out by the first character of their type, which avoids three string
+  // comparisons.
   (type[0] === 'x' &&
     (type === 'xstate.stop' || type === 'xstate.init' || type.startsWith('xstate.error.actor')));
 

@@ -41,8 +41,8 @@ export interface Microstep {
 }
 
 /**
- * A trie node that caches the microstep for a sequence of transitions. Its children extend the
- * sequence with a transition from another region.
+ * A node of the trie that caches microsteps, keyed by a sequence of transitions. Each child node
+ * extends the sequence with a transition from another parallel region.
  */
 interface MicrostepCache {
   microstep: Microstep | undefined;
@@ -219,8 +219,8 @@ const computeEntrySet = (transitions: readonly Transition[]) => {
     enterDescendants(state);
   };
   /**
-   * Enters the ancestors of `inner` below `outer`, and the remaining regions of any parallel
-   * ancestors.
+   * Enters the states that lie between the ancestor `outer` and its descendant `inner`. For each
+   * parallel state among them, also enters the other regions.
    */
   const enterAncestors = (inner: ChartState, outer: ChartState | undefined): void => {
     if (inner === outer) return;

@@ -65,8 +65,8 @@ const listBehaviours = (
     ...[`emits ${emittedKinds}`, `changes ${changedFields}`, `enters ${entered}`].map(
       (effect) => `${transitions.join()} ${effect}`,
     ),
-    // Count each event field that differs from its default as a separate behaviour, so that each
-    // condition of a composite guard gets a test case.
+    // Treat each event field that has a non-default value as a separate behaviour to test, so that
+    // each condition of a composite guard gets a test case.
     ...(varies.length === 1 && guardOutcomes.length > 0
       ? [`${guardOutcomes.join()} by ${varies}`]
       : []),

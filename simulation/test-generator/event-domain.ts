@@ -55,7 +55,10 @@ export interface EventDomain {
    * schema.
    */
   readonly events?: readonly MachineEvent[] | ((context: Context) => readonly MachineEvent[]);
-  /** Event types for which no examples are generated, so that only those in `events` are sent. */
+  /**
+   * Event types for which no examples are generated. Only the hand-written examples in `events` are
+   * sent for these types.
+   */
   readonly leaves?: readonly string[];
   /**
    * Event sequences that lead to states far from the initial state. Each sequence is sent to a
@@ -149,8 +152,9 @@ const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
 export const voter = (node: string) => ({ node, store: `s${node}` });
 
 /**
- * Returns a function that lists the test inputs for a given state. These are the example events
- * and, if a timer is pending, firing that timer and simulating a process stall.
+ * Returns a function that lists the test inputs for a given state. The inputs are the example
+ * events. If a timer is pending, two more kinds of input are included: the timer fires, or the
+ * process stalls.
  */
 export const createMoveGenerator = (
   name: string,
@@ -158,8 +162,8 @@ export const createMoveGenerator = (
   domain: EventDomain,
 ): ((runState: RunState) => readonly Move[]) => {
   const { values = {}, events = [], leaves = [], stallsMs = [] } = domain;
-  // Skip XState's internal events, which timers generate. To test one explicitly, list it in the
-  // machine's `events` option.
+  // Skip the internal events that XState generates for timers. To test such an event explicitly,
+  // list it in the machine's `events` option.
   const types = machine.events.filter(
     (type) => !type.startsWith('xstate.') && !type.includes('*') && !leaves.includes(type),
   );
@@ -198,8 +202,9 @@ export const createMoveGenerator = (
 };
 
 /**
- * Returns candidate values for the fields that correlate a reply with its request. One value does
- * not match, to simulate a reply to another machine or to an outdated request.
+ * Returns candidate values for the fields that correlate a reply with its request. One candidate
+ * deliberately matches no request, to simulate a reply that is outdated or addressed to another
+ * machine.
  */
 const replyAddressValues = (name: string, type: string, field: string): Values | undefined => {
   if (type === 'clock.due' && field === 'id') return [`${name}:stranger`];

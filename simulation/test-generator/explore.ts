@@ -25,7 +25,7 @@ export interface ExploredStep {
   readonly when: Move;
   readonly after: RunState;
   /**
-   * True for the last event of a hand-written event sequence (`openings`). A test case is always
+   * True if this is the last event of a hand-written event sequence. A test case is always
    * generated for that event.
    */
   readonly isEndOfOpening?: true;
@@ -109,8 +109,7 @@ class Explorer {
   }
 
   /**
-   * Applies a hand-written event sequence from `openings`, records each transition, and returns the
-   * final state.
+   * Applies a hand-written event sequence, records each transition, and returns the final state.
    */
   applyOpening(first: RunState, opening: readonly Move[]): RunState {
     const { run, start } = this.#options;

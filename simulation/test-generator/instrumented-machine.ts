@@ -36,7 +36,7 @@ export interface StepResult {
   readonly visited: readonly string[];
 }
 
-/** Returns the coverage name of a guard's true or false outcome. */
+/** Returns the name under which the coverage report lists the true or false outcome of a guard. */
 export const outcomeName = (guard: string, isTrue: boolean): string => `${guard} is ${isTrue}`;
 
 type Guard = NonNullable<TransitionElement['definition']['guard']>;

@@ -18,8 +18,8 @@ export type Move =
       readonly type: 'receive';
       readonly event: MachineEvent;
       /**
-       * The fields in which the event differs from the default example of its type or, for a
-       * hand-written example event, its index.
+       * A label for the event. For a generated event, the label lists the fields that differ from
+       * the default example. For a hand-written event, it is the event's index.
        */
       readonly varies?: readonly string[];
     }

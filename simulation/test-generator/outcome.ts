@@ -76,8 +76,8 @@ export const computeOutcome = (before: RunState, after: RunState): Outcome => {
 };
 
 /**
- * Returns the outcome of starting a machine. The context changes are relative to the machine's
- * input.
+ * Returns the outcome of starting a machine. Context changes are computed by comparing the initial
+ * context with the machine's input.
  */
 export const computeStartOutcome = (input: unknown, first: RunState): Outcome => ({
   entered: statesOf(first),

@@ -6,8 +6,8 @@
 import { Reference, Variation } from './source-layout.ts';
 
 /**
- * Minimum length of a value's JSON for the value to become a constant. Shorter values are repeated
- * inline.
+ * Minimum JSON length at which a repeated value is extracted into a named constant. Shorter values
+ * are repeated inline.
  */
 const CONSTANT_CHARS_MIN = 160;
 
@@ -55,8 +55,8 @@ export const extractConstants = (
     const text = JSON.stringify(value) ?? '';
     const previousCount = counts.get(text) ?? 0;
     if (canBeConstant(key, value, text)) counts.set(text, previousCount + 1);
-    // Do not count the children of a repeated value again, because they appear only once, inside
-    // its constant.
+    // Do not count the nested values of a repeated value again. They appear only once in the
+    // output, inside the constant for that value.
     return previousCount > 0 ? value : mapChildren(value, count, key);
   };
   for (const value of values) mapChildren(value, count, '');

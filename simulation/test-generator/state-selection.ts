@@ -15,8 +15,8 @@ import { type RunState, serialiseRunState } from './machine-run.ts';
  */
 const NEW_SHAPES_MAX = 8;
 /**
- * Maximum number of extra contexts to explore in each state, beyond the first context of each
- * distinct structure.
+ * The search explores one context of each distinct structure per state. This is the maximum number
+ * of additional contexts that it explores per state.
  */
 const SAME_SHAPE_MAX = 4;
 
@@ -63,9 +63,9 @@ const NAME_CHARS_MAX = 24;
 const TIMESTAMP_FIELD_PATTERN = /(At|Ms)$/;
 
 /**
- * Reduces a value to its structure, so that similar contexts compare equal. A number is replaced by
- * its sign, a timestamp by whether it is in the past, present or future, and an array by its first
- * elements. Short strings are kept, because they are usually identifiers.
+ * Reduces a value to its structure, so that similar contexts compare equal. A number is reduced to
+ * its sign, and an array to its first elements. A timestamp is reduced to whether it is before, at
+ * or after the current time. Short strings are kept, because they are usually identifiers.
  */
 const computeShape = (value: unknown, nowMs: number, depth = 0): string => {
   if (value === null || value === undefined) return '-';

@@ -20,13 +20,13 @@ export interface Words {
 /** One generated test case: a state under test and the expected outcomes in that state. */
 export interface Situation {
   /**
-   * The name of the machine input, followed by the events and timer firings that lead to the state
-   * under test. Items are separated by semicolons, and `wait × 2` fires the next two timers.
+   * The path to the state under test: the name of the machine's input, followed by events and timer
+   * expiries, separated by semicolons. For example, the item `wait × 2` fires the next two timers.
    */
   readonly given: string;
   /**
-   * The expected outcomes as text, with one row for each event, timer firing or stall applied to
-   * the state under test.
+   * The expected outcomes as a text table. Each row applies one input (an event, a timer expiry or
+   * a process stall) to the state under test.
    */
   readonly table: string;
 }
@@ -76,8 +76,8 @@ export interface TableRow {
 }
 
 /**
- * Renders the table of expected outcomes for one state. `started` holds the machine's input if that
- * state is the initial state, and is undefined otherwise.
+ * Renders the table of expected outcomes for one state. The `started` argument is the machine's
+ * input when the table describes the initial state, and undefined otherwise.
  */
 export const renderTable = (
   before: RunState,

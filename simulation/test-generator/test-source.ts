@@ -13,7 +13,7 @@ export interface SourceOptions {
   readonly exported: string;
   readonly from: string;
   /**
-   * The import path of the module that exports the test replay function (`retold`), usually
+   * The import path of the module whose function replays generated tests. This is usually
    * `greenwave/generate`.
    */
   readonly library: string;
@@ -25,8 +25,8 @@ export interface SourceOptions {
 const isFirstOfItsType = ([name, { type }]: readonly [string, MachineEvent]) => name === type;
 
 /**
- * Rewrites an event as the first example event of its type plus the fields that differ. Returns the
- * event unchanged if it lacks a field of that example.
+ * Expresses an event as a copy of the first example event of the same type, with the differing
+ * fields overridden. Returns the event unchanged if it lacks a field that the example has.
  */
 const toVariation = (event: MachineEvent, base: MachineEvent | undefined): unknown => {
   if (!base || Object.keys(base).some((key) => event[key] === undefined)) return event;

@@ -26,7 +26,10 @@ export class ArrivalRecorder {
   /** The intersection at which each vehicle was last detected. */
   #detected = new Map<string, string>();
 
-  /** `speedOf` returns the speed limit on a signal group's approach, in metres per second. */
+  /**
+   * Takes a callback that returns the speed limit on a signal group's approach, in metres per
+   * second.
+   */
   constructor(speedOf: (intersection: string, group: string) => number) {
     this.#speedOf = speedOf;
   }

@@ -68,8 +68,8 @@ const computeLaneShares = ({ choices }: Road): Map<Lane, number> => {
 };
 
 /**
- * Computes the flow on each road for a total inflow of 1, divided among the entry roads by
- * `shares`.
+ * Computes the flow on each road as a fraction of the district's total inflow. `shares` holds the
+ * fraction that enters on each entry road.
  */
 const propagateFlows = ({ entries }: RoadNetwork, shares: readonly number[]): Map<Road, number> => {
   const flows = new Map<Road, number>();

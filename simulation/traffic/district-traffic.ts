@@ -51,8 +51,8 @@ export const stampTrafficLine = (line: TrafficLine, t: number): JournalLine => (
 });
 
 /**
- * Vehicle positions are written less often in heavy traffic. The interval grows by one second each
- * time the number of vehicles grows by this amount.
+ * The interval at which vehicle positions are written to the journal grows with the traffic: by one
+ * second for each multiple of this number of vehicles.
  */
 const VEHICLES_PER_INTERVAL_STEP = 1000;
 /**

@@ -7,8 +7,8 @@ import { direction, dot, SAME_STREET_COSINE, type Vector } from './approaches.ts
 import type { Road, TurnDirection } from './roads.ts';
 
 /**
- * Returns the road that traffic of signal group `group` takes when it approaches from `towards` and
- * makes the given turn.
+ * Returns the road that a vehicle enters after a turn, given its signal group, its approach
+ * direction and the turn direction.
  */
 export type FindExit = (group: string, towards: Vector, turn: TurnDirection) => Road;
 
@@ -46,8 +46,8 @@ export const createExitFinder = ({
             found && alignment(found) >= alignment(candidate) ? found : candidate,
           undefined,
         );
-    // Prefer a link whose `fromGroups` includes the signal group, even if the street bends. A link
-    // without `fromGroups` is used only if it points in the direction of the turn.
+    // Prefer a link that lists the signal group in `fromGroups`, even if the street bends. A link
+    // without that list is used only if it points in the direction of the turn.
     const linksForGroup = outgoing.filter(({ link }) => link.fromGroups?.includes(group));
     const unrestrictedLinks = outgoing.filter(({ link }) => link.fromGroups === undefined);
     const match =

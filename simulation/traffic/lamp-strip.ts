@@ -62,7 +62,7 @@ export const buildShownStrip = (
 
 export interface Timetable {
   readonly plan: Plan;
-  /** Cluster time minus the time used in the journal's timestamps. */
+  /** The offset in milliseconds by which cluster time is ahead of the journal's timestamps. */
   readonly aheadMs: number;
 }
 
@@ -135,8 +135,8 @@ const computeGroupCycle = (
       const offMs = endMs - changeMs(intersection, stage, next);
       result.push({ fromMs: startMs, toMs: offMs, lamp });
       if (findContinuingGroups(intersection, { from: stage, to: next }).has(group.id)) {
-        // The signal group stays green through the stage change, and is permissive if it is
-        // permissive in either stage.
+        // The signal group stays green during the stage change. This green is permissive if the
+        // group has a permissive green in either of the two stages.
         const transitionLamp = greenLampOf(next, group.id) === lamp ? lamp : 'greenPermissive';
         result.push({ fromMs: offMs, toMs: endMs, lamp: transitionLamp });
       } else {

@@ -23,8 +23,8 @@ interface Wait {
   readonly signalKey: string;
   readonly sinceS: number;
   /**
-   * The signal group's count of green intervals at the time when the road user last waited at its
-   * red light.
+   * The number of greens that the signal group had shown when this road user last waited at red. A
+   * higher count later means that the road user has missed a green.
    */
   readonly greens: number;
   readonly reds: number;
@@ -35,7 +35,7 @@ interface Signal {
   readonly group: string;
   readonly isGreen: boolean;
   readonly greens: number;
-  /** The time during the current red interval for which at least one road user has been waiting. */
+  /** How long at least one road user has been waiting during the current red interval. */
   readonly waitedS: number;
 }
 
@@ -47,8 +47,8 @@ export class RedWaitTracker {
   /** The intersection and signal group at which the longest red occurred. */
   place = '';
   /**
-   * Number of road users who waited through more than one red, with the duration and location of
-   * the longest such wait.
+   * The number of road users who had to wait through more than one red interval (a cycle failure),
+   * with the duration and location of the longest such delay.
    */
   inLine = 0;
   longestInLineS = 0;
@@ -84,8 +84,8 @@ export class RedWaitTracker {
   }
 
   /**
-   * Updates the wait of a road user who is stopped at red, or who stopped at an earlier red of the
-   * same signal group.
+   * Updates the waiting time of a road user who is stopped at a red signal, or who already stopped
+   * at the same signal in an earlier cycle.
    */
   #updateWait({ id, intersection, group, isStopped }: RoadUser, stepS: number): [string, Wait][] {
     const signalKey = `${intersection} ${group}`;

@@ -17,8 +17,8 @@ import type { Lane } from './roads.ts';
 import { STEP_MS, STOPPED_SPEED_MPS, type StopLineCrossing, type Vehicle } from './vehicle.ts';
 
 /**
- * Distance of the stop line loop from the stop line, chosen so that the first queued vehicle
- * occupies it.
+ * Distance between the stop line and its loop detector, chosen so that the first queued vehicle
+ * occupies the detector.
  */
 const STOP_LINE_LOOP_M = 2;
 /** Free-flow travel time from the advance loop to the stop line, as in the SUMO integration. */

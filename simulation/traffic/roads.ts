@@ -26,8 +26,8 @@ export interface Turn {
   readonly lane: Lane;
   readonly to: Road;
   /**
-   * True if the district file lists no movements for the signal group, so it is unknown whether the
-   * turn is protected from oncoming traffic.
+   * True if it is unknown whether the turn is protected from oncoming traffic, because the district
+   * file lists no movements for the signal group.
    */
   readonly isGuessed: boolean;
 }

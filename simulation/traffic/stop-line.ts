@@ -27,7 +27,7 @@ interface Signal {
   wasPermissive: boolean;
 }
 
-/** The traffic that has priority over a turn. */
+/** The conflicting movements that have priority over a turning movement. */
 interface Priority {
   /**
    * The conflicting movements that a vehicle must yield to. They apply during a permissive green,
@@ -167,8 +167,8 @@ export class StopLine {
   }
 
   /**
-   * Returns the latest time in this simulation step at which a vehicle may cross. The green may end
-   * at any moment, but a full amber interval always follows it.
+   * Returns the latest time in this simulation step at which a vehicle may cross the stop line. A
+   * green may end at any time during the step, but a full amber interval always follows.
    */
   #latestCrossingMs({ lamp, sinceMs, group }: Signal, nowMs: number): number {
     const stepMs = nowMs + STEP_MS;
@@ -189,8 +189,8 @@ export class StopLine {
   }
 
   /**
-   * Returns the time at which the last vehicle with priority crossed its stop line. That time may
-   * lie later within the current simulation step.
+   * Returns the most recent time at which a vehicle on a priority movement crossed its stop line.
+   * The result may be later than the start of the current simulation step.
    */
   #lastCrossingMs(turns: readonly Turn[]): number {
     return Math.max(
@@ -200,7 +200,8 @@ export class StopLine {
   }
 
   /**
-   * True if a vehicle that makes the given turn will reach the stop line within the critical gap.
+   * True if a vehicle on the given turning movement will reach the stop line in less than the
+   * critical gap time.
    */
   #hasApproachingVehicle(turn: Turn): boolean {
     const { vehicles, isBlocked } = this.#queueOf(turn.lane);

@@ -56,8 +56,8 @@ export interface Queue {
   /** Time at which the most recent vehicle crossed the lane's stop line. */
   passedMs: number;
   /**
-   * The position, at the start of this simulation step, of the vehicle that crossed the stop line
-   * during the step. Undefined if no vehicle crossed.
+   * If a vehicle crossed the stop line during this simulation step, its position at the start of
+   * the step. Otherwise undefined.
    */
   passedM: number | undefined;
   /** True if the first vehicle is waiting because the road ahead has no space. */

@@ -36,12 +36,12 @@ test('a node sends no lamp commands until it has checked that no other node uses
 
 test.each([
   [
-    'during the duplicate id check does not release the lamps, because another node may control them',
+    'a node that stops during the duplicate id check does not release the lamps, because another node may control them',
     100,
     0,
   ],
-  ['after the duplicate id check releases the lamps', 5_000, 1],
-])('a node that stops %s', async (_, afterMs, leaves) => {
+  ['a node that stops after the duplicate id check releases the lamps', 5_000, 1],
+])('%s', async (_, afterMs, leaves) => {
   const town = new TestDistrict(1);
   let left = 0;
   const { node } = await town.open('n1', {

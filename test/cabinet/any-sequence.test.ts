@@ -139,7 +139,7 @@ describe.each([
   ['from one node', crossing()],
   ['from two nodes', sharedCrossing()],
 ])('random sequences %s', (_, intersection) => {
-  test('never cause a conflict or shorten an amber, a minimum green or a red clearance', () => {
+  test('random lamp sequences never cause a conflict or shorten an amber, a minimum green or a red clearance', () => {
     const tally: Tally = {
       accepted: 0,
       refused: 0,

@@ -94,7 +94,7 @@ const tableOf = (clash: (a: Lamp, b: Lamp) => boolean): string[] =>
 describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
   const expected = TABLES[relation] ?? [];
 
-  test('the driver’s conflict table matches the expected one, in either argument order', () => {
+  test('the lamp driver’s conflict table gives the expected result for a pair of signal groups in either order', () => {
     const { hasConflict } = createConflictTable(intersectionWith(relation));
     const one = (group: string, lamp: Lamp) => ({ group, claim: claimOf(lamp) });
     expect(tableOf((a, b) => hasConflict(one('a', a), one('b', b)))).toEqual(expected);

@@ -24,7 +24,7 @@ describe('without commands', () => {
     expect(history('east')).toBe('red 0, flashingRed 5');
   });
 
-  test('a shared intersection flashes red, regardless of its `flash` settings', () => {
+  test('a shared intersection that receives no lamp commands flashes red, regardless of its `flash` settings', () => {
     const { clock, history } = setUpDriver({ intersection: sharedCrossing() });
     clock.run(60_000);
     expect(history('north')).toBe('red 0, flashingRed 5');
@@ -40,7 +40,7 @@ describe('without commands', () => {
 });
 
 describe('a sequence', () => {
-  test('ends in red if its node dies, and the lamps then flash', () => {
+  test('a lamp sequence ends in red if its node crashes, and the lamps then flash', () => {
     const { clock, send, history, checker } = setUpDriver();
     expect(send({ north: green })).toBeUndefined();
     clock.run(60_000);
@@ -76,14 +76,14 @@ describe('a sequence', () => {
     expect(reports).toEqual(['north stays red: too late for its minimum green']);
   });
 
-  test('delays its first green until start-up red has ended', () => {
+  test('the lamp driver delays the first green until the start-up all-red interval has ended', () => {
     const { clock, send, history } = setUpDriver();
     expect(send({ north: ['green', 16, 'amber', 19, 'red', 21] })).toBeUndefined();
     clock.run(20_000);
     expect(history('north')).toBe('red 0, green 5, amber 16, red 19');
   });
 
-  test('ends flashing with a steady start-up red', () => {
+  test('the lamp driver shows the start-up all-red interval when a lamp sequence ends flashing mode', () => {
     const { clock, send, history } = setUpDriver();
     clock.run(100_000);
     send({ north: ['green', 116, 'amber', 119, 'red', 121] });
@@ -137,7 +137,7 @@ describe('a sequence', () => {
 describe('with two nodes at one intersection', () => {
   const n2 = ['east'];
 
-  test('the second of two conflicting sequences is rejected', () => {
+  test('the lamp driver rejects the second of two conflicting sequences', () => {
     const { clock, send, history } = setUpDriver({ intersection: sharedCrossing() });
     expect(send({ north: green }, n1)).toBeUndefined();
     expect(send({ east: ['red', 18, 'green', 28, 'amber', 31, 'red', 33] }, n2)).toBe(
@@ -172,7 +172,7 @@ describe('with two nodes at one intersection', () => {
 });
 
 describe('when timers fire late', () => {
-  test('a late amber keeps its full duration, and conflicting greens are delayed', () => {
+  test('an amber that starts late keeps its full duration, and conflicting greens are delayed', () => {
     const { clock, send, history, checker } = setUpDriver();
     send({ north: green, east: ['red', 21, 'green', 31, 'amber', 34, 'red', 36] });
     clock.run(15_900);
@@ -196,7 +196,7 @@ describe('when timers fire late', () => {
 });
 
 describe('after a host suspension that stopped the clock, the driver', () => {
-  test('discards all sequences: the lamps show amber, red, then flash', () => {
+  test('after a host suspension, the lamp driver discards all sequences, shows amber and red, and then flashes', () => {
     const { clock, driver, send, history, reports, checker } = setUpDriver();
     send({ north: green, east: ['red', 21, 'green', 51, 'amber', 54, 'red', 56] });
     clock.run(12_000);
@@ -209,7 +209,7 @@ describe('after a host suspension that stopped the clock, the driver', () => {
     expect(checker.verdict().unsafe).toEqual([]);
   });
 
-  test('flashes red immediately at a shared intersection, because conflicting groups may have turned green', () => {
+  test('after a host suspension, the driver of a shared intersection flashes red immediately, because conflicting groups may have turned green', () => {
     const { clock, driver, send, history, reports } = setUpDriver({
       intersection: sharedCrossing(),
     });
@@ -294,7 +294,7 @@ describe('at a pedestrian crossing', () => {
 });
 
 describe('the driver’s built-in safety checker', () => {
-  test('latches instead of showing a conflict that is missing from the driver’s conflict table', () => {
+  test('the lamp driver latches into flashing mode instead of showing a conflict that is missing from its conflict table', () => {
     const { conflicts: all, ...rest } = crossing();
     let reads = 0;
     const inconsistent = {
@@ -324,7 +324,7 @@ describe('the driver’s built-in safety checker', () => {
 describe('latching', () => {
   const clash = { north: 'green', east: 'amber', south: 'red', left: 'red' } as const;
 
-  test('sensed conflicting lamps latch the driver to flashing until it is cleared, even across restarts', () => {
+  test('if output feedback shows conflicting lamps, the driver flashes until its latch is cleared, even across restarts', () => {
     const latch = memoryLatch();
     const { clock, driver, send, history } = setUpDriver({ latch });
     send({ north: green });

@@ -30,7 +30,7 @@ test('writing a latch fails if its directory cannot be created', async () => {
   await expect(writeLatch('/proc/no/such/x.latch', 'north with east')).rejects.toThrow('ENOENT');
 });
 
-test('an unreadable latch file counts as latched, and stays latched if it cannot be deleted', async () => {
+test('an unreadable latch file counts as a set latch, and the latch stays set if the file cannot be deleted', async () => {
   const file = latchFile(temporaryFolder(), 'x');
   mkdirSync(file);
   const latch = await openDiskLatch(file);

@@ -231,7 +231,7 @@ describe('with faulty bulbs', () => {
 });
 
 describe('an operator', () => {
-  test('can clear a latch only after the fault is repaired', () => {
+  test('an operator can clear the lamp driver’s fault latch only after the fault is repaired', () => {
     const { clock, bulbs, latch, clear, lamps } = setUp();
     clock.run(1_000);
     bulbs.stick('north green', true);

@@ -14,7 +14,7 @@ const withoutFlashSettings = (intersection = crossing()): Intersection => ({
 });
 
 describe('a flash override', () => {
-  test('starts after the current green has completed its minimum, amber and red clearance', () => {
+  test('a flash override starts after the current green has completed its minimum time, amber and red clearance', () => {
     const { clock, send, order, history, checker } = setUpDriver({
       intersection: withoutFlashSettings(),
     });
@@ -36,7 +36,7 @@ describe('a flash override', () => {
     expect(history('east')).toBe('red 0, flashingRed 5');
   });
 
-  test('ends with the next sequence, after a steady start-up red', () => {
+  test('the next lamp sequence ends a flash override, and begins after the start-up all-red interval', () => {
     const { clock, send, order, history, checker } = setUpDriver({
       intersection: withoutFlashSettings(),
     });
@@ -87,7 +87,7 @@ describe('a flash override', () => {
     expect(order('amber', untilS)).toBe(refusal);
   });
 
-  test('from one node does not end the green of another node', () => {
+  test('a flash override from one node does not end the green of another node', () => {
     const { clock, send, order, history } = setUpDriver({ intersection: sharedCrossing() });
     send({ east: green }, ['east']);
     clock.run(7_000);

@@ -18,7 +18,7 @@ const turn = (untilS: number): Record<string, CompactTimeline> => ({
 });
 
 describe('when a protected turn is to become permissive as oncoming traffic starts, the driver', () => {
-  test('inserts amber and red, and holds oncoming traffic until the intersection is clear', () => {
+  test('the lamp driver inserts amber and red after a protected turn, and holds oncoming traffic until the intersection is clear', () => {
     const { clock, send, history, checker, latch, reports } = setUpDriver();
     expect(send(turn(40))).toBeUndefined();
     clock.run(60_000);

@@ -19,80 +19,85 @@ describe('sequence validation', () => {
   });
   test.each([
     [
-      'a sequence with a lower counter',
+      'the lamp driver rejects a sequence with a lower counter',
       { north: green },
       { counter: 0 },
       'stale command from n1: 1.0 is not newer than 1.1',
     ],
     [
-      'a sequence with a repeated counter',
+      'the lamp driver rejects a sequence with a repeated counter',
       { north: green },
       { counter: 1 },
       'stale command from n1: 1.1 is not newer than 1.1',
     ],
     [
-      'a sequence from an older incarnation',
+      'the lamp driver rejects a sequence from an older incarnation',
       { north: green },
       { incarnation: 0 },
       'stale command from n1: 0.9 is not newer than 1.1',
     ],
-    ['a sequence that arrives after its deadline', { north: green }, { notAfterMs: 5_000 }, late],
     [
-      'a sequence that is entirely in the past',
+      'the lamp driver rejects a sequence that arrives after its deadline',
+      { north: green },
+      { notAfterMs: 5_000 },
+      late,
+    ],
+    [
+      'the lamp driver rejects a sequence that is entirely in the past',
       { north: ['red', 6] },
       {},
       'the whole sequence is in the past (now 7000 ms)',
     ],
     [
-      'a sequence that does not end in red',
+      'the lamp driver rejects a sequence that does not end in red',
       { north: ['green', 20] },
       {},
       'north: the timeline does not end in red',
     ],
     [
-      'a sequence that ends too far in the future',
+      'the lamp driver rejects a sequence that ends too far in the future',
       { north: ['red', 400] },
       {},
       'north: ends at 400000 ms, more than 300000 ms after the current time (7000 ms)',
     ],
     [
-      'a sequence with an invalid end time',
+      'the lamp driver rejects a sequence with an invalid end time',
       { north: ['red', Number.NaN] },
       {},
       'north: red has an invalid end time: NaN',
     ],
     [
-      'a sequence whose end times decrease',
+      'the lamp driver rejects a sequence whose end times decrease',
       { north: ['red', 20, 'red', 15] },
       {},
       'north: red ends at 15000 ms, before the previous step ends at 20000 ms',
     ],
     [
-      'a sequence that contains flashing',
+      'the lamp driver rejects a sequence that contains flashing',
       { north: ['flashingAmber', 20, 'red', 30] },
       {},
       'north: flashingAmber is not allowed in a sequence',
     ],
     [
-      'a green without amber',
+      'the lamp driver rejects a green without amber',
       { north: ['green', 16, 'red', 30] },
       {},
       'north: red from 16000 ms to 30000 ms cannot follow green from 7000 ms to 16000 ms',
     ],
     [
-      'a short amber',
+      'the lamp driver rejects a short amber',
       { north: ['green', 16, 'amber', 18, 'red', 30] },
       {},
       'north: amber from 16000 ms to 18000 ms is shorter than the required 3000 ms',
     ],
     [
-      'a future green that is shorter than its minimum',
+      'the lamp driver rejects a future green that is shorter than its minimum',
       { north: ['red', 10, 'green', 14, 'amber', 17, 'red', 30] },
       {},
       'north: green from 10000 ms to 14000 ms is shorter than the minimum of 5000 ms',
     ],
     [
-      'a pair of conflicting greens',
+      'the lamp driver rejects a pair of conflicting greens',
       {
         north: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
         east: ['red', 19, 'green', 29, 'amber', 32, 'red', 33],
@@ -101,7 +106,7 @@ describe('sequence validation', () => {
       'east: green from 19000 ms to 29000 ms conflicts with north: green from 10000 ms to 20000 ms',
     ],
     [
-      'a conflicting green during the red clearance',
+      'the lamp driver rejects a conflicting green during the red clearance',
       {
         north: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
         east: ['red', 24, 'green', 30, 'amber', 33, 'red', 33],
@@ -110,7 +115,7 @@ describe('sequence validation', () => {
       'east: green from 24000 ms to 30000 ms overlaps the red clearance of north, which ends at 25000 ms',
     ],
     [
-      'a protected turn against oncoming traffic',
+      'the lamp driver rejects a protected turn against oncoming traffic',
       {
         south: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
         left: ['red', 10, 'green', 20, 'amber', 23, 'red', 30],
@@ -119,18 +124,18 @@ describe('sequence validation', () => {
       'left: green from 10000 ms to 20000 ms conflicts with south: green from 10000 ms to 20000 ms',
     ],
     [
-      'a sequence for an unknown group',
+      'the lamp driver rejects a sequence for an unknown group',
       {},
       { timelines: { west: [] } },
       'unknown signal group west',
     ],
     [
-      'a sequence that omits a group',
+      'the lamp driver rejects a sequence that omits a signal group',
       {},
       { timelines: { north: [] } },
       'south: timeline is missing, although n1 commands this signal group',
     ],
-  ] as const)('%s is rejected', (_, shorts, rest, reason) => {
+  ] as const)('%s', (_, shorts, rest, reason) => {
     const { clock, driver, send, history } = setUpDriver();
     expect(send({ east: ['red', 50] })).toBeUndefined();
     clock.run(7_000);
@@ -150,7 +155,7 @@ describe('sequence validation', () => {
     expect(history('north')).toBe('red 0, green 6, amber 16');
   });
 
-  test('after a node has left, its sequences are rejected and its last accepted sequence completes', () => {
+  test('after a node has left, the lamp driver rejects its new sequences and completes the last accepted one', () => {
     const { clock, driver, send, history } = setUpDriver();
     send({ north: green });
     clock.run(10_000);

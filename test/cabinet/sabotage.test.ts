@@ -91,10 +91,10 @@ test('every green and amber lasts its minimum with any combination of late timer
   expect(await search(original)).toBeUndefined();
 });
 
-describe('the search detects a driver in which', () => {
+describe('mutations of the lamp driver', () => {
   test.each<[string, Sabotage, RegExp]>([
     [
-      'a lamp’s duration is measured from before its bulbs were switched',
+      'the exhaustive test finds a violation if the lamp driver starts timing an indication before the lamps have switched',
       {
         file: 'cabinet/driver.ts',
         replace: 'this.#heads.recordSwitchTime(nowMs, readClock(this.#clock));',
@@ -103,7 +103,7 @@ describe('the search detects a driver in which', () => {
       /was lit for/,
     ],
     [
-      'a green that was lit late is not extended',
+      'the exhaustive test finds a violation if a green that was lit late is not extended',
       {
         file: 'cabinet/heads.ts',
         replace: 'if (nowMs < head.heldUntilMs) return;',
@@ -112,7 +112,7 @@ describe('the search detects a driver in which', () => {
       /green was lit for/,
     ],
     [
-      'a protected green counts as yielding as soon as it becomes permissive',
+      'the exhaustive test finds a violation if a protected green counts as yielding as soon as it becomes permissive',
       {
         file: 'cabinet/heads.ts',
         replace: "claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;",

@@ -99,7 +99,7 @@ const endNorth = (path: string) => {
   return answers;
 };
 
-test('a resumed process cannot change the lamps once its successor has sent a command', async () => {
+test('a resumed node process cannot change the lamps once a newer incarnation has sent a command', async () => {
   const path = join(temporaryFolder(), 's');
   const { checker, north } = await openAt(path);
   const former = startNode(path, 1);

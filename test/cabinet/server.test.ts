@@ -108,7 +108,7 @@ test('every lamp change is reported', async () => {
   });
 });
 
-test('a node can command only its own groups, after registering, and as the registered incarnation', async () => {
+test('a node can command only its own signal groups, only after registering, and only as the registered incarnation', async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   await openAt(address, reports);
@@ -166,7 +166,7 @@ test('an operator can clear a latch and receives its cause; clearing is idempote
   expect(reports.map(({ message }) => message)).toContain('an operator cleared the latch: a relay');
 });
 
-test('a node cannot clear a latch', async () => {
+test('a node cannot clear the lamp driver’s fault latch', async () => {
   const { address, driver, lamps } = await setUpCabinet();
   const { send, waitForLine } = connectClient(address);
   driver?.fail('a relay');
@@ -220,7 +220,7 @@ test('if an operator key is configured, clearing a latch requires it and signatu
   await expectRejected(proof);
 });
 
-test('a host suspension disconnects all clients and discards their pending lines; they can register again', async () => {
+test('after a host suspension, the lamp driver disconnects all clients and discards their unread messages, and the clients can register again', async () => {
   const { address, cabinet, reports } = await setUpCabinet();
   const before = connectClient(address);
   before.send(enter);
@@ -240,7 +240,7 @@ test('a host suspension disconnects all clients and discards their pending lines
   expect(after.received.find(({ type }) => type === 'lamps.answer')).not.toHaveProperty('refused');
 });
 
-test('the line being processed is discarded if reading the clock reveals a host suspension', async () => {
+test('the lamp driver discards the message that it is processing if reading the clock reveals a host suspension', async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   let isAsleep = false;
@@ -271,7 +271,7 @@ test('the line being processed is discarded if reading the clock reveals a host 
   expect(reports).toHaveLength(1);
 });
 
-test('a newer incarnation fences off the older one on any connection, but accepted sequences stay valid', async () => {
+test('a newer incarnation fences off the older one on every connection, but accepted lamp sequences stay valid', async () => {
   const { address, reports } = await setUpCabinet();
   const [former, later] = [connectClient(address), connectClient(address)];
   former.send(enter);

@@ -42,12 +42,21 @@ const variedMs = (function* () {
   for (let k = 1; ; k += 1) yield (k * 137) % 401;
 })();
 
-describe('with hardware that switches', () => {
+describe('lamp switching delays', () => {
   test.each([
-    ['instantly', () => 0],
-    ['in 170 ms', () => 170],
-    ['in a varying time of up to 400 ms', () => variedMs.next().value ?? 0],
-  ])('%s, greens, ambers and red clearances last their full duration', (_, switchMs) => {
+    [
+      'greens, ambers and red clearances last their full duration if the lamps switch instantly',
+      () => 0,
+    ],
+    [
+      'greens, ambers and red clearances last their full duration if the lamps switch in 170 ms',
+      () => 170,
+    ],
+    [
+      'greens, ambers and red clearances last their full duration if the lamps switch in a varying time of up to 400 ms',
+      () => variedMs.next().value ?? 0,
+    ],
+  ])('%s', (_, switchMs) => {
     const lit = run(switchMs);
     for (const group of ['north', 'east']) {
       const greens = litIntervals(lit, group, ['green']);

@@ -53,7 +53,7 @@ describe('a suspension', () => {
     },
   );
 
-  test('is reported at the next check, before any timer fires', () => {
+  test('a host suspension is reported at the next check, before any timer fires', () => {
     const { clock, reported, sleep, check } = host();
     clock.run(1_000);
     sleep(5_000);

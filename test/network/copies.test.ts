@@ -30,7 +30,7 @@ const waitForLampControl = async (cluster: HostCluster, node: string): Promise<v
 
 scenarios('duplicate nodes', ['shared', 'own'], ({ scenario, rounds }) => {
   scenario(
-    'when a suspended node resumes beside a second instance, one of the two exits',
+    'when a suspended node resumes while a second instance of it is running, one of the two instances exits',
     async (testbed) => {
       const { cluster } = testbed;
       for (let round = 0; round < rounds; round += 1) {

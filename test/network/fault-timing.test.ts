@@ -10,7 +10,7 @@ import { scenarios } from './scenarios.ts';
 
 scenarios('node failures at random times', ['shared', 'own'], ({ scenario, rounds }) => {
   scenario(
-    'the lamps of a suspended node never outlast its right of way, however long the suspension',
+    'the lamps of a suspended node are never lit after its right-of-way lease ends, however long the suspension lasts',
     async (testbed) => {
       for (let round = 0; round < rounds; round += 1) {
         await waitRandomly(testbed);

@@ -213,14 +213,14 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
   });
 
   test.each<{ what: string; changes: Change[]; found: string[] }>([
-    { what: 'accepts amber and red', changes: green('NS', 1000, 4000), found: [] },
+    { what: 'the recorder accepts amber and red', changes: green('NS', 1000, 4000), found: [] },
     {
-      what: 'detects a missing end of green',
+      what: 'the recorder detects a stuck green',
       changes: [[1000, { NS: 'green' }]],
       found: ['x1: NS showed nothing instead of amber and red after its node was killed'],
     },
     {
-      what: 'detects a missing amber',
+      what: 'the recorder detects a missing amber',
       changes: [
         [1000, { NS: 'green' }],
         [4000, {}],
@@ -232,7 +232,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       ],
     },
     {
-      what: 'detects a missing red',
+      what: 'the recorder detects a missing red',
       changes: [...green('NS', 1000, 4000).slice(0, 2), [5000, { NS: 'flashingRed' }]],
       found: [
         'x1: NS changed from amber to flashingRed',
@@ -371,7 +371,7 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
       expect(await found([...three, ...more])).toEqual({ held: 3, gaps: [], overruns: [] });
     });
 
-    test('detects a green that is shorter than granted, even if it meets its minimum', async () => {
+    test('the recorder detects a green that is shorter than granted, even if the green lasts for its minimum time', async () => {
       showGreens(8550);
       const cut = ['five-roads: E was green for 2050 of the granted 2500 ms'];
       expect(await found(three)).toEqual({ held: 3, gaps: cut, overruns: [] });
@@ -406,17 +406,21 @@ describe.skipIf(isSkipped('the recorder', missingForRecorder))('the recorder', (
 
     test.each([
       [
-        'after its right of way has ended',
+        'the recorder detects a signal group that is lit after its right-of-way lease has ended',
         createGrant('E', 6500, 8200),
         'for 280 ms past its right',
       ],
-      ['before its right of way has started', createGrant('E', 8000, 12_000), 'without a right'],
       [
-        'during the right of way of another signal group',
+        'the recorder detects a signal group that is lit before its right of way has started',
+        createGrant('E', 8000, 12_000),
+        'without a right',
+      ],
+      [
+        'the recorder detects a signal group that is lit during the right of way of another signal group',
         createGrant('S', 6500, 9000),
         'without a right',
       ],
-    ])('detects a signal group that is lit %s', async (_, second, overrun) => {
+    ])('%s', async (_, second, overrun) => {
       showGreens(9000);
       const { overruns } = await found([first, second, third], []);
       expect(overruns[0]).toBe(`five-roads: E was lit ${overrun} of way`);

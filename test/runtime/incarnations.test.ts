@@ -71,7 +71,7 @@ const startNode = async (data: string | undefined, known: () => number) => {
   return { town, stores, reports, until, end };
 };
 
-test('a node with a store keeps the store and persists the higher incarnation', async () => {
+test('a superseded node keeps its store and persists its new, higher incarnation number', async () => {
   const { stores, reports, until, end } = await startNode(folder, () => FUTURE_INCARNATION);
   await until(() => expect(stores).toHaveLength(2));
   const [first, second] = stores as [Store, Store];

@@ -99,7 +99,7 @@ test('a node receives the error bound of its driver’s clock, including a margi
   expect(events).toEqual(['ready']);
 });
 
-test('a sequence that requires a tighter clock bound is not sent, and the node receives the current bound', async () => {
+test('a lamp sequence is not sent if the driver’s clock error bound is too large, and the node is notified of that bound', async () => {
   const { events, bounds, show, age } = await createSandbox();
   age(2_000_000);
   show({ boundMs: 200, ticket: 1 });

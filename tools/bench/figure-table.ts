@@ -2,7 +2,10 @@
 import Table from 'cli-table3';
 import { formatTwoDigits, percentile, summariseSamples } from './statistics.ts';
 
-/** Samples, keyed by the name of the revision or comparison system that produced them. */
+/**
+ * Benchmark samples, keyed by the name of the Greenwave revision or third-party system that was
+ * measured.
+ */
 export type Samples<T> = ReadonlyMap<string, readonly T[]>;
 
 /** Extracts one quantity from every sample. */

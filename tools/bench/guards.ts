@@ -1,7 +1,7 @@
 /**
- * Performance regression checks ("guards"). Each limits how much worse the median of the current
- * revision may be than that of a baseline revision measured in the same run. The limits are
- * relative because absolute figures depend on the host and its load.
+ * Performance regression checks. Each check compares the median result of the current revision with
+ * that of a baseline revision measured in the same run. The limits are relative, because absolute
+ * figures depend on the host and its load.
  */
 import { createTable } from './figure-table.ts';
 import { summariseSamples } from './statistics.ts';
@@ -39,8 +39,8 @@ export interface GuardResult {
 }
 
 /**
- * Checks the medians of both revisions against a regression limit. The check fails if there are no
- * samples.
+ * Compares the median of the current revision with that of the baseline, and checks the result
+ * against a regression limit. The check fails if there are no samples.
  */
 export const checkGuard = (
   guard: Guard,

@@ -1,15 +1,14 @@
 /**
  * Generates the district for the lamp latency benchmark, with single-node intersections and
- * intersections shared by three nodes. Green times and cluster timeouts are short, which reduces
- * the start-up delay. It also shortens the wait until an unresponsive node's permission to show
- * green expires.
+ * intersections shared by three nodes. Green times and cluster timeouts are short, so that the
+ * district starts quickly and an unresponsive node's right-of-way lease expires sooner.
  */
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { lan, type Timing } from '../../protocol/district/timing.ts';
 
 /**
- * Cluster timing parameters for running all nodes on one host. They tolerate the resulting process
- * pauses, and all timeouts are otherwise as short as possible.
+ * Cluster timing parameters for running all nodes on one host. The timeouts are as short as
+ * possible while still tolerating the scheduling delays on that host.
  */
 export const fastTiming: Timing = {
   ...lan(),

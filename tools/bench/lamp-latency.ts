@@ -36,7 +36,7 @@ const PAUSE_MS = 1_000;
 
 export interface LatencyOptions {
   readonly port: number;
-  /** Minimum number of samples of each kind. */
+  /** Minimum number of samples for each kind of latency. */
   readonly count: number;
   readonly log: (text: string) => void;
 }
@@ -139,8 +139,8 @@ class LatencyRounds {
   }
 
   /**
-   * At every shared intersection, kills a node that is currently permitted to show green, then
-   * requests a preemption for a conflicting signal group.
+   * At every shared intersection, kills a node that holds a right-of-way lease, then requests a
+   * preemption for a conflicting signal group.
    */
   private async callWithKilledHolder(): Promise<LatencySample[]> {
     const { processes } = this.#environment;
@@ -172,8 +172,8 @@ class LatencyRounds {
   }
 
   /**
-   * Returns a predicate that is true for nodes that must not be killed because the whole cluster
-   * would be affected: the leader, and any voter whose loss would break the quorum.
+   * Returns a predicate that identifies the nodes that must not be killed: the leader, and any
+   * voter that is needed for a quorum. Killing them would affect the whole cluster.
    */
   #createProtectionCheck() {
     const { observer } = this.#environment;

@@ -1,8 +1,8 @@
 /**
- * Converts the results of operator commands into latency samples: the time until the last lamp of
- * an intersection follows a plan, and the time from a preemption call to its green. Samples are
- * classified by intersection kind (single-node or shared), and by whether the node with the
- * conflicting green was reachable.
+ * Converts the results of operator commands into latency samples. Two latencies are measured: the
+ * time until all lamps of an intersection follow a new signal plan, and the time from a preemption
+ * call to the start of green. Samples are classified by intersection kind (single-node or shared),
+ * and by whether the node that controlled the conflicting green was reachable.
  */
 
 export const LATENCY_KINDS = [
@@ -51,8 +51,8 @@ interface CallResult {
 
 /**
  * Returns one latency sample per preemption call. In runs that kill nodes, a call at a shared
- * intersection counts only if it timed out or had to wait for a killed node's time-limited
- * permission to show green to expire.
+ * intersection is included only if it timed out or was delayed by a killed node. Such a call must
+ * wait until the killed node's right-of-way lease expires.
  */
 export const callSamples = (
   calls: readonly CallResult[],
@@ -74,8 +74,9 @@ export const selectLatencies = (samples: readonly LatencySample[], kind: Latency
 };
 
 /**
- * Chooses whether to kill the node that controls signal group `a` or the one that controls `b`.
- * Prefers the signal group that is green, unless `isProtected` returns true for it.
+ * Chooses which node to kill: the one that controls signal group `a`, or the one that controls `b`.
+ * Prefers the node whose signal group is green, and never chooses a signal group for which
+ * `isProtected` returns true.
  */
 export const chooseVictim = (
   lamps: Readonly<Record<string, string>>,

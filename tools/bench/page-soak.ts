@@ -26,10 +26,7 @@ const VIEW_COUNT = 5;
 /** Relative increase in memory that is tolerated as noise. */
 const MEMORY_TOLERANCE = 0.15;
 const NODES = 25;
-/**
- * Duration of the recorded journal, and the position in the recording at which each repetition
- * starts.
- */
+/** Duration of the recorded journal, and the time to which playback rewinds when it loops. */
 const RECORDED_MS = 30_000;
 const LOOP_START_MS = 10_000;
 /**

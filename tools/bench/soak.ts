@@ -97,9 +97,9 @@ const { seeds, minutes, longSeeds, hours, sharedHours, largeNodes, largeHours, f
 const simulated = SIMULATED_PARTS.filter((part) => only.includes(part));
 const seedRange = (count: number) => `${first}..${first + count - 1}`;
 /**
- * Estimated virtual hours that one seed simulates, summed over all shared intersections. The
- * estimate assumes that most intersections have two nodes and some have four, and that each run
- * continues briefly after fault injection ends.
+ * Estimated virtual hours per simulation run, summed over all shared intersections. The estimate
+ * assumes that most intersections have two nodes and some have four, and that each run continues
+ * briefly after fault injection ends.
  */
 const SHARED_HOURS_PER_SEED = 1.1;
 const sharedSeeds = Math.ceil(sharedHours / SHARED_HOURS_PER_SEED);

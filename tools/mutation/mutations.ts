@@ -153,9 +153,9 @@ export class Mutations {
       return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
-    // Choose the replacement target state from the number of target mutants generated so far. The
-    // choice is part of the mutant's name, which therefore stays stable when a guard or an action
-    // is edited.
+    // Select the new target state by a counter that only transition target mutants increment. The
+    // selected state is part of the mutant's name, so editing a guard or an action does not rename
+    // the mutant.
     const count = this.#mutations.filter(({ kind }) => kind === 'target').length;
     const other = others[count % others.length];
     if (other === undefined) return;
@@ -178,8 +178,8 @@ export class Mutations {
   }
 
   /**
-   * Generates mutants for a context assignment. Each omits either one assigned field, or the second
-   * operand of an addition or subtraction in the field's value.
+   * Generates mutants of a context assignment. Each mutant either omits one assigned field, or
+   * drops the second operand of an addition or subtraction.
    */
   #mutateAssignment(node: Node, ancestors: readonly Node[]): void {
     if (!ancestors.some((one) => calleeOf(one) === 'assign') && !isNextState(ancestors)) return;
@@ -240,8 +240,8 @@ const isNextState = (ancestors: readonly Node[]): boolean =>
   propertyName(ancestors.at(-1)) === 'next';
 
 /**
- * Returns the label that identifies a source position in mutant names: the nearest preceding
- * property name at the start of a line.
+ * Returns a label for a source position, for use in mutant names. The label is the nearest
+ * preceding property name that starts a line.
  */
 const findEnclosingName = (before: string): string =>
   [...before.matchAll(/^ {2,14}'?([\w.]+)'?: /gm)].at(-1)?.[1] ?? 'the machine';

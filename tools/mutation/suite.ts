@@ -15,7 +15,8 @@ export interface MutantJob {
   readonly tests: readonly string[];
   /**
    * Path of the result file. Each line contains a status and a mutant id, such as `killed 7`. The
-   * statuses are `begun` (the tests started), `killed` and `lives` (the mutant survived).
+   * status records that the tests started (`begun`), that the mutant was killed (`killed`) or that
+   * it survived (`lives`).
    */
   readonly journal: string;
 }

@@ -1,8 +1,8 @@
 /**
- * The expected surviving mutants of each machine and test suite, grouped by reason.
+ * The mutants that are expected to survive, by machine and test suite, grouped by reason.
  * `test/generated/mutants.md` lists them, and `npm run mutants` fails if any other mutant survives.
- * To handle a new survivor, add a test case or an example event for the test generator that kills
- * it, or list it here with a reason.
+ * To kill a new survivor, add a test case or give the test generator another example event.
+ * Otherwise, list the survivor here with a reason.
  */
 import type { Subject, TestSuite } from './subjects.ts';
 import { election } from './survivors/election.ts';
@@ -12,7 +12,10 @@ import { replica } from './survivors/replica.ts';
 /** Mutant names, keyed by the reason why they survive. */
 export type SurvivorsByReason = Readonly<Record<string, readonly string[]>>;
 
-/** Prefix of the reasons for equivalent mutants, which behave exactly like the original machine. */
+/**
+ * This prefix marks the survival reasons of equivalent mutants, which behave exactly like the
+ * original machine.
+ */
 export const EQUIVALENT = 'Equivalent:';
 
 type SurvivorsBySuite = Readonly<Record<TestSuite, SurvivorsByReason>>;

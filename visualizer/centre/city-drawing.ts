@@ -166,8 +166,8 @@ const drawStreets = (
 /** Returns the colours of the intersections that are not in normal operation. */
 const mapAbnormalColours = (summary: Summary, paint: Paint): ReadonlyMap<string, string> => {
   const colours = { urgent: paint.bad, trouble: paint.warn, well: paint.accent };
-  // Reverse the list, so that an intersection's most severe status is inserted into the map last
-  // and overwrites the others.
+  // Reverse the list, so that the most severe status of each intersection is written last and
+  // overwrites less severe ones.
   return new Map(
     findAbnormalGroups(summary)
       .reverse()

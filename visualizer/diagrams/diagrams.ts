@@ -47,8 +47,8 @@ export interface DiagramOptions {
 /** Maximum number of approaches drawn for a district without a corridor. */
 const APPROACHES_MAX = 8;
 /**
- * Distance added to a link's length to allow for the width of the junction, which the length may
- * not include.
+ * Allowance for the width of a junction. It is added to each link's length, which may not include
+ * the junction.
  */
 const JUNCTION_WIDTH_M = 20;
 

@@ -54,7 +54,10 @@ const WIDTH_PX = 1500;
 const PLOT: Omit<Plot, 'bottom'> = { left: 150, right: WIDTH_PX - 150, top: 84 };
 const HEIGHT_PX_MIN = 420;
 const HEIGHT_PX_MAX = 900;
-/** Minimum plot height, in pixels per metre of corridor and in pixels per intersection. */
+/**
+ * Two lower limits on the plot height: one in pixels per metre of corridor, and one in pixels per
+ * intersection.
+ */
 const PX_PER_M = 0.6;
 const PX_PER_STOP = 60;
 const BAR_PX = 6;

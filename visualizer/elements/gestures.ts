@@ -16,16 +16,16 @@ export interface GestureHandlers {
 }
 
 /**
- * Pointer movement thresholds in pixels: the maximum that counts as a click, and the minimum that
- * counts as a drawn line.
+ * Pointer movement thresholds, in pixels. A movement up to the first threshold is a click. Drawing
+ * a line requires a movement of at least the second threshold.
  */
 const MAX_CLICK_TRAVEL_PX = 5;
 const MIN_LINE_LENGTH_PX = 20;
 /** The mouse wheel delta that changes the zoom level by a factor of e (about 2.72). */
 const WHEEL_DELTA_SCALE = 400;
 /**
- * Minimum distance between two fingers that is used for pinch zoom, because smaller distances are
- * unreliable.
+ * During pinch zoom, the distance between the two fingers is clamped to this minimum, because
+ * smaller distances are unreliable.
  */
 const MIN_PINCH_DISTANCE_PX = 20;
 

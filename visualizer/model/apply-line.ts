@@ -32,8 +32,8 @@ export const applyLine = (district: DistrictView, line: JournalLine): void => {
   district.t = Math.max(district.t, line.t);
   applyByKind(district, line);
   const note = createNote(line);
-  // Timestamp the event with the model's current time, because a line that arrives out of order
-  // takes effect on arrival.
+  // Timestamp the event with the latest time seen so far, so that an out-of-order journal line does
+  // not change the past.
   if (note) district.notes = addNote(district.notes, { ...note, t: district.t });
 };
 
@@ -79,7 +79,7 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
   }
 };
 
-/** The status of a node that has written a journal line, and must therefore be running. */
+/** A node that writes a journal line must be running, so it is given this status. */
 const running = { standing: 'up' } as const;
 
 /**
@@ -114,7 +114,8 @@ const updateRate = (
 ): Rate => {
   const elapsedMs = line.t - sinceMs;
   if (elapsedMs < RATE_WINDOW_MS) return { sinceMs, bytes: bytes + line.bytes, perSecond };
-  // Compute no byte rate from the first measurement window, because that window is incomplete.
+  // Skip the first measurement window when computing the byte rate, because that window is
+  // incomplete.
   const rate = sinceMs === 0 ? perSecond : (bytes * 1000) / elapsedMs;
   return { sinceMs: line.t, bytes: line.bytes, perSecond: rate };
 };
@@ -187,8 +188,8 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
     case 'replica.restored': {
       const { index, state } = event;
       updateNode(district, line, () => ({ commit: index, plan: state.plan?.id }));
-      // Ignore a plan from a restored snapshot if other nodes have already reported newer log
-      // entries.
+      // Ignore a signal plan that a node restored from a snapshot if other nodes have already
+      // reported newer log entries.
       const isNew = index >= (district.log.at(-1)?.index ?? 0);
       if (state.plan && isNew && district.plan?.plan.id !== state.plan.id) {
         district.plan = { plan: state.plan, sinceMs: t };
@@ -206,7 +207,10 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
   }
 };
 
-/** True if the node is not down and its own journal has not yet reported its election in `term`. */
+/**
+ * True if the node's own journal has not yet recorded that the node won the election in `term`.
+ * Always false for a node that is down.
+ */
 const isElectionUnreported = (current: NodeView, term: number): boolean =>
   current.standing !== 'down' &&
   (current.term < term || (current.term === term && roleOf(current) === 'candidate'));
@@ -287,10 +291,7 @@ const clearAlarms = (district: DistrictView, node: string): void => {
   district.alarms = district.alarms.filter((alarm) => alarm.node !== node);
 };
 
-/**
- * Returns the initial state for a node whose process has started or exited, because its previous
- * state no longer applies.
- */
+/** Resets the displayed state of a node after its process has started or exited. */
 const resetNodeView = (previous: NodeView, status: 'up' | 'down'): NodeView => ({
   ...createNodeView(previous.node, previous.intersection),
   // Clock drift is a property of the host, so it survives a process restart.

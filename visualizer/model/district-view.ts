@@ -25,7 +25,10 @@ import type { TrafficView } from './traffic-view.ts';
 export const LOG_MAX = 200;
 export const NOTES_MAX = 300;
 
-/** Status of a node's process. It is `unknown` until a journal line reports on the node. */
+/**
+ * Status of a node's process. The status is `unknown` until the journal contains information about
+ * the node.
+ */
 export type ProcessStatus = 'unknown' | 'up' | 'stalled' | 'down';
 export type Role = 'leader' | 'candidate' | 'backup' | 'leaderless' | 'down' | 'unknown';
 
@@ -35,8 +38,8 @@ export interface PeerView {
   readonly incarnation: number | undefined;
   readonly sinceMs: number;
   /**
-   * Set while the failure detector suspects the peer: the reason, and the suspicion level φ when
-   * the suspicion began.
+   * Set while the failure detector suspects the peer. Contains the reason, and the suspicion level
+   * φ at the time when the peer was first suspected.
    */
   readonly suspected: { readonly phi: number; readonly reason: string } | undefined;
 }
@@ -72,8 +75,8 @@ export interface NodeView {
   /** Injected drift of the host clock, in microseconds per second. */
   readonly driftPpm: number;
   /**
-   * The node's estimate of cluster time (the leader's clock) minus the journal timestamp, in
-   * milliseconds.
+   * Clock offset in milliseconds: the node's estimate of the leader's clock, minus the timestamp of
+   * the journal line.
    */
   readonly groupAheadMs: number | undefined;
   /**
@@ -146,10 +149,7 @@ export interface DistrictView {
   notes: readonly Note[];
   /** Active alarms, as reported by each node. */
   alarms: readonly DistrictAlarm[];
-  /**
-   * Operator overrides from the replicated log, including expired ones. `listActiveOrders` returns
-   * only the active ones.
-   */
+  /** Operator overrides from the replicated log, including expired ones. */
   orders: readonly Order[];
   traffic: TrafficView | undefined;
 }
@@ -157,8 +157,8 @@ export interface DistrictView {
 const initialRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };
 
 /**
- * Creates the initial state of a node from the intersection that it controls. Nothing else is known
- * about the node yet.
+ * Creates the web UI's initial record of a node. Only the intersection that the node controls is
+ * known at this point.
  */
 export const createNodeView = (node: string, intersection: string | undefined): NodeView => ({
   node,

@@ -21,10 +21,13 @@ export const LINES_MAX = 400_000;
 export const SEGMENT_LINES = 2_000;
 
 interface Segment {
-  /** The district state before the segment's first line. */
+  /** The district state before the first journal line of this history segment. */
   readonly keyframe: DistrictView;
   readonly lines: JournalLine[];
-  /** The time at which each journal line takes effect. The values never decrease. */
+  /**
+   * The effective timestamp of each journal line. These timestamps never decrease, even if lines
+   * arrive out of order.
+   */
   readonly times: number[];
 }
 
@@ -173,7 +176,7 @@ export class History {
     applyLine(this.#latest, line);
   }
 
-  /** Returns the last segment that starts at or before `atMs`. */
+  /** Returns the last segment of the journal history that starts at or before `atMs`. */
   #segmentAt(atMs: number): Segment | undefined {
     let [low, high] = [0, this.#segments.length];
     while (low < high) {

@@ -21,9 +21,9 @@ export class IncrementalReader {
   #span: Span = { fromMs: 0, toMs: 0 };
 
   /**
-   * Returns the journal lines that are new in the time window. The reader starts from scratch if
-   * the history object or any element of `dependencies` has changed, or if the window has jumped to
-   * another time.
+   * Returns the journal lines that have entered the time window since the previous call. The whole
+   * window is read again if the history object or any element of `dependencies` has changed, or
+   * after a seek.
    */
   read(history: History, dependencies: readonly unknown[], requested: Span): ReadResult {
     // Clamp the window to the end of the journal, because later lines have not arrived yet.

@@ -30,8 +30,8 @@ export const resolveLamps = (district: DistrictView, intersection: Intersection)
   }
   const { stages, adaptiveStages = [] } = intersection;
   const stage = [...stages, ...adaptiveStages].find(({ id }) => id === stageId);
-  // At a shared intersection, the stage that one node reports does not determine the lamps that the
-  // other nodes control.
+  // At a shared intersection, several nodes control the lamps, so the lamp states cannot be
+  // inferred from one node's stage.
   if (!stage || others.length > 0) return { lamps: undefined, isInferred: false };
   const lampOf = (group: string) => {
     if (stage.green.includes(group)) return 'green';

@@ -1,7 +1,7 @@
 /**
- * A journal snapshot. It consists of the district state as JSON, which replaces the oldest journal
- * lines, and the remaining lines. The server sends a snapshot to clients that connect late, and a
- * saved journal starts with one. The field names are therefore part of a file format.
+ * A journal snapshot consists of the most recent journal lines and the district state just before
+ * them, as JSON. The server sends a snapshot to clients that connect late, and a saved journal
+ * starts with one. The field names are therefore part of a file format.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {

@@ -59,7 +59,10 @@ export const applyTraffic = (
   };
 };
 
-/** Returns the id, lane and position (in decimetres) of the vehicle at offset `k` of the sample. */
+/**
+ * Returns the id, lane and position (in decimetres) of the vehicle at index `k` in a flat array of
+ * vehicle data.
+ */
 const readVehicle = ({ vehicles }: Sample, k: number): readonly [number, number, number] => [
   vehicles[k] as number,
   vehicles[k + 1] as number,
@@ -105,7 +108,10 @@ const computeEntrySectionsDm = (roads: TrafficView['roads']): number[] => {
 /** The interpolated position and state of a vehicle, for rendering. */
 export interface VehiclePosition {
   readonly lane: number;
-  /** The vehicle's previous lane. Set only while the vehicle is in the first third of its road. */
+  /**
+   * The lane from which the vehicle came. Set only while the vehicle is in the first third of its
+   * current road.
+   */
   readonly from: number | undefined;
   readonly m: number;
   readonly isStopped: boolean;

@@ -24,7 +24,7 @@ import type { ClientMessage, ServerMessage } from '../model/stream-messages.ts';
  * district.
  */
 const LINES_MAX = 60_000;
-/** Minimum interval between two batches. */
+/** Minimum interval between two batches of journal lines sent to clients. */
 const BATCH_INTERVAL_MS = 40;
 /** Maximum number of journal lines per message. */
 const BATCH_LINES = 2_000;
@@ -60,7 +60,7 @@ export class PageStream {
   #timer: NodeJS.Timeout | undefined;
 
   /**
-   * `control` specifies the actions that clients may perform, or the reason why the stream is
+   * The `control` parameter specifies which actions clients may perform, or why the stream is
    * read-only.
    */
   constructor(district: District, control: ActionControl | string) {

@@ -42,7 +42,7 @@ export const parseJournal = (text: string, name: string): JournalSnapshot => {
 const isTruncated = (line: string): boolean =>
   line.startsWith('{') && !line.trimEnd().endsWith('}');
 
-/** Reconstructs the street layout from the replicated log events anywhere in a journal. */
+/** Reconstructs the street layout by scanning the whole journal for replicated log entries. */
 const reconstructStreets = (lines: readonly JournalLine[]): Streets => {
   const district = createEmptyView('', { intersections: [], links: [] });
   for (const line of lines) {

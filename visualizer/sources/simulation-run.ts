@@ -27,14 +27,14 @@ type MachineName = Parameters<ReturnType<Simulation['place']>['stateOf']>[0];
 /** Offset and drift limits of the simulated host clocks, typical of good crystal oscillators. */
 const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };
 /**
- * Virtual time at which the traffic model starts, and its step size. No signal turns green before
- * the model starts.
+ * Start time and step size of the traffic model, in virtual time. No signal turns green before the
+ * model starts.
  */
 const TRAFFIC_START_MS = 5000;
 const TRAFFIC_STEP_MS = 1000;
 /**
- * Warm-up period during which vehicles queue before the signals start, so that the streets are not
- * empty at first.
+ * Warm-up period in which the traffic model runs before the signals start, so that the streets
+ * already contain vehicles at start-up.
  */
 const WARM_UP_S = 40;
 /**
@@ -198,7 +198,7 @@ export class SimulationRun {
     this.#lines.push({ t, node: 'city', kind: 'error', message });
   }
 
-  /** Proposes the preemption calls through a running node, as an operator command would. */
+  /** Submits the preemption calls to a running node, in the same way as an operator command. */
   #preempt({ route, forS }: Extract<Action, { kind: 'preempt' }>): void {
     const [proposer] = this.#simulation.running();
     if (proposer === undefined)

@@ -30,7 +30,8 @@ const start = async (spec: SimulationSpec): Promise<void> => {
     await fastForward(run, atMs);
     run.act(action);
   }
-  // Journal timestamps are whole milliseconds, so run to the end of the target millisecond.
+  // Journal timestamps are whole milliseconds, so advance the simulation to the end of the
+  // requested millisecond.
   await fastForward(run, spec.untilMs > 0 ? Math.floor(spec.untilMs) + 1 : 0);
   send(createProgressReport(run));
 };

@@ -24,8 +24,8 @@ export interface PlaybackFrame {
 }
 
 /**
- * The playback mode. `still` is paused at `atMs`. `replay` plays from `atMs` until it catches up
- * with the current time.
+ * The playback mode: either paused at `atMs` (`still`), or playing from `atMs` until playback
+ * reaches the current time (`replay`).
  */
 export type PlaybackMode =
   | { readonly kind: 'live' }
@@ -44,8 +44,8 @@ export interface Notice {
 /** Update interval for tables and text. Faster updates would be unreadable. */
 const THROTTLE_INTERVAL_MS = 200;
 /**
- * Virtual time by which the step button advances a paused simulation if the journal has no later
- * event.
+ * If the journal has no later event, the step button advances a paused simulation by this much
+ * virtual time.
  */
 const STEP_MS = 100;
 
@@ -208,8 +208,8 @@ export class ViewModel implements SourceListener {
 }
 
 /**
- * True if single-step playback stops at this journal line. Playback skips routine lines about
- * messages, traffic, clock synchronisation and leases.
+ * True if the step button stops at this journal line. Routine lines about messages, traffic, clock
+ * synchronisation and leases are skipped.
  */
 const isStepTarget = (line: JournalLine): boolean => {
   if (/^(said|heard|roads|traffic)$/.test(line.kind)) return false;

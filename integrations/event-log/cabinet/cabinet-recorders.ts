@@ -113,7 +113,7 @@ export const recordNode = (
   };
 };
 
-/** If the host's uptime is below this limit, a "power restored" event is logged. In seconds. */
+/** A "power restored" event is logged if the host's uptime is below this number of seconds. */
 const RECENT_BOOT_S = 300;
 /** Minimum clock adjustment that is logged as an event. In milliseconds. */
 const CLOCK_STEP_MS_MIN = 1_000;

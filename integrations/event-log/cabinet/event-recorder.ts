@@ -21,12 +21,12 @@ const BUFFERED_RECORDS_MAX = 450;
  * Maximum number of events per record. It limits how many events are lost if a record is truncated.
  */
 const EVENTS_IN_RECORD_MAX = 100;
-/** Maximum time to wait at shutdown for the last events to be written. In milliseconds. */
+/** Maximum time, in milliseconds, to wait at shutdown for the last events to be written. */
 const FLUSH_TIMEOUT_MS = 500;
 
 export interface RecorderOptions {
   readonly file: string;
-  /** Returns the time-triggered events that are due at `now`. */
+  /** Returns the log events that were scheduled for a later time and are due at `now`. */
   readonly collectDue: (now: number) => readonly CabinetEvent[];
   /** Called with an error message when writes to the log start to fail. */
   readonly report: (message: string) => void;

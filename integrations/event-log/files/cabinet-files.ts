@@ -11,8 +11,8 @@ const EXTENSION = '.log';
 /** Bytes read in each step of the binary search. Enough for several records. */
 const SAMPLE_BYTES = 8_192;
 /**
- * Maximum time by which a record's timestamp may be earlier than that of the previous record, for
- * example after a clock adjustment. In milliseconds.
+ * Maximum time, in milliseconds, by which a record's timestamp may precede the previous record's
+ * timestamp, for example after a clock adjustment.
  */
 const OUT_OF_ORDER_MS_MAX = 60 * 60_000;
 
@@ -23,7 +23,10 @@ const OUT_OF_ORDER_MS_MAX = 60 * 60_000;
 export const cabinetFolder = (folder: string, intersection: string): string =>
   join(folder, encodeURIComponent(intersection));
 
-/** Returns the log file of one process. `writer` identifies the lamp driver (`lamps`) or a node. */
+/**
+ * Returns the path of one process's log file. `writer` identifies the process, which is either the
+ * lamp driver or a node.
+ */
 export const cabinetFile = (folder: string, intersection: string, writer: string): string =>
   join(cabinetFolder(folder, intersection), `${encodeURIComponent(writer)}${EXTENSION}`);
 

@@ -11,7 +11,10 @@ import { LogError } from '../log-error.ts';
  */
 const DECOMPRESSED_BYTES_MAX = 1024 ** 3;
 
-/** Opens a log. May be called repeatedly. `note` receives warnings about skipped data. */
+/**
+ * Opens a log, and may be called repeatedly. The callback argument receives warnings about skipped
+ * data.
+ */
 export type LogOpener = (note: (text: string) => void) => Promise<LogSource>;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Finds the columns of a table under the names that agencies, databases and tools use. Case, spaces
- * and punctuation are ignored, so `Event ID` matches `event_id`.
+ * Locates the columns of a table by name, and recognises the aliases that agencies, databases and
+ * tools use. Case, spaces and punctuation are ignored, so `Event ID` matches `event_id`.
  */
 import { normaliseName } from '../../../protocol/csv-line.ts';
 

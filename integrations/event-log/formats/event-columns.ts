@@ -58,7 +58,7 @@ export class EventRowParser {
   readonly #device: string;
   readonly #clock: TimestampParser;
 
-  /** `device` is the device id for rows that contain none. */
+  /** `device` is the default device id, used for rows that do not specify one. */
   constructor(device: string, order?: DateOrder) {
     this.#device = device;
     this.#clock = new TimestampParser(order);

@@ -36,8 +36,8 @@ interface CabinetAggregator {
   readonly add: Aggregator['add'];
   readonly ends: ReadonlyMap<Measure, () => void>;
   /**
-   * Determines which time bins have no gaps in the log. Must be called before the callbacks in
-   * `ends`.
+   * Determines which time bins have no gaps in the log. Must be called before the measures emit
+   * their final rows.
    */
   readonly findGaps: () => Gaps;
 }

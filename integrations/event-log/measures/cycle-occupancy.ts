@@ -120,9 +120,9 @@ class PhaseCycles {
   }
 
   countUntilSettled(now: number): void {
-    // If a detector's first event is an off event, an on event is inserted 1 ms before it. For a
-    // detector with no events so far, the state is therefore certain only until 1 ms before the
-    // current time.
+    // A detector that has logged no events yet may later log an off event, in which case an on
+    // event is inserted 1 ms earlier. The state of such a detector is therefore known only up to 1
+    // ms before the current time.
     const settled = this.#channels.map(({ last }) => last?.at ?? now - 1);
     this.#countUntil(Math.min(now - 1, ...settled));
   }

@@ -16,8 +16,9 @@ export interface Edge {
 const GAP_MS_MAX = 2_000;
 
 /**
- * Returns `edge` (a detector on or off event), preceded by an imputed edge if one is missing after
- * `last`. The imputed edge is normally halfway between `last` and `edge`.
+ * Returns a detector on or off event. If the opposite event is missing between the previous event
+ * and this one, it is imputed and returned first, normally with a timestamp halfway between the
+ * two.
  */
 export const imputeEdges = (edge: Edge, last: Edge | undefined): readonly Edge[] => {
   const { at, isOn } = edge;

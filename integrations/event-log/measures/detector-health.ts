@@ -11,7 +11,7 @@ import { median, SlidingMedian } from './median.ts';
 
 const DAY_MS = 86_400_000;
 const WEEK_MS = 7 * DAY_MS;
-/** Minimum time span of detector counts that the one-week rolling window must contain. */
+/** The one-week rolling window must contain detector counts for at least this length of time. */
 const WINDOW_DATA_MS_MIN = 5 * DAY_MS;
 /** Minimum number of days required to estimate the typical count for a time of day. */
 const DAYS_MIN = 7;

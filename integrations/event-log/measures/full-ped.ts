@@ -46,8 +46,8 @@ export const fullPed: Measure = {
           return;
         }
         count.pushes += 1;
-        // As in Oregon DOT's `atspm` package, the first actuation in a log is not counted as
-        // unique.
+        // As in Oregon DOT's `atspm` package, the first push-button actuation in a log is excluded
+        // from the count of unique actuations.
         if (at - (lastPushes.get(phase) ?? at) > UNIQUE_ACTUATION_GAP_MS) count.people += 1;
         lastPushes.set(phase, at);
       },

@@ -21,8 +21,8 @@ export const hasData: Measure = {
 };
 
 /**
- * A log has a gap if a period of this length contains fewer than `EVENTS_MIN` events. Even a signal
- * with little traffic logs that many.
+ * A log is assumed to have a gap if a period of this length contains fewer than `EVENTS_MIN`
+ * events. Even an intersection with little traffic reaches that minimum.
  */
 const PERIOD_MS = 5 * 60_000;
 const EVENTS_MIN = 3;
@@ -44,8 +44,8 @@ export class GapFinder {
   }
 
   /**
-   * Maps the start time of each non-empty time bin to whether the log is complete there, meaning
-   * that every sub-period has the minimum number of events.
+   * Maps the start time of each non-empty time bin to true if the log has no gaps in that bin. A
+   * bin has no gaps if each of its sub-periods contains the minimum number of events.
    */
   bins(): Map<number, boolean> {
     const counts = new Map<number, number>();

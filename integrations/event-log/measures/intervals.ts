@@ -62,8 +62,8 @@ export const findPairs: FinderFactory = (emit) => {
 export const findPedestrianDelays: FinderFactory = (emit) => {
   const pushes = new Map<number, number>();
   /**
-   * The phases whose pedestrian signal currently shows walk. A button press during walk has no
-   * pedestrian delay.
+   * The phases whose pedestrian signal currently shows walk. A button press during the walk
+   * interval causes no pedestrian delay.
    */
   const walks = new Set<number>();
   return {

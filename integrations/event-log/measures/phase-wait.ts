@@ -1,7 +1,7 @@
 /**
- * The phase wait measure: the time from a phase's last call to its green, and the number of waits
- * so long that the phase must have been skipped. Waits during or shortly after a preemption are
- * excluded, because they do not reflect the signal timing.
+ * The phase wait measure: the time from a phase's last call to its green, and the number of times
+ * that the wait was so long that the phase must have been skipped. Wait times during or shortly
+ * after a preemption are excluded, because they do not reflect the signal timing.
  */
 import { CYCLE_LENGTH_CHANGE, PREEMPT_CALL, PREEMPT_END } from '../event-codes.ts';
 import { Bins } from './bins.ts';
@@ -26,8 +26,8 @@ export const phaseWait: Measure = {
     const preemptions: Interval[] = [];
     const openPreemptions = new Set<number>();
     /**
-     * Measured wait times that are buffered until all active preemptions have ended. Waits that a
-     * preemption affected are then discarded.
+     * Measured wait times, which are buffered until all active preemptions have ended. Any wait
+     * time that was affected by a preemption is then discarded.
      */
     let pendingWaits: Interval[] = [];
 

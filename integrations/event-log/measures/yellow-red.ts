@@ -10,8 +10,8 @@ import type { Measure } from './measure.ts';
 /** The delay between a vehicle crossing the stop line and its detection. */
 const LATENCY_MS = 1_500;
 /**
- * Time threshold, relative to the start of red. Earlier actuations occurred on green and are
- * ignored.
+ * Start of the measurement window, relative to the start of red. Earlier actuations occurred on
+ * green and are ignored.
  */
 const OFFSET_S_MIN = -8;
 

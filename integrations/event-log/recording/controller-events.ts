@@ -34,13 +34,13 @@ export interface RecordingContext {
 export interface LogEventSource {
   /** Handles a local event that occurred at `at`. The returned log events may be backdated. */
   readonly handle: (fact: Fact, at: number) => CabinetEvent[];
-  /** Returns the time-triggered log events that are due at `now`. */
+  /** Returns the log events that were scheduled for a later time and are due at `now`. */
   readonly collectDue?: (now: number) => CabinetEvent[];
 }
 
 /**
- * Creates the event source for `node`. At a shared intersection, each node logs only its own signal
- * groups.
+ * Creates the generator of log events for `node`. If several nodes control the intersection, each
+ * node logs only its own signal groups.
  */
 export const createControllerEvents = (
   node: string,
@@ -86,7 +86,10 @@ const restrictToNode = (
 /** Maps each Greenwave alarm to the event parameter that identifies it in the event log. */
 const ALARMS = { lampDriver: 1, leader: 2 } as const;
 
-/** Logs alarm events when the node loses or regains its lamp driver or the cluster leader. */
+/**
+ * Logs an alarm event when the node loses or regains contact with its lamp driver or with the
+ * cluster leader.
+ */
 const createAlarmEvents = (): LogEventSource => {
   const active = new Set<number>();
   const set = (parameter: number, isOn: boolean, at: number): CabinetEvent[] => {

@@ -25,7 +25,10 @@ interface Cabinet {
 export interface JournalEvents {
   /** Returns the log events for a journal line. Some events may be backdated. */
   readonly read: (line: JournalLine) => LogEvent[];
-  /** Returns the log events for a local event that journals omit, such as a sensor reading. */
+  /**
+   * Returns the log events for a node-internal event that is not written to the journal, such as a
+   * sensor reading.
+   */
   readonly handle: (node: string, fact: Fact, at: number) => LogEvent[];
 }
 

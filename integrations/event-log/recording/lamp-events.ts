@@ -62,7 +62,8 @@ export const createLampEvents = (
     const isWalk = group.kind === 'pedestrian';
     const codes = isWalk ? walkCodes(from, to) : phaseCodes(from, to);
     if (codes.includes(RED)) clearances.set(phase, at + group.redClearanceS * 1000);
-    // If a phase is served again immediately, the new green ends its red clearance early.
+    // If a phase turns green again immediately, log the end of its red clearance at the start of
+    // the new green.
     const isEarly = codes.includes(GREEN) && clearances.delete(phase);
     const all = isEarly ? [RED_CLEARANCE_END, PHASE_OFF, ...codes] : codes;
     return all.map((code) => ({ at, code, parameter: phase }));

@@ -6,7 +6,7 @@
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { CabinetRecord } from './records.ts';
 
-/** Maximum time by which an event may be written out of order. In milliseconds. */
+/** Maximum time, in milliseconds, by which an event may be written out of chronological order. */
 export const LATE_MS_MAX = 20_000;
 /** The length of the time window that is merged in each batch, in milliseconds. */
 const SLICE_MS = 5 * 60_000;

@@ -25,7 +25,10 @@ export const createPlanEvents = ({
 }: RecordingContext): LogEventSource => {
   let adopted: Plan | undefined;
   let activePlanId: string | null | undefined;
-  /** The last parameter of each event code. Only changes are logged. */
+  /**
+   * The most recently logged parameter value for each event code. An event is logged only when its
+   * parameter changes.
+   */
   const last = new Map([[ADDITIONAL_CYCLE_LENGTH, 0]]);
 
   const computeParameters = (plan: Plan | undefined): [code: number, parameter: number][] => {

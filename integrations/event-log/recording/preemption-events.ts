@@ -17,9 +17,9 @@ import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
 /**
- * A call from the replicated log is recorded only after it has been active for this many
- * milliseconds. This filters out old calls, which start and end immediately when a node replays the
- * log to catch up.
+ * A preemption or priority call from the replicated log is recorded only after it has been active
+ * for this many milliseconds. This filters out old calls, which start and end immediately when a
+ * node replays the log to catch up.
  */
 const CALL_ACTIVE_MS_MIN = 500;
 

@@ -19,8 +19,8 @@ export const DISTRICTS_MAX = 1_000;
 export interface DistrictUpdate {
   readonly name: string;
   /**
-   * The last time at which the district's status summary was known to be up to date, measured on
-   * the control centre's clock.
+   * The time, on the control centre's clock, at which the district's status summary was last known
+   * to be current.
    */
   readonly seenMs?: number;
   readonly summary?: Summary;
@@ -146,7 +146,7 @@ const detectLogGap = (
   { intersection, fromMs, untilMs, lostMs = 0 }: LogChunk,
 ): TimelineEvent | undefined => {
   const endMs = logEnds.get(intersection) ?? fromMs - lostMs;
-  // Limit the number of tracked intersections, in case a sender uses bogus intersection ids.
+  // Limit the number of tracked intersections, in case a sender uses invalid intersection ids.
   if (logEnds.size >= INTERSECTIONS_MAX && !logEnds.has(intersection)) return undefined;
   logEnds.set(intersection, Math.max(endMs, untilMs));
   if (fromMs <= endMs) return undefined;

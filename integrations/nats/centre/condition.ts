@@ -17,8 +17,8 @@ export const CONDITIONS = ['urgent', 'trouble', 'silent', 'well'] as const;
 export type Condition = (typeof CONDITIONS)[number];
 
 /**
- * The abnormal states of an intersection, keyed by the field of the district's status summary that
- * lists the intersections in that state.
+ * The abnormal states that an intersection can be in. Each key is the name of the status summary
+ * field that lists the affected intersections.
  */
 const ABNORMAL_STATES = {
   latched: { text: 'flashing red after a fault', condition: 'urgent' },

@@ -25,7 +25,8 @@ const MARGIN_M_MIN = 60;
 /** Space for the district's name, as a fraction of the district's height. */
 const LABEL_HEIGHT_RATIO = 0.2;
 /**
- * Maximum extent of a city. Districts that are farther apart are assumed not to share an origin.
+ * Maximum width or height of a city. Districts that are farther apart are assumed to use different
+ * coordinate origins.
  */
 const CITY_M_MAX = 200_000;
 /** Target aspect ratio (width / height) of the row layout. */

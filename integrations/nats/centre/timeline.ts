@@ -1,7 +1,7 @@
 /** The timeline of a district: its most recent events, without duplicates. */
 import type { CityEvent } from '../messages.ts';
 
-/** An entry in a district's timeline: a published event, or a gap in an event log. */
+/** An entry in a district's list of recent events: a published event, or a gap in an event log. */
 export interface TimelineEvent
   extends Pick<CityEvent, 'id' | 'text' | 'atMs' | 'sinceMs' | 'node' | 'isEarlier'> {
   readonly kind: CityEvent['kind'] | 'logMissing';
@@ -11,8 +11,8 @@ export interface TimelineEvent
 export const TIMELINE_EVENTS_MAX = 100;
 
 /**
- * Returns a copy of the timeline with the event inserted, newest first. Returns undefined if the
- * event is a duplicate or too old to fit.
+ * Returns a copy of the list of recent events (newest first) with this event inserted. Returns
+ * undefined if the event is a duplicate, or is too old to be retained.
  */
 export const insertTimelineEvent = (
   list: readonly TimelineEvent[],

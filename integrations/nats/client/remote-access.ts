@@ -47,7 +47,9 @@ const GATEWAY_TIMEOUT_MS = 15_000;
 type RemoteOptions = ClientOptions & NatsOptions;
 type EventCallback = (event: Emitted & { at: number }) => void;
 
-/** Connects to the district, runs `act`, and disconnects, even if `act` throws. */
+/**
+ * Connects to the district, runs the callback, and then disconnects, even if the callback throws.
+ */
 export const withRemote = async <T>(
   district: District,
   options: RemoteOptions,

@@ -44,7 +44,7 @@ export const sendResponse = async (
   message.respond(bytes.subarray(offset), { headers: head });
 };
 
-/** A request received no usable response. */
+/** Thrown when a request receives no valid response. */
 export class NoResponseError extends OperatorError {
   /** True if NATS reported that there are no responders, so the request failed immediately. */
   readonly hasNoResponders: boolean;

@@ -24,17 +24,14 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 const name = Type.String({ minLength: 1, maxLength: 64 });
 const { cycleS, intersections } = planSchema.properties;
 
-/**
- * A district's section of a corridor: the data that the district contributes for computing the
- * corridor's signal offsets.
- */
+/** The data that one district contributes to the computation of a corridor's signal offsets. */
 const partSchema = Type.Object({
-  /** The cycle length that the district would choose on its own. */
+  /** The cycle length that the district would use without the corridor. */
   cycleS,
   intersections: Type.Array(intersectionSchema, { maxItems: STOPS_MAX }),
   /**
-   * The splits of the district's intersections on the corridor, for the cycle length that the
-   * district would choose on its own.
+   * The splits of the district's intersections on the corridor. They are based on the cycle length
+   * that the district would use without the corridor.
    */
   planned: intersections,
   /** The streets between the district's corridor intersections. */
@@ -56,8 +53,8 @@ const corridorPlanSchema = Type.Object({
     Type.Object({
       district: name,
       /**
-       * Hash of the input that this district contributed to the corridor plan: its section of the
-       * corridor.
+       * Hash of the street and signal timing data that this district contributed to the corridor
+       * plan.
        */
       digest,
       /** Offsets and splits of the district's intersections. */

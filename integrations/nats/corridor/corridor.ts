@@ -57,7 +57,8 @@ const SETTLE_MS = 120_000;
 /** Maximum tolerated clock skew between districts. */
 const CLOCK_SKEW_MS_MAX = 1_000;
 /**
- * The offsets in the replicated log are updated only if they would change by more than this amount.
+ * New signal offsets are committed to the replicated log only if they differ from the current
+ * offsets by more than this amount.
  */
 const TOLERANCE_S = 0.2;
 
@@ -72,19 +73,19 @@ interface Context extends CorridorInput {
   readonly peerMessages: Pairs<CorridorMessage>;
   readonly plan: CorridorPlan | null;
   /**
-   * The plan that the district would choose on its own (`own`), and the corridor section that it
-   * publishes (`part`).
+   * The signal plan that the district would use without the corridor, and the description of its
+   * section of the corridor, which the district publishes.
    */
   readonly own: Plan | null;
   readonly part: CorridorPart | null;
   /**
-   * Cache key for the district's standalone plan (`own`) and its section of the corridor (`part`).
-   * Both are slow to compute in a large district and rarely change.
+   * Cache key for the district's standalone signal plan and for the description of its section of
+   * the corridor. Both are slow to compute in a large district and rarely change.
    */
   readonly basis: readonly unknown[];
   /**
-   * A hash of the streets and timings that all districts have published, and the time at which that
-   * hash last changed.
+   * A hash of the street and signal timing data that all districts have published, and the time at
+   * which that hash last changed.
    */
   readonly known: { readonly digest: string; readonly sinceMs: number } | null;
   /** The hash and send time of the last message that this gateway published. */
@@ -97,7 +98,10 @@ export interface CorridorTick extends PlanningInputs {
   /** Unix time and its error bound. The bound is null if it is unknown. */
   readonly atMs: number;
   readonly boundMs: number | null;
-  /** Cluster time minus Unix time. Null until the gateway knows the cluster time. */
+  /**
+   * The offset of the cluster's synchronised clock from Unix time. Null until the gateway has
+   * synchronised with the cluster.
+   */
   readonly aheadMs: number | null;
 }
 
@@ -156,8 +160,8 @@ const isValid = (plan: CorridorPlan | null, atMs: number): plan is CorridorPlan 
   plan !== null && atMs < plan.untilMs;
 
 /**
- * Returns the newer of two plans. Ignores a plan dated in the future, which would override all
- * later proposals.
+ * Returns the newer of two plans. A plan with a future timestamp is ignored, because it would
+ * supersede all later proposals.
  */
 const pickNewerPlan = (
   current: CorridorPlan | null,
@@ -183,7 +187,7 @@ const matchesCurrentParts = (plan: CorridorPlan, context: Context, atMs: number)
     );
 };
 
-/** Returns a new or renewed plan to propose, or undefined if none is due. */
+/** Returns a new or renewed corridor plan to propose, or undefined if no proposal is due. */
 const proposePlan = (context: Context, atMs: number): CorridorPlan | undefined => {
   const { plan, filed, known } = context;
   const number = Math.max(Math.floor(atMs / 1000), (plan?.number ?? 0) + 1);
@@ -300,7 +304,7 @@ export const corridorMachine = setup({
     alone: {},
     /** This district proposes the plan for the whole corridor. */
     proposing: {},
-    /** Another district proposes the plan. */
+    /** Another district is responsible for proposing the corridor's signal plan. */
     following: {},
   },
 });

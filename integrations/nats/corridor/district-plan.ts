@@ -68,8 +68,8 @@ const findStreetEndingAt = (
   corridors.find(({ stops }) => stops[0] === id || stops.at(-1) === id)?.stops ?? [id];
 
 /**
- * Computes the district's section of the corridor. The section contains the streets that lead to
- * the districts in `others`, and the data needed to compute offsets along those streets.
+ * Builds the description of the district's section of the corridor: the streets that lead to the
+ * districts in `others`, and the data needed to compute signal offsets along those streets.
  */
 export const computeCorridorPart = (
   filed: DistrictConfig,
@@ -134,8 +134,8 @@ export const deriveDistrictPlan = (
   const rescaled = applyPlanChanges(own, { cycleS, offsets: [], splits: [] }, served).intersections;
   const ownOffsets = new Map(rescaled.map((one) => [one.id, one.offsetS]));
   /**
-   * For each intersection, the difference between its new offset and its offset in the plan that
-   * the district would use without the corridor.
+   * The amount by which the corridor plan shifts each intersection's offset, relative to the
+   * district's standalone plan.
    */
   const shiftsS = new Map(
     [...corridorTimings].map(([one, { offsetS }]) => [one, offsetS - (ownOffsets.get(one) ?? 0)]),

@@ -1,6 +1,6 @@
 /**
- * Decides whether a host's wall clock is accurate enough to serve as the time reference for a
- * corridor's cycles. The decision uses the clock's error bound, not its typical accuracy.
+ * Decides whether a host's wall clock is accurate enough to synchronise the signal cycles along a
+ * corridor. The decision uses the clock's error bound, not its typical accuracy.
  */
 
 /**

@@ -53,8 +53,8 @@ const forwardLog = async (
     const previous = bytes && decodeJson(bytes, messageChecks.log);
     const header = createHeader();
     const sinceMs = previous?.untilMs ?? header.atMs - BACKFILL_MS_MAX;
-    // Forward only events older than `lateMsMax`, because more recent events may not have been
-    // written yet.
+    // Forward only events that are older than the maximum write delay, because more recent events
+    // may not be in the log yet.
     const range = { fromMs: sinceMs, untilMs: header.atMs - logs.lateMsMax };
     const { events, untilMs } = await readChunk(logs, intersection, range);
     const [first] = events;
@@ -62,7 +62,7 @@ const forwardLog = async (
     const isAfterQuietPeriod = previous !== undefined && first.at > sinceMs + QUIET_MS_MAX;
     const retainedSinceMs = isAfterQuietPeriod ? await logs.retainedSince(intersection) : 0;
     const lostMs = Math.max(0, retainedSinceMs - sinceMs);
-    // Start the chunk where data is available again, skipping the time before the first event and
+    // Start the chunk at the first available data. This skips the time before the first event, and
     // any period whose events were deleted from the local log.
     const fromMs = previous ? sinceMs + lostMs : first.at;
     return {

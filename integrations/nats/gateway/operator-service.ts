@@ -38,8 +38,8 @@ const SURVEY_DURATION_MS = 5_000;
 /** Time to wait for the nodes to report their status. */
 const NODE_STATUS_WAIT_MS = 500;
 /**
- * If a gateway cannot accept operator commands, it delays its response by this time. A second
- * gateway that can accept them then responds first.
+ * A read-only gateway delays its response by this time, so that a second gateway that accepts
+ * operator commands can respond first.
  */
 const OBJECTION_DELAY_MS = 500;
 
@@ -55,8 +55,8 @@ const UNSIGNED_ORDERS_WARNING =
   'WARNING: anyone who can reach the NATS server can send unsigned commands (--unsigned-orders)';
 
 /**
- * Validates the fields that are common to all queries and operator commands, so that it also
- * accepts requests from future versions.
+ * Validates only the fields that all queries and operator commands share, so that requests from
+ * future versions also pass this check.
  */
 const envelopeCheck = schemaCheck(
   Type.Object({ id: tokenSchema, gateway: Type.Optional(tokenSchema) }),
@@ -103,8 +103,8 @@ export class OperatorService {
   }
 
   /**
-   * Handles each event on the event bus of the gateway's observer. Events may arrive before the
-   * district has been discovered.
+   * Handles each event that the gateway receives as an observer of the cluster. Events may arrive
+   * before the district has been discovered.
    */
   record = (event: { readonly type: string }): void => {
     if (!this.#events.record(event as BusEvent)) return;
@@ -169,8 +169,8 @@ export class OperatorService {
       }
       case 'state': {
         const latest = this.#events.latestMessages(['phases.tell', 'node.alarms'], realClock.now());
-        // These lamp statuses were recorded before any command from this client. Mark them as query
-        // results, so that the client does not mistake them for changes.
+        // These lamp statuses were recorded before the client sent any command. Mark them as query
+        // results, so that the client does not mistake them for status changes.
         const events = latest.map((event) =>
           event.type === 'phases.tell' ? { ...event, moment: 'asked' as const } : event,
         );

@@ -18,14 +18,17 @@ interface ExchangeOptions {
   readonly connection: NatsConnection;
 }
 
-/** Starts the exchange and returns a function that stops it. */
+/**
+ * Starts exchanging platoon forecasts with neighbouring districts. Returns a function that stops
+ * the exchange.
+ */
 export const exchangePlatoons = ({ district, node, connection }: ExchangeOptions): (() => void) => {
   const forecasts = new BorderForecasts(district);
   const ownSubjects = subjectsOf(toSubjectToken(district.name));
   let isClosed = false;
   node.watch((emitted) => {
-    // The cast is safe because the `watch` callback also receives the events on the event bus,
-    // including messages from other nodes.
+    // The cast is safe because this callback also receives all events on the event bus, including
+    // messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'arrivals.forecast' || isClosed || connection.isClosed()) return;
     for (const { district: to, message } of forecasts.exportForecast(event, Date.now())) {

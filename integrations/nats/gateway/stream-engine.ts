@@ -101,9 +101,10 @@ export class StreamEngine implements StorageEngine {
     try {
       const last = await this.#getLastMessage(streamsOf(this.#options.district).past, subject);
       const message = await next(last?.data);
-      // If two gateways append a chunk at the same position, both use the same message id, so the
-      // server stores only one. JetStream's expected-sequence header is not used, because it would
-      // be copied to the control centre's stream, whose sequence numbers differ.
+      // If two gateways append a log chunk at the same position, both use the same message id, so
+      // the server stores only one chunk. JetStream's expected-sequence header is not used, because
+      // the header would be copied to the control centre's stream, which has different sequence
+      // numbers.
       const msgID = `${subject} after ${last?.seq ?? 0}`;
       return message !== undefined && (await this.#publishOnce(subject, message, { msgID }));
     } catch (error) {

@@ -25,8 +25,8 @@ const ORDER_INTERVAL_MS = 20_000;
 /** Deadline for the control centre to receive all events, in virtual time after the last fault. */
 const SETTLE_MS = 240_000;
 /**
- * Maximum delay, in virtual time, between the first node and any other node learning that an entry
- * is committed.
+ * Maximum virtual time between the moment when the first node learns that an entry is committed and
+ * the moment when any other node does.
  */
 const COMMIT_LAG_MS_MAX = 5_000;
 const PROGRESS_INTERVAL_MS = 30_000;
@@ -39,8 +39,8 @@ export interface DistrictInCityOptions {
   /** Whether the district has gateways. Gateways do not affect the behaviour of its signals. */
   readonly isInCity?: boolean;
   /**
-   * Runs the machines on XState's own interpreter instead of Greenwave's faster one. The result is
-   * the same.
+   * If true, the machines run on XState's own interpreter instead of Greenwave's faster
+   * interpreter. The result is the same.
    */
   readonly reference?: boolean | undefined;
   readonly journal?: (line: JournalLine) => void;

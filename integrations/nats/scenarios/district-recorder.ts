@@ -49,8 +49,8 @@ export class DistrictRecorder {
   onJournalLine = (line: JournalLine): void => {
     if (line.kind !== 'fact') return;
     const { node, event } = line;
-    // The event `wire.opened` marks a node start, because it is always the first event that a node
-    // records.
+    // Treat the event `wire.opened` (network transport opened) as the start of a node, because it
+    // is always the first event that a node records.
     if (event.type === 'wire.opened') this.#facts.set(node, []);
     if (event.type === 'genesis.formed' || event.type.startsWith('membership.')) {
       this.#facts.set(node, [...this.factsOf(node), event]);

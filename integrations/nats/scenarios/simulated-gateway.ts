@@ -38,7 +38,8 @@ export class SimulatedGateway {
 
   onJournalLine = (line: JournalLine): void => {
     if (line.kind !== 'fact' || line.node !== this.#node) return;
-    // The node has restarted, so the gateway's observer on that node has lost its connection.
+    // The gateway observes the cluster through this node, so the node's restart has closed the
+    // gateway's connection.
     if (line.event.type === 'wire.opened') this.#crash();
     else this.#gateway?.record({ ...line.event, at: this.#environment.city.now() } as never);
   };
@@ -63,7 +64,8 @@ export class SimulatedGateway {
       node === undefined
         ? undefined
         : (city.place(node).stateOf('replica')?.context as Replica | undefined);
-    // An observer has joined once it knows the leader and the replicated state.
+    // An observer counts as having joined the cluster once it knows the leader and has received the
+    // replicated state.
     const { leader = null, state } = getReplica() ?? {};
     if (node === undefined || leader === null || !state || state.voters.length === 0) {
       this.#scheduleStart();

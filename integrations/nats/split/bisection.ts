@@ -28,7 +28,10 @@ const LINES_REFINED = 3;
 const STALLED_MOVES_MAX = 60;
 const PASSES_MAX = 10;
 
-/** Returns the two halves, each in the order of `members`. The result is deterministic. */
+/**
+ * Splits the intersections in `members` into two halves, each of which keeps the input order. The
+ * result is deterministic.
+ */
 export const bisect = (
   vertices: readonly Vertex[],
   members: readonly number[],

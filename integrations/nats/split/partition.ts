@@ -1,6 +1,7 @@
 /**
- * Partitions a city into districts of similar size by recursive bisection. Each bisection stays
- * well within the size limits, so that later bisections still have a choice of cuts.
+ * Partitions a city into districts of similar size by recursive bisection. Each bisection produces
+ * halves that are well within the size limits, so that later bisections can still choose among
+ * several cuts.
  */
 import { bisect, type Vertex } from './bisection.ts';
 

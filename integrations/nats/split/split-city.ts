@@ -61,7 +61,8 @@ const buildDistricts = (
   const { $schema, expect, links: _links, borders: _borders, ...others } = city;
   const names = parts.map((_, k) => buildDistrictName(name, k, parts.length));
   const streets = assignStreets(city, names, owners);
-  // Assign device numbers across the whole city; otherwise each district would number from 1.
+  // Number the devices across the whole city. Otherwise, the device numbers of each district would
+  // start at 1.
   const { intersections: numbers } = numbersOf({ intersections });
   return parts.map((part, k) => {
     const members = part.flatMap((index) => intersections[index] ?? []);

@@ -17,7 +17,9 @@ export interface Forecast {
   readonly minMs: number;
   readonly maxMs?: number;
   readonly likelyMs?: number;
-  /** Confidence in the most likely time of the predicted signal change, from 0 to 100. */
+  /**
+   * The confidence of the prediction for the most likely time of a signal change, from 0 to 100.
+   */
   readonly confidence?: number;
 }
 
@@ -130,7 +132,7 @@ export interface Controller {
   readonly lastRoute: number;
   readonly priorities: readonly PriorityRequest[];
   /**
-   * Minutes without a supervisor connection after which the supervisor's timing changes expire. 0
+   * If the supervisor is disconnected for this many minutes, its signal timing changes expire. 0
    * disables the timeout.
    */
   readonly bandTimeoutMinutes: number;

@@ -6,8 +6,8 @@ export const encodeSignalGroupStatus = (
   { lamp, sinceS, minGreenS, hasDemand }: SignalGroup,
   position: FunctionalPosition,
 ): string => {
-  // Yellow flash applies to the whole intersection, including signal groups that flash red or are
-  // dark.
+  // Report yellow flash for every signal group of the intersection, even for those that flash red
+  // or are dark.
   if (position === 'flash') return 'c';
   if (isGreen(lamp)) {
     if (sinceS < minGreenS) return '1';

@@ -46,16 +46,16 @@ export interface StatusRow extends VersionRange {
 const sinceVersion = (since: SxlVersion, read: StatusReader): VersionedReader => ({ since, read });
 const untilVersion = (until: SxlVersion, read: StatusReader): VersionedReader => ({ until, read });
 /**
- * Reports an unmeasured value of a single detector as unknown, or as -1 before SXL 1.2. Statuses
- * that cover all detectors always use -1.
+ * Returns the value to report when a single detector has no measurement: unknown, or -1 before SXL
+ * 1.2. Statuses that cover all detectors always use -1.
  */
 const unmeasured: StatusReader = (_, { sxlVersion }) =>
   isInVersionRange(sxlVersion, { since: '1.2' }) ? undefined : -1;
 
 const digit = (isOn: boolean | undefined) => (isOn ? '1' : '0');
 /**
- * Encodes binary signals as a string. Unused numbers are `-`, because SXL 1.1 and later distinguish
- * them from signals that are off.
+ * Encodes on/off states as a string with one character per number. Unused numbers are encoded as
+ * `-`, because SXL 1.1 and later distinguish unused from off.
  */
 const encodeBinarySignals = (
   all: readonly BinarySignal[],

@@ -25,8 +25,8 @@ interface Numbered {
 }
 
 /**
- * Encodes one character for each number from 1 to the highest in use. Unused numbers are encoded as
- * `gap`.
+ * Builds a string with one character for each number from 1 to the highest number in use. Unused
+ * numbers get the filler character `gap`.
  */
 export const encodeByNumber = <T extends Numbered>(
   items: readonly T[],

@@ -275,7 +275,8 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
       ? force(context, 'input', of, inputValue === 'True')
       : cancelOverride(context, { order: 'input', of });
   },
-  // For M0020, the SXL defines `False` as force and `True` as release.
+  // In the RSMP command M0020, `False` forces the output and `True` cancels the forcing, as the SXL
+  // specifies.
   M0020: (context, { status, output = '', outputValue }) =>
     status === 'False'
       ? force(context, 'output', output, outputValue === 'True')

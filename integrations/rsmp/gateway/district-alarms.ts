@@ -34,8 +34,8 @@ export const toSxlAlarms = (
 ): RaisedAlarm[] => {
   const nodes = nodesOf(view.intersection);
   return districtAlarms.flatMap((alarm) => {
-    // A failed node cannot report its own failure, so its peers raise `nodeLost` with the failed
-    // node's id in `about`.
+    // A failed node cannot report its own failure, so its peers raise the `nodeLost` alarm, whose
+    // `about` field holds the id of the failed node.
     const node = alarm.alarm === 'nodeLost' ? (alarm.about ?? '') : alarm.node;
     if (!nodes.includes(node)) return [];
     const isAcknowledged = alarm.by !== undefined;

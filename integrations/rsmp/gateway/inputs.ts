@@ -9,7 +9,7 @@ const INPUT_MAX = 255;
 
 export interface Input {
   readonly number: number;
-  /** Id of the input in overrides: `call:GROUP` or `preempt:GROUP`. */
+  /** The id by which operator overrides refer to this input: `call:GROUP` or `preempt:GROUP`. */
   readonly of: string;
   readonly group: string;
   readonly isPreemption: boolean;

@@ -14,8 +14,8 @@ const REQUESTS_MAX = 50;
 const MIN_STATE_DURATION_MS = 500;
 const FINISHED_RETENTION_MS = 5_000;
 /**
- * If a vehicle has not received green this long after its estimated arrival time, its priority
- * request becomes stale.
+ * A priority request becomes stale if its signal group has not turned green within this time after
+ * the vehicle's estimated arrival.
  */
 const STALE_AFTER_MS = 120_000;
 

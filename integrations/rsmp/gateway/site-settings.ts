@@ -21,7 +21,7 @@ export interface SiteOptions {
   readonly core?: string;
   /** The command codes that the supervisor may use, or `all`. */
   readonly allow: readonly string[];
-  /** Accepts commands without TLS. */
+  /** If true, commands from the supervisor are accepted on connections without TLS. */
   readonly insecure?: true;
   /** The path of the file with the security codes. */
   readonly codes?: string;
@@ -44,8 +44,9 @@ export interface SiteOptions {
 export const READ_ONLY_REASON = 'without TLS the supervisor has read-only access';
 
 /**
- * Throws an `OperatorError` for an invalid option. Calls `onUnencrypted` if commands are allowed
- * but TLS is not configured; the sites then reject them unless `insecure` is set.
+ * Validates the gateway's options, and throws an `OperatorError` for an invalid one. Calls
+ * `onUnencrypted` if supervisor commands are allowed but TLS is not configured. In that case the
+ * sites reject commands unless `insecure` is set.
  */
 export const resolveSiteSettings = (
   district: District,

@@ -17,7 +17,10 @@ export type AlarmEvent = {
     | 'alarm.resume';
 };
 
-/** A change of alarm state. `by` is the RSMP alarm specialisation (`aSp`). */
+/**
+ * A change of alarm state, with the RSMP alarm specialisation (`aSp`) that identifies the kind of
+ * change.
+ */
 export interface AlarmChange {
   readonly type: 'alarm.changed';
   readonly by: 'Issue' | 'Acknowledge' | 'Suspend';

@@ -11,8 +11,8 @@ import type { SxlVersion } from '../exchange-list/versions.ts';
 import type { Command, Equipment, SiteNames } from './equipment.ts';
 
 /**
- * How long the site waits before acknowledging a command, so that it can report a rejection by the
- * district instead.
+ * How long the site delays the acknowledgement of a command. If the district rejects the command
+ * within this time, the site reports the rejection instead.
  */
 const ACK_DELAY_MS = 1_000;
 /** Token bucket rate limit for commands: the burst size, and the time to refill one token. */

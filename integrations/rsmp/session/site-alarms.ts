@@ -18,7 +18,10 @@ interface TrackedAlarm {
   readonly actor: ReturnType<typeof startAlarmActor>;
   details: Readonly<Record<string, string>>;
   changedMs: number;
-  /** Until this time, the alarm stays active even if the district does not report it. */
+  /**
+   * The time until which the RSMP alarm is kept active, even if the district does not report the
+   * underlying alarm.
+   */
   holdUntilMs: number;
 }
 

@@ -27,8 +27,8 @@ const TARGET_DELAY_S = { least: 90, most: 240 };
 const GROWTH_FACTOR = 1.3;
 const GROWTH_STEPS_MAX = 20;
 /**
- * Maximum number of teleports. A higher count indicates gridlock, in which signal control has
- * little effect.
+ * Maximum number of vehicle teleports in a generated scenario. More teleports indicate gridlock, in
+ * which signal control has little effect.
  */
 const TELEPORTS_MAX = 2;
 /** Minimum number of traffic lights in a generated network. */

@@ -33,13 +33,15 @@ export interface DriveSetup {
   readonly scenario: SumoScenario;
   readonly district: District;
   /**
-   * The smaller districts into which `district` is split. Each has its own leader, and they do not
-   * communicate.
+   * The smaller districts into which `district` is split. Each has its own leader, and the
+   * districts do not communicate with each other.
    */
   readonly parts?: readonly District[] | undefined;
   readonly sensing: Sensing;
   readonly seed: number;
-  /** End time in SUMO time. If undefined, the run ends when the last vehicle arrives. */
+  /**
+   * The SUMO time at which the run ends. If undefined, the run ends when the last vehicle arrives.
+   */
   readonly endS?: number | undefined;
   readonly teleportS: number;
   readonly gui?: boolean | undefined;
@@ -91,7 +93,7 @@ export interface DriveOutcome extends FaultOutcome {
   /** The recorded lamp changes, arrivals and vehicle positions, as input for diagrams. */
   readonly recording: Recording;
   readonly unsafe: number;
-  /** Descriptions of the first safety violations. */
+  /** Descriptions of the first few safety violations of the run. */
   readonly findings: readonly string[];
   /** SUMO's warnings, one per kind. */
   readonly warnings: readonly SumoWarning[];
@@ -113,8 +115,8 @@ export interface DriveOutcome extends FaultOutcome {
 const WARM_UP_MS_MAX = 180_000;
 const WARM_UP_MS_MIN = 30_000;
 /**
- * The nodes' virtual time when SUMO starts. Program offsets are shifted by this time to stay
- * aligned with SUMO time.
+ * The virtual time of the simulated nodes at the moment when SUMO starts. The offsets of the signal
+ * programs are shifted by this time, so that they stay aligned with SUMO time.
  */
 export const WARM_UP_OFFSET_S: number = WARM_UP_MS_MIN / 1000;
 const WARM_UP_POLL_MS = 1000;
@@ -279,9 +281,9 @@ const runSteps = async (
     showChanged();
     faultEffects.recordLeaders(stepS);
     const endMs = originMs + (k + 1) * stepS * 1000;
-    // The simulated nodes keep running while SUMO computes a step, until they need that step's
-    // sensor readings. They do not run during the final step, so the run ends with the lamp states
-    // that were last sent to SUMO.
+    // While SUMO computes a step, the simulated nodes run in parallel, up to the time at which they
+    // need that step's sensor readings. The nodes do not run during the final step, so the
+    // simulation ends with the lamp states that were last sent to SUMO.
     const hasNextStep = endS !== undefined && traffic.timeS + stepS < endS - stepS / 2;
     const [step, idleMs] = await Promise.all([
       traffic.step(),

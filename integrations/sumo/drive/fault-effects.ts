@@ -50,7 +50,7 @@ export class FaultEffects {
   readonly #leaders: ({ atS: number } & Leader)[] = [];
   readonly #flashes: { intersection: string; atS: number; forS: number }[] = [];
   readonly #flashingSince = new Map<string, number>();
-  /** The simulations of the observed districts. Set when the scenario starts. */
+  /** The district simulations that are being monitored. Set when the scenario starts. */
   #simulations: readonly Simulation[] = [];
   #originMs = 0;
   #leaderlessS = 0;

@@ -160,7 +160,8 @@ const parseCut: FaultParser = ({ text, what, atS, untilS }, nodes, reportProblem
 };
 
 /**
- * Finds the node pair for a link name. Node ids may contain hyphens, so the name cannot be split.
+ * Finds the two nodes of a network link name such as `n1-n2`. The name cannot simply be split at
+ * the hyphen, because node ids may contain hyphens.
  */
 const findPair = (what: string, nodes: readonly string[]): Pair | undefined =>
   listPairs(nodes).find(([a, b]) => what === `${a}-${b}` || what === `${b}-${a}`);

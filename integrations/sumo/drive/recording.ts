@@ -66,7 +66,10 @@ export class Recording {
     return this.#changes.get(intersection) ?? [];
   }
 
-  /** Returns the sorted free-flow arrival times at these signal groups. */
+  /**
+   * Returns the sorted times at which vehicles would have reached these signal groups at free-flow
+   * speed.
+   */
   arrivalsAt(intersection: string, groups: readonly string[]): number[] {
     return this.#arrivals.all
       .filter((one) => one.intersection === intersection && groups.includes(one.group))

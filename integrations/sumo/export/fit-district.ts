@@ -15,8 +15,8 @@ export interface FittedLight {
   readonly intersection: Intersection;
   readonly light: Light;
   /**
-   * Signal heads by link index. The value is undefined for an unsignalised turn, which is always
-   * permissive.
+   * The signal heads, keyed by link index. The entry is undefined for an unsignalised turn, which
+   * always has a permissive green.
    */
   readonly heads: ReadonlyMap<number, SignalHead | undefined>;
 }

@@ -1,6 +1,7 @@
 /**
  * Converts the timing of an actuated controller to a SUMO program of type NEMA
- * (https://sumo.dlr.de/docs/Simulation/NEMA.html), whose greens gap out like the controller's.
+ * (https://sumo.dlr.de/docs/Simulation/NEMA.html), which reproduces the controller's gap-out
+ * behaviour.
  */
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
 import { buildSignalGroups } from '../../synchro/signal-groups.ts';
@@ -25,7 +26,8 @@ export interface NemaProgram {
 }
 
 /**
- * Returns the NEMA program for a traffic light, or the reason why SUMO cannot run its controller.
+ * Returns the NEMA program for a traffic light, or the reason why SUMO cannot simulate that traffic
+ * light's controller.
  */
 export const buildNemaProgram = (
   fitted: FittedLight,
@@ -135,8 +137,8 @@ const padRing = (ring: BarrierGroup[0]): number[] => {
 };
 
 /**
- * Returns the recall parameters. Phases with an undetected lane (`unseen`) get minimum recall, so
- * that they are served in every cycle.
+ * Returns the recall parameters. A phase that serves a lane without vehicle detection gets minimum
+ * recall, so that it is served in every cycle.
  */
 const buildRecallParams = (
   { phases, referencePhases }: ActuatedController,

@@ -7,8 +7,8 @@ import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.
 
 type Ring = readonly ActuatedPhase[];
 /**
- * The phases of both rings between two barriers. If one ring has no phases there, it is filled with
- * the other ring's phases.
+ * The phases of both rings between two barriers. A ring that has no phases between these barriers
+ * is given a copy of the other ring's phases.
  */
 export type BarrierGroup = readonly [Ring, Ring];
 

@@ -9,11 +9,11 @@ import type { FittedLight } from './fit-district.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
 
 export interface PhaseStates {
-  /** State strings by phase number. */
+  /** The SUMO signal state string of each phase, keyed by phase number. */
   readonly states: ReadonlyMap<number, string>;
   /**
-   * Phases that serve a lane with only permissive greens. SUMO detects vehicles only on lanes with
-   * a protected green, so vehicles on such a lane cannot place a call.
+   * The phases that serve a lane whose greens are all permissive. SUMO detects vehicles only on
+   * lanes with a protected green, so vehicles on such a lane cannot place a call.
    */
   readonly unseen: readonly number[];
 }
@@ -75,8 +75,8 @@ export const computePhaseStates = (
 };
 
 /**
- * Resolves the right of way between two concurrent phases, in place. Returns true if a state
- * changed.
+ * Decides which conflicting links of two concurrent phases must yield, and updates the state
+ * strings in place. Returns true if a state string changed.
  */
 const resolveConcurrentPhases = (
   light: FittedLight['light'],

@@ -6,14 +6,17 @@
 import type { Light } from '../import/lights.ts';
 
 /**
- * SUMO turn directions, from lowest to highest priority: U-turn, left, right, straight. Decides
- * which link yields if either could.
+ * SUMO turn directions, from lowest to highest priority: U-turn, left, right, straight. If either
+ * of two links could yield, the link with the lower priority does.
  */
 const YIELD_ORDER = 'tlLrRs';
 
 export interface ResolvedState {
   readonly state: string;
-  /** Link indices that were set to red because their right of way cannot be resolved. */
+  /**
+   * Link indices that were set to red because it cannot be determined which of two conflicting
+   * links must yield.
+   */
   readonly parted: readonly number[];
 }
 
@@ -49,8 +52,8 @@ export const resolveRightOfWay = (light: Light, linkStates: readonly string[]): 
       mustYield(a, b) && resolved[a] === 'g',
       mustYield(b, a) && resolved[b] === 'g',
     ];
-    // The right of way is unresolved: neither link yields, or each yields to the other, which SUMO
-    // rejects.
+    // The priority between the two links is undefined: neither link yields, or each yields to the
+    // other, which SUMO rejects.
     if (isGreen(a) && isGreen(b) && yielding[0] === yielding[1]) {
       resolved[first] = 'r';
       forcedRed.push(first);

@@ -16,7 +16,10 @@ import { computeApproach } from './approach-names.ts';
 import type { SignalGroup } from './signal-groups.ts';
 import { type GroupedLight, hasInternalConflict, isAlwaysRed } from './stages.ts';
 
-/** The green signal groups of a stage; `true` means permissive. */
+/**
+ * Maps each signal group that is green in a stage to true if its green is permissive, and to false
+ * if it is protected.
+ */
 type GreenGroups = Map<string, boolean>;
 
 /**
@@ -26,9 +29,9 @@ type GreenGroups = Map<string, boolean>;
 const SAME_STREET_DEGREES = 45;
 
 /**
- * Extends every stage with all compatible signal groups, and adds stages until each non-conflicting
- * pair of signal groups on the same street shares a protected green. Duplicates of existing stages
- * are omitted.
+ * Adds all compatible signal groups to every stage. Then adds new stages until every two
+ * non-conflicting signal groups on the same street have a protected green together in some stage.
+ * Duplicates of existing stages are omitted.
  */
 export const generateAdaptiveStages = (
   { light, groups, pairs }: GroupedLight,

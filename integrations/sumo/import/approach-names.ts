@@ -14,7 +14,8 @@ export interface Approach {
 }
 
 /**
- * The bearing is measured from this distance upstream, so that a final bend does not distort it.
+ * The bearing of an approach is measured from a point this far upstream, so that a bend just before
+ * the stop line does not distort the result.
  */
 const BEARING_DISTANCE_M = 25;
 

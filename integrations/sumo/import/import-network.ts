@@ -33,8 +33,8 @@ import { extractGreens, findChangeTimes, withTimetable } from './timetable.ts';
 
 export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   /**
-   * Whether signal groups are numbered as in the network: by NEMA phase, or else by link index
-   * starting at 1. The numbers appear only in files, and do not affect signal control.
+   * If true, signal groups are numbered as in the SUMO network: by NEMA phase, or otherwise by link
+   * index starting at 1. The numbers appear only in files, and do not affect signal control.
    */
   readonly isNumbered?: boolean;
   /** Maximum number of traffic lights in the network. Default: the limit for one district. */
@@ -144,8 +144,8 @@ const convertLight = (light: Light, roads: Roads, overrides: TimingOverrides): C
   );
   const { groups } = scheduled;
   const lanes = listIncomingLanes(groups, roads.lanes);
-  // Ignore transition phases here. Otherwise, a signal group that has a permissive green only
-  // during a transition could get one for a whole stage.
+  // Ignore transition phases here. Otherwise, a permissive green that exists only during a
+  // transition could be extended to a whole stage.
   const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
   const adaptive = generateAdaptiveStages(
     { light, groups: signalGroups, pairs: stagePairs },

@@ -12,8 +12,8 @@ import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
 /**
- * Maximum length of a link between intersections. Platoons disperse over longer distances, so a
- * longer link gives no useful information.
+ * Maximum length of a link between intersections. Platoons disperse over longer distances, so
+ * longer links are of no use for coordination or arrival forecasts.
  */
 export const STREET_M_MAX = 2000;
 

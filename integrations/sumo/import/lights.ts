@@ -21,7 +21,9 @@ export interface Signal {
   readonly movements: readonly SumoConnection[];
 }
 
-/** The conflict and yield relation between two link indices of a traffic light. */
+/**
+ * Describes whether two link indices of a traffic light conflict, and whether the first must yield.
+ */
 export interface Relation {
   /** True if some connections of the two links cross, or merge from different edges. */
   readonly isFoe: boolean;
@@ -30,7 +32,9 @@ export interface Relation {
    * same edge.
    */
   readonly isMerge: boolean;
-  /** True if the first link must yield to the second wherever they are foes. */
+  /**
+   * True if the first link must yield to the second at every point where the two links conflict.
+   */
   readonly mustYield: boolean;
   /**
    * True if every conflict between the two links involves pedestrians, and the network specifies
@@ -46,8 +50,8 @@ export interface Light {
   readonly signals: readonly Signal[];
   readonly programs: readonly SumoProgram[];
   /**
-   * Returns the conflict and yield relation of link index `a` to link index `b`. The two indices
-   * may be equal.
+   * Returns whether link index `a` conflicts with link index `b`, and whether `a` must yield. The
+   * two indices may be equal.
    */
   relation(a: number, b: number): Relation;
 }
@@ -156,7 +160,8 @@ const createRowLister = ({ edges, connections }: SumoNetwork) => {
   for (const connection of connections) {
     const { from, fromLane, to } = connection;
     const lane = edges.get(from)?.lanes[fromLane]?.id ?? `${from}_${fromLane}`;
-    // Connections between a sidewalk and a walking area have no foes and no matrix row.
+    // Connections between a sidewalk and a walking area have no conflicts and no row in the
+    // junction's right-of-way matrix.
     const hasRow =
       use(to) !== 'walkingarea' && (use(from) !== 'walkingarea' || use(to) === 'crossing');
     if (hasRow) append(outgoingByLane, lane, connection);
@@ -233,8 +238,8 @@ const addJunction = (
 };
 
 /**
- * Updates the conflict and yield relation between two link indices to account for one more pair of
- * their connections.
+ * Merges the relation (conflict, merge, yield) of one pair of connections into the stored relation
+ * of their two link indices.
  */
 const mergeRelation = (relations: Map<string, Relation>, key: string, added: Relation) => {
   const existing = relations.get(key) ?? NO_RELATION;

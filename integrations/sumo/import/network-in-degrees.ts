@@ -6,8 +6,9 @@ import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 
 /**
- * If the network's extent is below this value, its coordinates are assumed to be in degrees. No
- * city spans this many degrees, and no street is this few metres long.
+ * If the network's width and height are below this value, its coordinates are assumed to be in
+ * degrees. The value is larger than any city measured in degrees, and smaller than any street
+ * measured in metres.
  */
 const EXTENT_M_MIN = 3;
 

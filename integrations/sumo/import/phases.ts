@@ -17,7 +17,10 @@ export interface CheckedPhase {
   /** Index of the phase in its program, starting at 0 as in SUMO. */
   readonly number: number;
   readonly phase: SumoPhase;
-  /** The link indices that are green or yellow; `true` means permissive. */
+  /**
+   * Maps each link index that is green or yellow to true if it is permissive, and to false if it is
+   * protected.
+   */
   readonly lit: ReadonlyMap<number, boolean>;
   /** True if any link is yellow, which makes the phase a transition between two stages. */
   readonly isTransition: boolean;
@@ -104,7 +107,8 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
   return program.phases.flatMap(({ state }, number) => {
     const { lit, isTransition } = analysePhase(light, permissiveTurns, number);
     const conflicts = findUnsafePairs(light, lit).map((pair) => describePair(light, pair));
-    // Do not report a yellow phase whose conflicts were all reported for an earlier phase.
+    // Do not report a yellow phase if all its conflicts have already been reported for an earlier
+    // phase.
     if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f))))
       return [];
     for (const conflict of conflicts) reported.add(conflict);

@@ -102,7 +102,7 @@ const partitionByFoes = (light: Light, signals: Signals): Signal[][] => {
 
 /**
  * Returns the pairs of conflicting signal groups that are green or yellow together in a safe phase,
- * but where neither group yields to the other on every link.
+ * and for which neither group yields to the other on all links.
  */
 const findGroupsToSplit = (
   light: Light,

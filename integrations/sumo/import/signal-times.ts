@@ -95,8 +95,8 @@ export const computeGroupTimes = (
 };
 
 /**
- * Lowers a signal group's minimum green time to the shortest green in its program, but not below a
- * minimum that the network file or the operator specifies.
+ * Reduces a signal group's minimum green time to the duration of its shortest green in the program.
+ * A minimum that the network file or the operator specifies is still respected.
  */
 export const lowerMinGreen = (
   group: Group,

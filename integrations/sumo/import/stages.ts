@@ -235,13 +235,16 @@ const generateMissingStages = (
 };
 
 /**
- * True if a signal group's own movements conflict and none of them yields, so that the group can
- * never be green.
+ * True if the movements of one signal group conflict with each other and none of them yields, so
+ * that the group can never be green.
  */
 export const isAlwaysRed = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => !light.relation(link, link).isSettled);
 
-/** True if a signal group's own movements conflict, so that its green can only be permissive. */
+/**
+ * True if the movements of one signal group conflict with each other, so that its green can only be
+ * permissive.
+ */
 export const hasInternalConflict = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => light.relation(link, link).isFoe);
 

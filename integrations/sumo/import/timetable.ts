@@ -28,8 +28,8 @@ interface GreenInterval {
   readonly yellowS: number;
   readonly isEndless: boolean;
   /**
-   * True if the import ends this green early, because the SUMO program keeps a protected turn green
-   * while oncoming traffic starts.
+   * True if the importer ends this green early. This is necessary when the SUMO program keeps a
+   * protected turn green after oncoming traffic has received green.
    */
   readonly isCut?: true;
 }
@@ -117,7 +117,7 @@ const findGroupGreens = (
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
 /**
- * Splits a green interval in two at the point where it changes from protected to permissive while a
+ * Splits a green interval in two if it changes from protected to permissive at the moment when a
  * conflicting green starts.
  */
 const splitAtLostProtection = (
@@ -201,9 +201,9 @@ interface TimedPrograms {
 }
 
 /**
- * Adds a timetable (the green intervals within the cycle) to a traffic light's program, and lowers
- * any minimum green time that exceeds those intervals. No timetable is added if the greens are too
- * short for the timing parameters of the signal groups.
+ * Adds a timetable (the green intervals within the cycle) to a traffic light's program. Any minimum
+ * green time that is longer than the signal group's green intervals is reduced. No timetable is
+ * added if the green intervals are too short for the timing parameters of the signal groups.
  */
 export const withTimetable = (
   { light, course, pairs, programs }: SourceProgram,
@@ -317,8 +317,8 @@ const buildTimetable = (
 };
 
 /**
- * Adjusts a signal group's green intervals, so that each is preceded by red and leaves enough time
- * for the clearance interval after it.
+ * Adjusts a signal group's green intervals, so that each interval is preceded by red and is
+ * followed by enough clearance time.
  */
 const fitGreens = (
   { cycleS, gapS }: ProgramGreens,
@@ -343,7 +343,8 @@ const fitGreens = (
     const startS = Math.max((green.parts[0] as GreenPart).fromS, roundToMs(redS));
     const untilS = Math.max(endS, startS + GREEN_S_MIN);
     const parts = clipParts(green.parts, [startS, untilS]);
-    // Keep a green interval even if no time is left for it, so that validation reports the problem.
+    // Keep a green interval even if shortening has left it with no duration, so that validation
+    // reports the problem.
     const last = { ...(green.parts.at(-1) as GreenPart), fromS: startS, untilS };
     return { parts: parts.length > 0 ? parts : [last], amberS: lastS };
   });

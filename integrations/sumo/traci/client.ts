@@ -39,8 +39,8 @@ export interface PipeListener {
 export type OpenPipe = (listener: PipeListener) => Pipe;
 
 /**
- * The oldest supported TraCI API version, that of SUMO 1.15 (2022). It uses seconds for times, and
- * the program format that this client parses.
+ * The oldest supported TraCI API version, which SUMO 1.15 (2022) implements. This version expresses
+ * times in seconds and uses the signal program format that this client parses.
  */
 export const API_VERSION_MIN = 20;
 /** Default response timeout. A large network takes seconds per step and minutes to load. */

@@ -25,11 +25,11 @@ export interface Command<T> {
   /** The encoded command. */
   readonly bytes: Uint8Array;
   /**
-   * The code of the response that SUMO may send after the status. SUMO may send this response even
-   * if it rejects the command.
+   * The code of the response that may follow SUMO's status response. SUMO may send it even for a
+   * rejected command.
    */
   readonly answerCode?: number;
-  /** Parses the response that follows a successful status. */
+  /** Parses the response data that follows a status response that indicates success. */
   read(reader: ByteReader): T;
 }
 

@@ -34,8 +34,8 @@ export interface Subscription<T> {
   /** Builds the TraCI command that subscribes to the variables of one simulation object. */
   on(id: string): Command<Observations>;
   /**
-   * Subscribes to all objects within `rangeM` of an object in the domain `centre` (context
-   * subscription).
+   * Creates a TraCI context subscription to all objects within `rangeM` metres of a reference
+   * object. `centre` is the TraCI domain of the reference object.
    */
   around(centre: Domain, id: string, rangeM: number): Command<Observations>;
   /** Returns the values of each subscribed object, by id. */
@@ -45,8 +45,8 @@ export interface Subscription<T> {
 }
 
 /**
- * The special value for a TraCI subscription's begin and end time that keeps it active for as long
- * as its object exists.
+ * The special begin and end time that keeps a TraCI subscription active for as long as the
+ * subscribed object exists.
  */
 const UNBOUNDED_TIME = -1_073_741_824;
 
@@ -119,8 +119,8 @@ const readSubscribeResponse = (reader: ByteReader): Observations => {
 };
 
 /**
- * Parses the subscription results in the response to a simulation step command. They follow the
- * status, and start with their count.
+ * Parses the subscription results in the response to a simulation step command. The results follow
+ * the status response and are preceded by their count.
  */
 export const readObservations = (reader: ByteReader): Observations => {
   const draft = createDraft();

@@ -13,8 +13,9 @@ export const connectTo = (port: number): Promise<Socket> =>
   });
 
 /**
- * Wraps a connected socket as a `Pipe`. `explain` supplies the reason for a disconnect, because the
- * owner of the SUMO process has more detail than the socket.
+ * Wraps a connected socket as a byte stream for the TraCI client. The `explain` callback returns
+ * the reason for a disconnect, because the code that started SUMO knows more than the socket
+ * reports.
  */
 export const createSocketPipe =
   (socket: Socket, explain: (reason: string) => Promise<string>): OpenPipe =>

@@ -26,7 +26,7 @@ export interface Variable<T> {
   readonly type: ValueType<T>;
 }
 
-/** A variable code for set commands. It cannot be used to read the value. */
+/** A TraCI variable that can be written but not read. */
 export interface Setting<T> {
   readonly code: number;
   readonly type: WritableType<T>;
@@ -89,7 +89,10 @@ export const trafficLight = domain('traffic light', 0x2, {
 
 /** The traffic light variables that can be set. */
 export const trafficLightSettings = {
-  /** The state string of all links. It stays in effect until another program is set. */
+  /**
+   * Sets the signal state string of a traffic light. The state stays in effect until another
+   * program is set.
+   */
   state: setting(0x20, text),
   phase: setting(0x22, integer),
   program: setting(0x23, text),

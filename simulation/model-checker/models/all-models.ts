@@ -33,8 +33,8 @@ const election = electionModel({
 });
 
 /**
- * Checks two successive leader elections. The model must allow either two candidates in turn, or
- * one candidate and two leader timeouts.
+ * Checks two successive leader elections. The model's bounds must allow either two successive
+ * candidates, or one candidate whose leader timeout expires twice.
  */
 const elections = electionModel({
   name: 'elections',
@@ -53,7 +53,10 @@ const elections = electionModel({
   counts: { states: 3_559_734, transitions: 20_578_326, depth: 31 },
 });
 
-/** A five-node cluster tolerates two failures, so two majorities can overlap in only one node. */
+/**
+ * A five-node cluster tolerates two failures. Two of its majorities may have just one node in
+ * common.
+ */
 const electionOfFive = electionModel({
   name: 'election-of-five',
   title: 'five nodes, one new term',
@@ -210,7 +213,7 @@ const rightsRestarted = rightsModel({
   counts: { states: 590_316, transitions: 1_869_766, depth: 38 },
 });
 
-/** Checks the case in which a node gives up its scheduled green time, crashes and restarts. */
+/** Checks the case in which a node releases its right-of-way lease early, crashes and restarts. */
 const rightsCalled = rightsModel({
   name: 'rights-called',
   title: 'two nodes at one intersection, one preemption, one crash',
@@ -290,7 +293,10 @@ const rightsOrdered = rightsModel({
   counts: { states: 665_332, transitions: 2_445_283, depth: 46 },
 });
 
-/** Checks the case in which one node is late to learn that the flashing override has ended. */
+/**
+ * Checks the case in which an operator override to flashing amber ends, and one node learns of this
+ * later than the other.
+ */
 const rightsResumed = rightsModel({
   name: 'rights-resumed',
   title: 'two nodes at one intersection, return from flashing amber to normal operation',

@@ -27,8 +27,8 @@ export const createNodeInput = (node: string) => ({ id: node, store: storeOf(nod
 const FIRST_TERM = 1;
 
 /**
- * Returns the index and term of a node's last log entry. One node, the last in the list, has one
- * entry fewer than the others.
+ * Returns the index and term of a node's last log entry. The last node in the list has one entry
+ * fewer than the other nodes.
  */
 const logEndOf = (node: string, nodes: readonly string[]): { index: number; term: number } =>
   node === nodes.at(-1) ? { index: 1, term: FIRST_TERM } : { index: 2, term: FIRST_TERM };

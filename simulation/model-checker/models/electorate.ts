@@ -24,7 +24,10 @@ import { votersOf } from './election.ts';
 const LEADER = 'a';
 const timing = { ...lan(), settleMs: 2, retryMs: 1 };
 const LATENESS_MAX = 1;
-/** Failures never reduce the number of voters below this minimum. */
+/**
+ * The minimum number of voters. The leader never removes a failed voter if fewer than this would
+ * remain.
+ */
 const VOTERS_MIN = 3;
 
 const electorateOf = (view: NodeView) => view.contextOf('electorate') as Context;

@@ -116,7 +116,7 @@ const ballotsArePersisted = ({ after, envelopes }: Transition): string | undefin
   return undefined;
 };
 
-/** Returns the node whose ballot first proposed this cluster id. */
+/** Returns the node that first proposed this cluster id in a Paxos ballot. */
 const founderOf = (group: string): string | undefined => group.split('.')[2];
 
 const sometimes: Model['sometimes'] = {
@@ -156,8 +156,8 @@ interface Options {
 export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
   ...rest,
   setup: createSetup(nodes),
-  // Disable the state-space reductions. Their reachability analysis would have to consider too many
-  // possible messages, although the nodes actually send only a few.
+  // Disable the state-space reductions in this model. They require an analysis of every message
+  // that could be sent, and there are too many, even though the nodes actually send only a few.
   reachabilityStepsMax: 0,
   limits: [
     ...Object.entries(rounds).map(

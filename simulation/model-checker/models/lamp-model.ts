@@ -37,8 +37,8 @@ export const createLampEnvironment = (
     const { lamps, untilMs } = event.flash;
     const flashing: LitIntervals = lamps === 'red' ? [] : [[Number.NEGATIVE_INFINITY, untilMs]];
     const flash = shiftIntervals({ [OVERRIDE_KEY]: flashing }, skewMs - event.at);
-    // Keep the green and amber intervals when flashing starts. A real lamp driver completes the
-    // minimum green before it flashes, but never extends a green.
+    // Keep the scheduled green and amber intervals when flashing starts. A real lamp driver
+    // completes the minimum green time before it starts to flash, but it never extends a green.
     const { [OVERRIDE_KEY]: _, ...lit } = environment as Lamps;
     return { environment: { ...lit, ...flash }, emits };
   },

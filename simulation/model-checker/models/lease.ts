@@ -50,8 +50,8 @@ const leaseOf = (view: NodeView) => view.contextOf('lease') as Lease | undefined
 const termOf = (view: NodeView) => (view.contextOf('election') as Election | undefined)?.term ?? 0;
 
 /**
- * Creates the commit event for a leader's first entry, whose index is above all entries of earlier
- * terms.
+ * Creates the event that reports a leader's first entry as committed. The index of that entry is
+ * higher than the index of every entry from an earlier term.
  */
 const commitEvent = (term: number, leader: string): Emitted => ({
   type: 'replica.committed',

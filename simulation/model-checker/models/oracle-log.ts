@@ -75,13 +75,13 @@ interface Options {
 }
 
 const FIRST_TERM = 1;
-/** Returns true for commands that only the leader of a term proposes. */
+/** Returns true if only a leader may propose this command. */
 const isLeaderCommand = ({ kind }: Command) =>
   kind === 'right.grant' || kind === 'right.rest' || kind === 'timescale.open';
 /**
- * Returns true for the commands with which a node registers for scheduling, releases its green time
- * or reports that it is ready to flash. The model may delay these commands, whereas client commands
- * are either appended immediately or not sent.
+ * Returns true if a node sends this command about its own lamps: to register for right-of-way
+ * leases, to release a lease early, or to report that it is ready to flash. The model may delay
+ * these commands, whereas client commands are either appended immediately or not sent.
  */
 const isHolderCommand = ({ kind }: Command) =>
   kind === 'right.enter' || kind === 'right.release' || kind === 'order.ready';
@@ -125,8 +125,9 @@ const applyElection = (log: OracleLog, event: BusEvent, node: string): OracleLog
     : log;
 
 /**
- * Returns up to three possible outcomes of proposing commands: all are appended to the log, the
- * leader's commands are lost, or the commands that nodes send about their own lamps are delayed.
+ * Returns the possible outcomes when a node proposes commands. There are at most three: all
+ * commands are appended to the log; the leader's commands are lost; or the commands that concern a
+ * node's own lamps are delayed.
  */
 const computeOutcomes = (
   log: OracleLog,

@@ -1,7 +1,7 @@
 /**
- * Rules from the Raft paper, expressed as properties of single transitions. Breaking one of these
- * rules causes a safety violation only after more terms than the model checker explores, so the
- * tests that inject bugs check the rules directly.
+ * Rules from the Raft paper, expressed as properties of single transitions. The tests that inject
+ * bugs check these rules directly, because a broken rule would take more terms to cause a safety
+ * violation than the model checker explores.
  */
 
 import type { Context as Election } from '../../../machines/consensus/election.ts';
@@ -70,7 +70,9 @@ export const keepsLeadership =
     return isLost ? `${leader} loses leadership although it is connected to a majority` : undefined;
   };
 
-/** Raft section 5.4.2: a leader commits only entries of its own term by counting replicas. */
+/**
+ * Raft section 5.4.2: a leader never commits an entry from an earlier term by counting replicas.
+ */
 export const commitsOwnTerm: StepProperty = ({ before, after, events }) => {
   if (before.stateOf('replica') !== 'primary' || after.stateOf('replica') !== 'primary') {
     return undefined;
@@ -85,8 +87,8 @@ export const commitsOwnTerm: StepProperty = ({ before, after, events }) => {
 };
 
 /**
- * Ongaro's thesis, section 4.1, and raft-dev, July 2015: a leader makes one voter change at a time,
- * and none before it has committed an entry of its own term.
+ * A leader makes one voter change at a time, and makes none until it has committed an entry in its
+ * own term (Ongaro's thesis, section 4.1; raft-dev mailing list, July 2015).
  */
 export const votersChangeOneByOne: StepProperty = ({ before, after }) => {
   const [previous, current] = [replicaOf(before), replicaOf(after)];

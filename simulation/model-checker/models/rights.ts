@@ -1,14 +1,13 @@
 /**
- * Timed models of right-of-way scheduling. Two nodes control conflicting signal groups at one
- * intersection. Each node runs the real machines for clock synchronisation (`timekeeper`), green
- * scheduling (`schedule`) and lamp control (`holder`). Clocks drift apart, lamps stay lit when
- * their node crashes, and the leader changes.
+ * Timed models of right-of-way leases, which the leader grants to allow a signal group to show
+ * green. Two nodes control conflicting signal groups at one intersection. Each node runs the real
+ * machines for clock synchronisation (`timekeeper`), lease scheduling (`schedule`) and lamp control
+ * (`holder`). Clocks drift apart, lamps stay lit when their node crashes, and the leader changes.
  * The log is a single list whose entries reach each node after a delay, and a leader can be elected
  * at any time (`oracle-log.ts`). The lamp driver shows the last sequence that it received
- * (`lamp-model.ts`).
- * Only one of the two clocks drifts, because the other defines the length of a tick. Its drift is
- * the maximum relative drift between two clocks. The lamps are checked at every instant between two
- * ticks, not only at transitions.
+ * (`lamp-model.ts`). One clock defines the length of a tick, and the other drifts from it at the
+ * maximum relative rate. The lamps are checked at every instant between two ticks, not only at
+ * transitions.
  * The models do not cover two separate clusters, the waiting period after a node joins a cluster,
  * or clock jumps.
  */
@@ -200,9 +199,9 @@ const sometimesAfterCrash: Model['sometimes'] = {
 };
 
 /**
- * Reachability property for models with both a crash and a leader change. There are two cases: the
- * restarted node was the leader, so its clock defined cluster time; or it was a follower and must
- * synchronise with the new leader's clock.
+ * Checks that a restarted node can show green again, in models with both a crash and a leader
+ * change. If the restarted node was the leader, its clock defined cluster time. If it was a
+ * follower, it must synchronise with the new leader's clock.
  */
 const sometimesLitAfterRestart: Model['sometimes'] = {
   'a restarted node lights its signal group': ({ before, after }) =>
@@ -279,14 +278,14 @@ interface Options {
    */
   readonly turns?: boolean;
   /**
-   * The signal group for which preemption is requested, if the model's bounds allow client
+   * The signal group that preemption requests ask for. Used only if the model allows client
    * requests.
    */
   readonly called: string;
   /**
-   * If set, clients request a flashing-amber override instead of a preemption. The value `standing`
-   * means that the override is already active in the initial state, and that both lamp drivers have
-   * left normal operation.
+   * If set, clients request a flashing-amber override instead of a preemption. With the value
+   * `'standing'`, the override is already active in the initial state, and both lamp drivers have
+   * already left normal operation.
    */
   readonly orders?: 'given' | 'standing';
   readonly counts?: StateSpaceSize;
@@ -348,8 +347,8 @@ export const rightsModel = (options: Options): Model => {
       const lamps = lampsOf(view);
       return { lit: litWithin(lamps, tickMs), overridden: overrideWithin(lamps, tickMs) };
     },
-    // It is possible that neither node acts before the next tick, so check that their current lamp
-    // sequences do not overlap at any time until then.
+    // Neither node is guaranteed to act before the next tick. Check that their current lamp
+    // sequences do not light conflicting signal groups at the same time before that tick.
     invariant: (summaries) => {
       const [a, b] = summaries as [Summary, Summary];
       const canOverlap = (some: LitIntervals, others: LitIntervals) =>

@@ -84,8 +84,8 @@ export const acksArePersisted = ({ after, envelopes }: Transition): string | und
 };
 
 /**
- * A node never acknowledges entries to a leader whose term is lower than the term of its persisted
- * vote.
+ * A node that has persisted a vote in some term never acknowledges entries from the leader of an
+ * earlier term.
  */
 export const acksRespectVotes = ({ after, envelopes }: Transition): string | undefined => {
   const { node, disk } = after.local;

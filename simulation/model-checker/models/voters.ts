@@ -27,8 +27,8 @@ export const voterChangeRequest = (nodes: readonly string[]): Emitted => ({
 });
 
 /**
- * A network partition scenario. It specifies the first leader's voter change, and the node that has
- * not received the second leader's entries.
+ * A network partition scenario with two successive leaders. It specifies the first leader's voter
+ * change, and which node has not received the second leader's entries.
  */
 interface PartitionScenario {
   /** Initialisation steps before the partition. */

@@ -53,8 +53,8 @@ export const coordination: EventDomain = {
       : []),
     restoredEvent({ members: [member('b', soleIntersection)] }),
   ],
-  // Events that make the node a leader whose plan has been adopted and has been active for its
-  // minimum duration.
+  // Events that make the node the leader and get its signal plan adopted, and then let the plan run
+  // for its minimum duration.
   openings: [
     [
       receive(committedEvent(admit('b', soleIntersection), 1, 1)),

@@ -1,6 +1,6 @@
 /**
- * Test generator inputs for leader election: terms and log positions equal or adjacent to the
- * node's own.
+ * Test generator inputs for leader election. Terms and log indices equal the node's own or differ
+ * from them by one.
  */
 import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
@@ -33,7 +33,9 @@ const heartbeat = (from: string, leader?: string, messageTerm = 2): MachineEvent
     commit: 0,
     ...(leader !== undefined && { leader }),
   });
-/** Events that give the node a pre-vote and a vote for its candidacy in term 3. */
+/**
+ * Events in which a peer grants the node a pre-vote and then a vote, so that the node wins term 3.
+ */
 const winsTerm3: readonly Move[] = [
   receive(messageFrom('a', { ...preVoteResponse, term: 3 })),
   voteStored,
@@ -47,8 +49,8 @@ const becomesLeader: readonly Move[] = [
   voteGranted,
 ];
 /**
- * Builds a voter change that replaces the voter entry of node `b`, either with a different store id
- * or with a different node id.
+ * Builds a voter change in which the node under test (`b`) is replaced by a voter with a different
+ * store id or a different node id.
  */
 const replaceOwnVoter = (node: string, store: string) =>
   receive({

@@ -1,6 +1,6 @@
 /**
- * Test generator inputs for the cluster bootstrap (`genesis`): Paxos ballots above and below the
- * node's own, from known and unknown peers.
+ * Test generator inputs for the cluster bootstrap (`genesis`): Paxos messages from known and
+ * unknown peers, with ballot numbers above and below the node's own.
  */
 import { type Context, type EventDomain, voter } from '../event-domain.ts';
 import { messageFrom, receive, self, timing, wait } from './shared-values.ts';

@@ -55,7 +55,8 @@ const declaredFailed = receive(
   }),
 );
 /**
- * A duplicate-id challenge from another node that has the same id and has been running for an hour.
+ * A message from another node that has the same id and has been running for an hour. The message
+ * challenges this node's use of the id.
  */
 const challengeFromOlderNode = messageFrom('b', {
   type: 'membership.challenge',

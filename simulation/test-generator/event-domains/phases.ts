@@ -145,7 +145,8 @@ export const phases: EventDomain = {
     [...firstAmber, wait],
     [...firstAmber, wait, stall(1_200)],
     [...firstAmber, wait, receive(preempt('r'))],
-    // The preemption arrives too late to replace the lamp sequence that was already sent.
+    // Scenario: a preemption call arrives too late to replace the lamp sequence that was already
+    // sent to the lamp driver.
     ...['p', 'r'].map((group) => [
       ...greenWithTraffic,
       stall(5_100),
@@ -162,7 +163,7 @@ export const phases: EventDomain = {
     ],
     [...firstGreen, receive(transitPriority('q', 20)), wait, wait, wait, wait],
     [lampsReady, receive(lampsShown('flashingAmber', 'flashingAmber')), wait],
-    // The lamp driver switches to green late.
+    // Scenario: the lamp driver reports a green later than expected.
     [...beforeFirstGreen, stall(2_000), receive(lampsShown('green', 'red'))],
     [...firstGreen, receive({ type: 'lamps.lost', reason: 'a reason' }), lampsReady, allRed, wait],
     // The preemption call expires before the node serves it.

@@ -1,6 +1,6 @@
 /**
- * Log commands for right-of-way grants, used as test generator inputs for all machines that control
- * shared intersections.
+ * Log commands for right-of-way leases, which allow a signal group to show green. The test
+ * generator uses these commands for all machines that control shared intersections.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { admit, sharedIntersection, timing } from './shared-values.ts';
@@ -41,8 +41,8 @@ export const callPreemption = (group: string): Command => ({
 });
 export const clearPreemption: Command = { kind: 'preempt.clear', id: 'fire' };
 /**
- * Commands that start an operator override to flashing amber, end the override, and report that a
- * node is ready to flash.
+ * Log commands for an operator override to flashing amber: one starts the override, one ends it,
+ * and one reports that a node is ready to flash.
  */
 export const flashOrder: Command = { kind: 'order.give', intersection: 'x', order: 'flash' };
 export const endOrder: Command = { kind: 'order.end', intersection: 'x' };
@@ -61,7 +61,10 @@ export const grantOrderedFlash = (fromMs: number, untilMs: number): Command => (
   fromMs,
   untilMs,
 });
-/** Commands that admit both nodes of the shared intersection and bring them into service. */
+/**
+ * Log commands that admit both nodes of the shared intersection to the cluster and make them
+ * eligible for right-of-way leases.
+ */
 export const startupCommands: readonly Command[] = [
   admit('a', sharedIntersection),
   admit('b', sharedIntersection),

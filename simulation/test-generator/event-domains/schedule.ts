@@ -1,6 +1,6 @@
 /**
- * Test generator inputs for the machine that schedules green intervals at shared intersections: a
- * leader's term, and the intervals already in its log.
+ * Test generator inputs for the machine that schedules green intervals at shared intersections. The
+ * inputs cover a leader's term and the intervals that are already in its log.
  */
 import type { EventDomain } from '../event-domain.ts';
 import {
@@ -62,7 +62,8 @@ export const schedule: EventDomain = {
       ...startupCommands.map((command, k) => receive(committedEvent(command, k + 1))),
       receive(timescaleKept),
     ],
-    // Events after which both cabinets are ready to flash for an operator override.
+    // Events that bring both cabinets to the point where they are ready to start flashing for an
+    // operator override.
     [
       ...[...startupCommands, flashOrder, reportReadyToFlash('a'), reportReadyToFlash('b')].map(
         (command, k) => receive(committedEvent(command, k + 1)),

@@ -92,7 +92,7 @@ describe('a prepared cluster configuration', () => {
       emits: [changed({ timing: first, former: [], next: second, changes: [] }), writes(1)],
     },
     {
-      proves: 'is acknowledged only after it is persisted',
+      proves: 'a node acknowledges a prepared cluster configuration only after persisting it',
       given: [committed(prepare()), retryMs * 3],
       when: written(1),
       emits: [requests(ready('b'))],
@@ -145,7 +145,7 @@ describe('the leader', () => {
     ]);
   });
 
-  test('waits indefinitely for a live member that is not ready', () => {
+  test('before switching configurations, the leader waits indefinitely for a live member that is not ready', () => {
     expect(requestsWithin(PENDING, 60_000)).toEqual([]);
   });
 
@@ -190,7 +190,7 @@ describe('an active cluster configuration', () => {
     context: { timing: second },
   });
 
-  test('is not reverted when the log is replayed from an earlier entry', () => {
+  test('the active cluster configuration is not reverted when the log is replayed from an earlier entry', () => {
     const { contract = null } = stateWith(...change());
     const runner = createMachine({ timing: second, agreed: contract });
     expect(runner.send(formed)).toMatchObject([

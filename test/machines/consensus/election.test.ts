@@ -269,7 +269,7 @@ describe('a leader', () => {
     },
     {
       proves:
-        'steps down if its clock jumps, because rights of way and the lease depend on that clock',
+        'a leader steps down if its clock jumps, because right-of-way leases and its read lease depend on that clock',
       given: LEADING,
       when: { type: 'clock.jumped', byMs: 5000 },
       emits: [

@@ -47,15 +47,15 @@ describe('after a change of the cluster configuration, a leader', () => {
 
   test.each<[string, readonly LeaseStep[]]>([
     [
-      'if it applied the change before its election',
+      'a new leader rejects reads until the longest read lease has expired, if it applied the change before its election',
       [learned(prepared), ...election, committed(7, 3)],
     ],
     [
-      'if it applies the change together with its own first entry',
+      'a new leader rejects reads until the longest read lease has expired, if it applies the change together with its own first entry',
       [...election, learned(prepared), committed(7, 3)],
     ],
     [
-      'if it restored the change from a snapshot',
+      'a new leader rejects reads until the longest read lease has expired, if it restored the change from a snapshot',
       [
         { type: 'replica.restored', index: 6, term: 2, state: snapshot },
         ...election,
@@ -63,14 +63,14 @@ describe('after a change of the cluster configuration, a leader', () => {
       ],
     ],
     [
-      'with the highest drift rate, even if the longest lease had a lower one',
+      'a new leader rejects reads until the longest read lease has expired, with the highest drift rate, even if the longest lease had a lower one',
       [...election, learned({ ...prepared, from: drifting }), committed(7, 3)],
     ],
     [
-      'regardless of the active configuration',
+      'a new leader rejects reads until the longest read lease has expired, regardless of the active configuration',
       [...election, learned(prepared), committed(7, 3), changed(timing)],
     ],
-  ])('rejects reads until the longest lease has expired, %s', (_, steps) => {
+  ])('%s', (_, steps) => {
     const runner = startLease([configured(), ...steps, Math.floor(LONGEST_WAIT_MS)]);
     expect(runner.send(ask())).toMatchObject([refused(/previous leader/)]);
     runner.pass(2);

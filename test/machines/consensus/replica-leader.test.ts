@@ -139,7 +139,7 @@ describe('a leader', () => {
       emits: [answered('only a new leader can open a term')],
     },
     {
-      proves: 'rejects a delayed timescale command from a previous leader',
+      proves: 'a leader rejects a delayed `timescale.open` command from a previous leader',
       given: OPEN,
       when: receivedFrom('a', {
         type: 'replica.propose',

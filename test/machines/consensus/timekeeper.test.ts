@@ -83,7 +83,7 @@ describe('a follower', () => {
     [0, 10, 4995],
     [30, 10, 5010],
   ])(
-    'estimates the offset within its error bound when the delays are %d and %d ms',
+    'a follower estimates its clock offset within the error bound (request delay %d ms, response delay %d ms)',
     (there, back, offsetMs) => {
       const synced = exchange(backup(), there, back);
       // The error bound of the clock estimate is half the round-trip time, plus the maximum clock
@@ -100,7 +100,7 @@ describe('a follower', () => {
     },
   );
 
-  test('accepts a response only for a pending request, and only once', () => {
+  test('a follower accepts a time response only for a pending request, and only once', () => {
     const runner = backup();
     runner.pass(100);
     const sentMs = runner.nowMs;
@@ -113,7 +113,7 @@ describe('a follower', () => {
     expect(runner.send(timeResponse(sentMs, sentMs + 9000))).toEqual([]);
   });
 
-  test('reports an error bound that grows with the age of the estimate', () => {
+  test('a follower reports an error bound that grows with the age of its clock estimate', () => {
     const runner = backup();
     exchange(runner, 1, 1);
     runner.pass(10_000);
@@ -152,11 +152,14 @@ describe('a follower', () => {
 
   test.each([
     [
-      'from an earlier incarnation, whose clock had a different origin',
+      'a follower ignores a time response that is addressed to an earlier incarnation, whose clock had a different origin',
       timeResponse(990, 9000, 1, INCARNATION - 1),
     ],
-    ['with a send time in the future', timeResponse(900_000, 9000)],
-  ])('ignores the response to a request %s', (_, late) => {
+    [
+      'a follower ignores the response to a request with a send time in the future',
+      timeResponse(900_000, 9000),
+    ],
+  ])('%s', (_, late) => {
     const runner = backup();
     expect(runner.send(late)).toEqual([]);
     expect(exchange(runner, 1, 1)).toMatchObject({ offsetMs: 5000, term: 1 });
@@ -178,7 +181,7 @@ describe('a follower', () => {
     });
   });
 
-  test('retains free-running estimates of earlier timescales', () => {
+  test('a follower retains its estimates of earlier leaders’ clocks', () => {
     const runner = backup();
     exchange(runner, 1, 1);
     runner.send(elected('n3', 2));
@@ -200,7 +203,7 @@ describe('a follower', () => {
   });
 
   describe('after a jump of its own or the leader’s clock', () => {
-    test('discards all estimates when a sample contradicts the current estimate', () => {
+    test('a follower discards all clock estimates when a time sample contradicts the current estimate', () => {
       const runner = backup();
       exchange(runner, 1, 1);
       const emitted = runner.send(timeResponse(requestTime(runner), runner.nowMs + 5002));
@@ -237,7 +240,7 @@ describe('a follower', () => {
       ).toEqual(['timekeeper.synced']);
     });
 
-    test('discards all estimates and requests the time again when the host reports the jump', () => {
+    test('a follower discards all clock estimates and requests the time again when its host reports a clock jump', () => {
       const runner = backup();
       exchange(runner, 1, 1);
       runner.send(elected('n2', 2));
@@ -258,24 +261,27 @@ describe('a follower', () => {
     });
 
     test.each([
-      ['jump reported by the host', () => jumped],
-      ['jump detected from a sample', ({ nowMs }: Timekeeper) => timeResponse(nowMs, nowMs + 9000)],
-    ])(
-      'ignores responses to earlier requests, which may have been queued on this host (%s)',
-      (_, event) => {
-        const runner = backup();
-        exchange(runner, 1, 1);
-        runner.pass(100);
-        const askedMs = requestTime(runner);
-        runner.send(event(runner));
-        expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
-        runner.pass(1);
-        expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
-        expect(
-          typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + 9000))),
-        ).toEqual(['timekeeper.synced']);
-      },
-    );
+      [
+        'after its host reports a clock jump, a follower ignores responses to earlier time requests, which may have been queued',
+        () => jumped,
+      ],
+      [
+        'after a time sample reveals a clock jump, a follower ignores responses to earlier time requests',
+        ({ nowMs }: Timekeeper) => timeResponse(nowMs, nowMs + 9000),
+      ],
+    ])('%s', (_, event) => {
+      const runner = backup();
+      exchange(runner, 1, 1);
+      runner.pass(100);
+      const askedMs = requestTime(runner);
+      runner.send(event(runner));
+      expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
+      runner.pass(1);
+      expect(runner.send(timeResponse(askedMs, askedMs + 5000))).toEqual([]);
+      expect(typesOf(runner.send(timeResponse(requestTime(runner), runner.nowMs + 9000)))).toEqual([
+        'timekeeper.synced',
+      ]);
+    });
   });
 
   describe('that proves its presence', () => {
@@ -284,7 +290,7 @@ describe('a follower', () => {
         message.type === 'timekeeper.ask' ? (message.heard ?? 'nothing') : message.type,
       );
 
-    test('echoes the leader’s time only after it has settled in the cluster', () => {
+    test('a follower echoes the leader’s time only after the waiting period that follows joining the cluster', () => {
       const runner = backup();
       runner.send(timeResponse(requestTime(runner), 6000));
       expect(echoes(runner.pass(200))).toEqual(['nothing']);
@@ -347,7 +353,7 @@ describe('a leader', () => {
     ]);
   });
 
-  test('reports error bounds relative to earlier timescales, which grow with their age', () => {
+  test('a new leader reports bounds on its offset from earlier leaders’ clocks, and older estimates give larger bounds', () => {
     const runner = startTimekeeper();
     runner.send(elected('n2', 1));
     exchange(runner, 1, 1);
@@ -376,13 +382,33 @@ describe('a leader', () => {
   });
 
   test.each<[string, { term: number; groupMs: number } | undefined, number | null]>([
-    ['echoes no response', undefined, null],
-    ['echoes a response sent at 1500 ms in this term', { term: 1, groupMs: 1500 }, 1500],
-    ['echoes a response with the current time', { term: 1, groupMs: 2000 }, 2000],
-    ['echoes a response with a future time', { term: 1, groupMs: 2000.1 }, null],
-    ['echoes a response from a later term', { term: 2, groupMs: 1500 }, null],
-    ['echoes a response from an earlier term', { term: 0, groupMs: 1500 }, null],
-  ])('determines the presence of a peer that %s', (_, echo, sinceMs) => {
+    ['a leader does not confirm the membership of a peer that echoes no response', undefined, null],
+    [
+      'a leader treats an echoed time response from its own term as proof that the peer was a member at that time',
+      { term: 1, groupMs: 1500 },
+      1500,
+    ],
+    [
+      'a leader confirms the membership of a peer that echoes a response with the current time',
+      { term: 1, groupMs: 2000 },
+      2000,
+    ],
+    [
+      'a leader does not confirm the membership of a peer that echoes a response with a future time',
+      { term: 1, groupMs: 2000.1 },
+      null,
+    ],
+    [
+      'a leader does not confirm the membership of a peer that echoes a response from a later term',
+      { term: 2, groupMs: 1500 },
+      null,
+    ],
+    [
+      'a leader does not confirm the membership of a peer that echoes a response from an earlier term',
+      { term: 0, groupMs: 1500 },
+      null,
+    ],
+  ])('%s', (_, echo, sinceMs) => {
     const runner = leader();
     runner.pass(1000);
     const present = only(runner.send(timeRequest(77, echo)), 'timekeeper.present');
@@ -390,7 +416,7 @@ describe('a leader', () => {
     expect(present).toEqual(sinceMs === null ? [] : [known]);
   });
 
-  test('stops serving the time in its term after its clock jumps, because that clock defines cluster time', () => {
+  test('a leader whose clock jumps answers no more time requests in its term, because that clock defines cluster time', () => {
     const runner = leader();
     expect(typesOf(runner.send(jumped))).toEqual(['timekeeper.voided']);
     expect(runner.send(timeRequest(77, { term: 1, groupMs: 1000 }))).toEqual([]);

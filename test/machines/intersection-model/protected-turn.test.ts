@@ -83,7 +83,7 @@ test('the turn shows amber and red, and oncoming traffic waits for the clearance
  * Checks the lamp sequences as the stage controller sends them, without a lamp driver that could
  * correct them.
  */
-test('no stage change continues a protected green while a movement that it yields to starts', () => {
+test('a protected green always ends before a movement that it must yield to gets green', () => {
   let lost = 0;
   for (let seed = 0; seed < 300; seed += 1) {
     const intersection = anyIntersection(seeded(seed));

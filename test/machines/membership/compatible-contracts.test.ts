@@ -115,7 +115,7 @@ describe('a member', () => {
     expect(Object.keys(emitted?.message ?? {})).not.toContain('next');
   });
 
-  test('adds peers with the pending or a former configuration to its view', () => {
+  test('a member accepts peers that use the pending cluster configuration or a former one', () => {
     for (const [ours, state, theirs] of [
       [first, changed(first, [], second), second],
       [second, changed(second, [first]), first],

@@ -77,7 +77,7 @@ describe('when a copy of the node is running,', () => {
     expect(runner.pass(60_000)).toEqual([]);
   });
 
-  test('a member becomes a duplicate if a copy with a newer incarnation responds', () => {
+  test('a member reports itself as a duplicate if another instance of the node responds with a newer incarnation', () => {
     const runner = memberOf();
     runner.send(incarnationReport(7));
     const emitted = runner.send(receivedFrom('n1', announce(9), 7));

@@ -75,7 +75,7 @@ describe('an operator order', () => {
     expect(orderChanges(node.committed(2, state(admit, flash, end), end))).toEqual(['']);
   });
 
-  test('expires by the wall clock even without a quorum, and its removal is then proposed', () => {
+  test('an override expires by the wall clock even without a quorum, and the node then proposes its removal', () => {
     const node = startNode();
     const order = until(NOON_MS + 90_000);
     node.committed(1, state(admit, order), order);
@@ -130,7 +130,7 @@ describe('the replicated state', () => {
     expect(kinds(after)).toEqual(['stage A', 'sensor b', 'fixed ', 'sensor a']);
   });
 
-  test('keeps the orders of a node that shuts down gracefully, because it may only be restarting', () => {
+  test('the replicated state keeps the overrides of a node that shuts down gracefully, because the node may only be restarting', () => {
     const goodbye: Command = { kind: 'district.dismiss', node: crossroads.node ?? '' };
     expect(kinds(state(admit, flash, goodbye))).toEqual(['flash ']);
   });

@@ -60,7 +60,7 @@ describe('the replicated state', () => {
     expect(state.plan?.intersections.map(({ id }) => id)).toEqual(['x1']);
   });
 
-  test('is not changed by an invalid command', () => {
+  test('an invalid command does not change the replicated state', () => {
     const state = stateWith(admit(1));
     for (const command of [dismiss('x'), changing([voter('b')]), plan(9)]) {
       expect(validateCommand(state, command)).not.toEqual([]);

@@ -125,7 +125,7 @@ describe('a command is rejected', () => {
       none,
     ],
     [
-      'if it switches while a member is neither ready nor listed as absent',
+      'a switch to the new configuration is rejected while a member is neither ready nor listed as absent',
       stateWith(prepare(), ready('a')),
       switching(second, 'b'),
       'c has not reported that it is ready',

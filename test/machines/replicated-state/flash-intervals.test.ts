@@ -64,43 +64,48 @@ describe('a flash interval', () => {
 
   test.each<[string, readonly Command[], Command, string]>([
     [
-      'without an operator order',
+      'a flash interval is rejected without an operator order',
       [],
       rest(2_000, 20_000),
       'n1 has not left normal signal operation',
     ],
-    ['before all nodes are ready', [flash, ready('n1')], rest(2_000, 9_000), 'n2 has not left'],
     [
-      'if a node has restarted since it reported readiness',
+      'a flash interval is rejected before all nodes are ready',
+      [flash, ready('n1')],
+      rest(2_000, 9_000),
+      'n2 has not left',
+    ],
+    [
+      'a flash interval is rejected if a node has restarted since it reported readiness',
       [...all, { kind: 'right.enter', node: 'n2', incarnation: 2 }],
       rest(2_000, 20_000),
       'n2 has not left normal signal operation',
     ],
     [
-      'beyond the horizon',
+      'a flash interval is rejected beyond the horizon',
       all,
       rest(2_000, 41_001),
       'more than rightHorizonMs after n1 was last known to be in this cluster',
     ],
     [
-      'while one node is absent',
+      'a flash interval is rejected while one node is absent',
       all,
       rest(2_000, 20_000, -25_000),
       'more than rightHorizonMs after n2 was last known to be in this cluster',
     ],
     [
-      'too close to a green',
+      'a flash interval is rejected too close to a green',
       [green(2_000, 9_000), ...all],
       rest(9_199, 20_000),
       'too close to a green',
     ],
     [
-      'if it starts in the past',
+      'a flash interval is rejected if it starts in the past',
       all,
       rest(900, 20_000),
       'the flash interval starts before the grant time',
     ],
-  ])('is rejected %s', (_, before, command, problem) => {
+  ])('%s', (_, before, command, problem) => {
     expect(validateCommand(stateWith(...before), command).join('; ')).toContain(problem);
   });
 
@@ -115,7 +120,7 @@ describe('a flash interval', () => {
 });
 
 describe('a green', () => {
-  test('is rejected while a flash order is active, and until the cabinets have stopped flashing', () => {
+  test('a right-of-way lease is rejected while a flash override is active, and until the cabinets have stopped flashing', () => {
     const end: Command = { kind: 'order.end', intersection: 'x' };
     const flashing = stateWith(...all, rest(2_000, 9_000));
     expect(validateCommand(flashing, green(12_000, 20_000))).toEqual([

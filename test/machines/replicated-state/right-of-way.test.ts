@@ -1,4 +1,7 @@
-/** Tests how each right-of-way command changes the replicated state, and when it is rejected. */
+/**
+ * Tests how each command for right-of-way leases changes the replicated state, and when the command
+ * is rejected.
+ */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import {
@@ -52,7 +55,7 @@ describe('a node', () => {
     ]);
   });
 
-  test('that holds rights stays registered when dismissed, so that an older incarnation cannot return', () => {
+  test('a node that holds leases stays registered after its removal, so that an older incarnation cannot register again', () => {
     const state = stateWith(...LIT, enter('n1', 2), dismiss('n1'), admit('n1'));
     expect(problemText(state, enter('n1', 1))).toBe(
       'a newer incarnation of n1 is already registered (2)',
@@ -71,7 +74,7 @@ describe('a timescale', () => {
     );
   });
 
-  test('must use the values of the active cluster configuration once the configuration has changed', () => {
+  test('after a configuration change, a new leader must use the timing limits of the active cluster configuration', () => {
     const state = stateWith(...UP);
     const [scale] = state.timescales as [Timescale];
     const { horizonMs, clockBoundMs, driftPpm } = scale;
@@ -97,32 +100,36 @@ describe('a timescale', () => {
   });
 
   test.each<[string, Command[], Kind<'timescale.open'>['to'][]]>([
-    ['no other timescale if its leader has no estimate', [open(2, 5000)], []],
     [
-      'the timescale that its leader has an estimate of, with the reported bound',
+      'a timescale is related to no other timescale if its leader has no estimate',
+      [open(2, 5000)],
+      [],
+    ],
+    [
+      'a timescale is related to the timescale that its leader has an estimate of, with the reported bound',
       [open(2, 5000, [1, 7])],
       [{ term: 1, boundMs: 7 }],
     ],
     [
-      'earlier timescales by the sum of the bounds plus the drift',
+      'the offset bounds of successive leaders’ clocks are summed, and the clock drift is added',
       [open(2, 5000, [1, 7]), open(3, 9000, [2, 11])],
       [{ term: 1, boundMs: 18 + grown(4000) }],
     ],
     [
-      'earlier timescales only through an unbroken chain of relations',
+      'a timescale is related to earlier timescales only through an unbroken chain of relations',
       [open(2, 5000), open(3, 9000, [2, 11])],
       [],
     ],
     [
-      'an older timescale directly if its leader has an estimate of that timescale',
+      'a timescale is related to an older timescale directly if its leader has an estimate of that timescale',
       [open(2, 5000), open(3, 9000, [1, 13])],
       [{ term: 1, boundMs: 13 }],
     ],
-  ])('is related to %s', (_, opens, related) => {
+  ])('%s', (_, opens, related) => {
     expect(chain(...opens)).toEqual(related);
   });
 
-  test('has bounds that grow by the larger of the two drift rates', () => {
+  test('the bound on the offset between two leaders’ clocks grows at the larger of their drift rates', () => {
     const better = { ...open(3, 9000, [2, 11]), driftPpm: 10 } as Command;
     expect(chain(open(2, 5000, [1, 7]), better)).toEqual([{ term: 1, boundMs: 18 + grown(4000) }]);
   });
@@ -138,7 +145,11 @@ describe('a timescale', () => {
 describe('the earliest safe start after a right of way that ends at 10,000 ms', () => {
   const right = { term: 1, untilMs: 10_000 };
   test.each<[string, Command[], number]>([
-    ['is twice the clock bound later on the same timescale', [], 10_000 + GAP],
+    [
+      'on the same leader’s clock, a conflicting lease may start twice the maximum clock error after a lease ends',
+      [],
+      10_000 + GAP,
+    ],
     [
       'includes the error bound of 7 ms and the drift on the next timescale',
       [open(2, 5000, [1, 7])],
@@ -177,7 +188,11 @@ describe('a release', () => {
     ['shortens the right of way', [release()], 'a1 1000–5000'],
     ['never lengthens the right of way', [release({ untilMs: 20_000 })], 'a1 1000–10000'],
     ['empties a right of way that has not started', [release({ untilMs: 0 })], 'a1 1000–1000'],
-    ['is idempotent', [release(), release()], 'a1 1000–5000'],
+    [
+      'releasing a right-of-way lease twice has the same effect as releasing it once',
+      [release(), release()],
+      'a1 1000–5000',
+    ],
     [
       'never reverts an earlier release with an earlier end time',
       [release({ untilMs: 3000 }), release()],
@@ -239,11 +254,11 @@ describe('a release', () => {
     expect(apply(state, command)).toBe(state);
   });
 
-  test('remains in effect for the next incarnation of the node', () => {
+  test('a released lease stays released after its node restarts', () => {
     expect(released(release(), enter('n1', 2))).toEqual(['a1 1000–5000']);
   });
 
-  test('is accepted only from the holder, even if another node now controls the signal group', () => {
+  test('only the node that holds a lease can release it, even if another node now controls the signal group', () => {
     const [first] = admissions as [Kind<'district.admit'>];
     const { intersection } = first;
     if (!intersection) throw new Error('the admission has no intersection');
@@ -269,7 +284,7 @@ describe('a release', () => {
 });
 
 describe('settling', () => {
-  test('lasts for the horizon plus the clock bound, even with maximum clock drift', () => {
+  test('the waiting period after joining a cluster covers `rightHorizonMs` plus the maximum clock error, even with maximum drift', () => {
     const settleMs = computeSettlingTimeMs(lan());
     const drift = lan().clockDriftPpmMax / 1e6;
     const litMs = lan().rightHorizonMs + lan().clockBoundMsMax;

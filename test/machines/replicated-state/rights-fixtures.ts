@@ -13,8 +13,8 @@ export const C = 200;
 export const H = 45_000;
 export const PPM = 1000;
 /**
- * The minimum gap between two conflicting rights of way from the same leader. It is twice the clock
- * error bound.
+ * The minimum gap between two conflicting right-of-way leases from the same leader. The gap is
+ * twice the clock error bound.
  */
 export const GAP = 2 * C;
 
@@ -102,5 +102,5 @@ export const UP: readonly Command[] = [
   ...NODES.map((node) => enter(node)),
   open(1, 1000),
 ];
-/** Signal group `a` has the right of way until 10,000 ms. */
+/** Signal group `a` has a right-of-way lease until 10,000 ms. */
 export const LIT = [...UP, grantAt(1000, [['a', 1000, 10_000]])];

@@ -1,4 +1,6 @@
-/** Tests which grants of a right of way are accepted, and why the others are rejected. */
+/**
+ * Tests which commands to grant a right-of-way lease are accepted, and why the others are rejected.
+ */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import { computeClearTimeMs, rightOf } from '../../../machines/replicated-state/right-of-way.ts';
@@ -29,49 +31,49 @@ describe('a grant', () => {
 
   test.each<[string, State, Command, string]>([
     [
-      'for an intersection that no node serves',
+      'a grant for an intersection that no node serves is rejected',
       stateWith(...UP),
       grantAt(1000, [['a', 1000, 2000]], { intersection: 'y' }),
       'no shared intersection y',
     ],
     [
-      'on a timescale that is not the newest',
+      'a grant on a timescale that is not the newest is rejected',
       stateWith(...UP, open(2, 2000, [1, 7])),
       grantAt(3000, [['a', 3000, 4000]]),
       'the grant uses the leader clock of term 1, which is not the latest',
     ],
     [
-      'before any timescale is opened',
+      'a grant before any timescale is opened is rejected',
       stateWith(...admissions),
       grantAt(1000, [['a', 1000, 2000]]),
       'the grant uses the leader clock of term 1, which is not the latest',
     ],
     [
-      'with a grant time before the start of its timescale',
+      'a grant with a grant time before the start of its timescale is rejected',
       stateWith(...UP),
       grantAt(999, [['a', 1000, 2000]]),
       'the grant time 999 ms is before the start of the leader clock of term 1',
     ],
     [
-      'for an unknown signal group',
+      'a grant for an unknown signal group is rejected',
       stateWith(...UP),
       grantAt(1000, [['z', 1000, 2000]]),
       'unknown signal group z',
     ],
     [
-      'that does not end after it starts',
+      'a grant that does not end after it starts is rejected',
       stateWith(...UP),
       grantAt(1000, [['a', 2000, 2000]]),
       'a: the right of way must end after it starts',
     ],
     [
-      'that starts in the past',
+      'a grant that starts in the past is rejected',
       stateWith(...UP),
       grantAt(5000, [['a', 4999, 6000]]),
       'a: the right of way starts before the grant time',
     ],
     [
-      'that lists a signal group twice',
+      'a grant that lists a signal group twice is rejected',
       stateWith(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
@@ -80,7 +82,7 @@ describe('a grant', () => {
       'a is granted twice',
     ],
     [
-      'for two conflicting signal groups without a sufficient gap',
+      'a grant for two conflicting signal groups without a sufficient gap is rejected',
       stateWith(...UP),
       grantAt(1000, [
         ['a', 1000, 2000],
@@ -89,60 +91,60 @@ describe('a grant', () => {
       'b and a conflict',
     ],
     [
-      'that starts too soon after a conflicting right of way',
+      'a grant that starts too soon after a conflicting right of way is rejected',
       stateWith(...LIT),
       grantAt(2000, [['b', 9999 + GAP, 12_000]]),
       'b: the right of way is too close to the conflicting right of a',
     ],
     [
-      'that ends too close to the start of a conflicting right of way',
+      'a grant that ends too close to the start of a conflicting right of way is rejected',
       stateWith(...UP, grantAt(1000, [['a', 6000, 10_000]])),
       grantAt(2000, [['b', 2000, 6001 - GAP]]),
       'b: the right of way is too close to the conflicting right of a',
     ],
     [
-      'of a protected green to a signal group that must yield',
+      'a grant of a protected green to a signal group that must yield is rejected',
       stateWith(...LIT),
       grantAt(2000, [['c', 2000, 9000]]),
       'c: the right of way is too close to the conflicting right of a',
     ],
     [
-      'that overlaps another right of way of the same signal group',
+      'a grant that overlaps another right of way of the same signal group is rejected',
       stateWith(...LIT),
       grantAt(2000, [['a', 9999, 12_000]]),
       'a: the right of way overlaps another right of the same signal group',
     ],
     [
-      'that shortens a right of way',
+      'a grant that shortens a right-of-way lease is rejected',
       stateWith(...LIT),
       grantAt(2000, [['a', 1000, 9999]]),
       'a: an extension cannot shorten a right of way',
     ],
     [
-      'that extends a protected green as a permissive green',
+      'a grant that extends a protected green as a permissive green is rejected',
       stateWith(...LIT),
       grantAt(2000, [['a', 1000, 12_000, 'permissive']]),
       'a: an extension cannot switch between protected and permissive green',
     ],
     [
-      'that extends a released right of way',
+      'a grant that extends a released right of way is rejected',
       stateWith(...LIT, release()),
       grantAt(2000, [['a', 1000, 12_000]]),
       'a: cannot extend a released right of way',
     ],
     [
-      'that extends an expired right of way',
+      'a grant that extends an expired right of way is rejected',
       stateWith(...LIT),
       grantAt(10_001, [['a', 1000, 12_000]]),
       'a: cannot extend a right of way that has ended',
     ],
     [
-      'that extends a right of way too close to a conflicting one',
+      'a grant that extends a right of way too close to a conflicting one is rejected',
       stateWith(...LIT, grantAt(2000, [['b', 11_000, 12_000]])),
       grantAt(3000, [['a', 1000, 10_601]]),
       'a: the right of way is too close to the conflicting right of b',
     ],
-  ])('%s is rejected', (_, state, command, problem) => {
+  ])('%s', (_, state, command, problem) => {
     expect(problemText(state, command)).toBe(problem);
     expect(apply(state, command)).toBe(state);
   });
@@ -195,13 +197,13 @@ describe('a grant', () => {
     expect(problemText(state, command)).toBe('');
   });
 
-  test('extends the right of way that has the same start time', () => {
+  test('a grant extends the existing right-of-way lease that has the same start time', () => {
     expect(spans(stateWith(...LIT, grantAt(2000, [['a', 1000, 12_000]])))).toEqual([
       'a1 1000–12000',
     ]);
   });
 
-  test('records the holder of the right of way', () => {
+  test('a grant records which node holds the right-of-way lease', () => {
     expect(rightOf(stateWith(...LIT), 'x')?.intervals).toEqual<Interval[]>([
       {
         group: 'a',
@@ -215,7 +217,7 @@ describe('a grant', () => {
     ]);
   });
 
-  test('is checked against an older timescale by the relation to it, or by the horizon if there is none', () => {
+  test('a new lease is separated from an earlier leader’s lease by the clock offset bound, or by `rightHorizonMs` if no bound is known', () => {
     const related = stateWith(...LIT, open(2, 5000, [1, 7]));
     const clearMs = computeClearTimeMs(related, { term: 1, untilMs: 10_000 });
     const at = (fromMs: number) => grantAt(6000, [['b', fromMs, 20_000]], { term: 2 });
@@ -229,13 +231,13 @@ describe('a grant', () => {
     );
   });
 
-  test('removes only the rights of way that can no longer overlap with new ones', () => {
+  test('a grant prunes only those right-of-way leases that can no longer overlap with new leases', () => {
     const atClear = (nowMs: number) => grantAt(nowMs, [['d', nowMs, nowMs + 1000]]);
     expect(spans(stateWith(...LIT, atClear(9999 + GAP)))).toContain('a1 1000–10000');
     expect(spans(stateWith(...LIT, atClear(10_000 + GAP)))).toEqual(['d1 10400–11400']);
   });
 
-  describe('is limited to one horizon', () => {
+  describe('a right-of-way lease may end at most `rightHorizonMs` ahead', () => {
     const at = (untilMs: number, present: { node: string; sinceMs: number }[]) =>
       grantAt(5000, [['a', 5000, untilMs]], { present });
     const seen = (...sinceMs: number[]) =>

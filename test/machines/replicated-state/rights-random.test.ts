@@ -23,6 +23,7 @@ test('two conflicting signal groups are never lit together in any simulation', {
     expect({ seed, wrong: simulation.run(STEPS) }).toEqual({ seed, wrong: undefined });
     granted += simulation.granted;
   }
-  // Check that rights of way were granted, because the simulations would otherwise pass trivially.
+  // Check that some right-of-way leases were granted, because the simulations would otherwise pass
+  // trivially.
   expect(granted).toBeGreaterThan(8 * SIMULATIONS);
 });

@@ -11,82 +11,93 @@ import { RightsSimulation, type Rules, STEPS } from './rights-simulation.ts';
 
 const file = 'machines/replicated-state/right-of-way.ts';
 const cases: Record<string, Omit<Sabotage, 'file'>> = {
-  'rights are separated by one clock bound instead of two': {
-    replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
-    by: 'const boundsMs = newest.clockBoundMs;',
-  },
-  'rights on the same timescale are separated by one clock bound instead of two': {
-    replace: 'const gapMs = 2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);',
-    by: 'const gapMs = newestTimescaleOf(state)?.clockBoundMs ?? 0;',
-  },
-  'rights in the same grant are separated by one clock bound instead of two': {
-    replace: '!areSeparated(a, b, 2 * newest.clockBoundMs)',
-    by: '!areSeparated(a, b, newest.clockBoundMs)',
-  },
-  'drift between timescales after the newest was opened is ignored': {
+  'conflicting greens appear if right-of-way leases are separated by the maximum clock error instead of twice that error':
+    {
+      replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
+      by: 'const boundsMs = newest.clockBoundMs;',
+    },
+  'conflicting greens appear if rights on the same timescale are separated by one clock bound instead of two':
+    {
+      replace: 'const gapMs = 2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);',
+      by: 'const gapMs = newestTimescaleOf(state)?.clockBoundMs ?? 0;',
+    },
+  'conflicting greens appear if rights in the same grant are separated by one clock bound instead of two':
+    {
+      replace: '!areSeparated(a, b, 2 * newest.clockBoundMs)',
+      by: '!areSeparated(a, b, newest.clockBoundMs)',
+    },
+  'conflicting greens appear if drift between timescales after the newest was opened is ignored': {
     replace: 'startMs + (clearMs - startMs) / (1 - (2 * driftPpm) / 1e6)',
     by: 'clearMs',
   },
-  'drift between timescales before the newest was opened is ignored': {
+  'conflicting greens appear if the clock drift before the latest leader change is ignored': {
     replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
     by: 'to.boundMs + before.boundMs',
   },
-  'the error bound of the new leader is omitted from a chain of timescales': {
-    replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
-    by: 'before.boundMs + accumulatedDriftMs',
-  },
-  'the error bound of an earlier leader is omitted from a chain of timescales': {
-    replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
-    by: 'to.boundMs + accumulatedDriftMs',
-  },
-  'the offset between timescales is assumed to be exact': {
+  'conflicting greens appear if the error bound of the new leader is omitted from a chain of timescales':
+    {
+      replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
+      by: 'before.boundMs + accumulatedDriftMs',
+    },
+  'conflicting greens appear if the sum of the clock offset bounds omits the bound of an earlier leader':
+    {
+      replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
+      by: 'to.boundMs + accumulatedDriftMs',
+    },
+  'conflicting greens appear if the offset between timescales is assumed to be exact': {
     replace: 'interval.untilMs + boundsMs + relation.boundMs',
     by: 'interval.untilMs + boundsMs',
   },
-  'there is no wait between unrelated timescales': {
-    replace: 'startMs + maxElapsedMs(timescale.horizonMs, driftPpm) + boundsMs',
-    by: 'startMs',
-  },
-  'a right may end beyond the horizon': {
+  'conflicting greens appear if a new leader does not wait when its clock offset from the previous leader is unknown':
+    {
+      replace: 'startMs + maxElapsedMs(timescale.horizonMs, driftPpm) + boundsMs',
+      by: 'startMs',
+    },
+  'conflicting greens appear if a right-of-way lease may end more than `rightHorizonMs` ahead': {
     replace: 'if (endMs > latestEndMs)',
     by: 'if (endMs > Number.POSITIVE_INFINITY)',
   },
-  'the horizon is measured from the grant instead of the last known presence': {
-    replace: 'computeMajorityPresenceMs(state, command, nodes) + newest.horizonMs',
-    by: 'nowMs + newest.horizonMs',
-  },
-  'half of the nodes count as a majority': {
+  'conflicting greens appear if the horizon is measured from the grant instead of the last known presence':
+    {
+      replace: 'computeMajorityPresenceMs(state, command, nodes) + newest.horizonMs',
+      by: 'nowMs + newest.horizonMs',
+    },
+  'conflicting greens appear if half of the nodes count as a majority': {
     replace: 'Math.floor(nodes.length / 2)',
     by: 'Math.floor((nodes.length - 1) / 2)',
   },
-  'a node counts as present as soon as it joins another cluster': {
+  'conflicting greens appear if a node counts as present as soon as it joins another cluster': {
     replace:
       'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
     by: '0 * maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
   },
-  'the settling time of a joining node omits the clock bound': {
-    replace: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
-    by: 'maxElapsedMs(timing.rightHorizonMs, ',
-  },
-  'the settling time of a joining node omits the clock drift': {
+  'conflicting greens appear if the waiting period of a joining node omits the maximum clock error':
+    {
+      replace: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
+      by: 'maxElapsedMs(timing.rightHorizonMs, ',
+    },
+  'conflicting greens appear if the waiting period of a joining node omits the clock drift': {
     replace:
       'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
     by: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, 0 * timing.clockDriftPpmMax)',
   },
-  'a released right can be extended': { replace: 'if (extended.released)', by: 'if (false)' },
-  'a release from any incarnation is accepted': {
+  'conflicting greens appear if a released lease can be extended': {
+    replace: 'if (extended.released)',
+    by: 'if (false)',
+  },
+  'conflicting greens appear if any incarnation of a node may release the node’s lease': {
     replace: 'if (registeredIncarnation !== incarnation)',
     by: 'if (false)',
   },
-  'a right is discarded as soon as it ends': {
+  'conflicting greens appear if a right-of-way lease is pruned as soon as it ends': {
     replace: 'computeClearTimeMs(state, interval) > nowMs &&',
     by: 'interval.untilMs > nowMs + 0 * computeClearTimeMs(state, interval) &&',
   },
-  'a permissive green can be extended as a protected green': {
+  'conflicting greens appear if a permissive green can be extended as a protected green': {
     replace: 'if (grant.permissive !== extended.permissive)',
     by: 'if (false)',
   },
-  'every green is treated as permissive in the conflict check': {
+  'conflicting greens appear if the conflict check treats every green as permissive': {
     replace: 'table.allows(a.group, a.permissive, b.group, b.permissive)',
     by: 'table.allows(a.group, true, b.group, true)',
   },
@@ -98,7 +109,8 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
  */
 const SIMULATIONS_MAX = 4000;
 /**
- * Timeout per test. Detection takes one or two seconds, but the CPU may be shared with other tests.
+ * Timeout per test. Detecting an injected bug takes one or two seconds, but the CPU may be shared
+ * with other tests.
  */
 const TIMEOUT_MS = 120_000;
 
@@ -116,7 +128,7 @@ const loadSabotagedRules = async (sabotage: Omit<Sabotage, 'file'>): Promise<Rul
   };
 };
 
-describe('two conflicting signal groups are lit together when', () => {
+describe('mutations of the right-of-way rules', () => {
   test.each(Object.entries(cases))(
     '%s',
     async (_, sabotage) => {

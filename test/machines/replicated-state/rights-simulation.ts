@@ -1,10 +1,11 @@
 /**
- * A randomised simulation that tests the right-of-way rules. It models one shared intersection with
- * four nodes, and two clusters that compete to control it. Leader clocks have the maximum allowed
- * drift, and lamps are lit whenever a node could consider its right of way valid.
- * Conflicts are measured in real time, which no simulated node can read. Messages are never forged,
- * but may be delayed, duplicated or lost. The rules are a parameter, so that a copy with an
- * injected bug can run in the same simulations.
+ * A randomised simulation that tests the rules for right-of-way leases (time intervals in which a
+ * signal group may show green). It models one shared intersection with four nodes, and two clusters
+ * that compete to control it. Leader clocks have the maximum allowed drift, and lamps are lit
+ * whenever a node could consider its lease valid. Conflicts are measured in real time, which no
+ * simulated node can read. Messages are never forged, but may be delayed, duplicated or lost. The
+ * implementation of the rules is a parameter, so that a copy with an injected bug can run in the
+ * same simulations.
  */
 import type * as DistrictState from '../../../machines/replicated-state/apply-command.ts';
 import type * as Rights from '../../../machines/replicated-state/right-of-way.ts';
@@ -55,8 +56,8 @@ interface Holder {
   record: string;
   settlesMs: number;
   /**
-   * The end time of each right of way that the node has released. Other nodes learn of a release
-   * only when it is committed.
+   * The end time of each right-of-way lease that the node has released early. Other nodes learn of
+   * an early release only when it is committed.
    */
   cuts: Map<string, number>;
 }
@@ -98,7 +99,9 @@ export class RightsSimulation {
    */
   readonly #isWorstCase: boolean;
   #nowMs = 0;
-  /** Number of accepted right-of-way grants. A simulation without any would pass trivially. */
+  /**
+   * Number of right-of-way leases that were granted. A simulation without any would pass trivially.
+   */
   granted = 0;
 
   constructor(rules: Rules, seed: number) {
@@ -183,8 +186,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Once a node's release of a right of way is committed, deletes the node's local record of that
-   * release.
+   * Deletes a node's local record of an early lease release once the release has been committed to
+   * the log.
    */
   #clearRelease(at: Cluster, { node, incarnation, term, group: of, fromMs }: Release): void {
     const holder = this.#holders.find(
@@ -219,8 +222,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Elects a new leader, whose clock defines cluster time from then on. `knows` selects which
-   * earlier leader's clock the new leader can estimate.
+   * Elects a new leader, whose clock defines cluster time from then on. The caller selects which
+   * earlier leader's clock, if any, the new leader can estimate.
    */
   #electLeader(at: Cluster, knows: 'newest' | 'any' | 'none'): void {
     const rng = this.#rng;
@@ -271,8 +274,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Submits random right-of-way grants that start as early and last as long as the rules could
-   * allow.
+   * Proposes random right-of-way leases with the earliest start and longest duration that the rules
+   * might accept.
    */
   #grant(at: Cluster): void {
     const rng = this.#rng;
@@ -303,8 +306,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Generates a second right-of-way grant that follows the given one. The gap between the two is at
-   * most the minimum that the rules require.
+   * Generates a second right-of-way lease that follows the given one. The gap between the two is
+   * equal to or smaller than the required minimum.
    */
   #adjacentGrant({ untilMs: endMs }: Grant, ends: readonly number[]): Grant {
     const rng = this.#rng;
@@ -365,8 +368,8 @@ export class RightsSimulation {
     holder.incarnation += 1;
     holder.cuts = new Map();
     holder.group = this.#clusters.find((other) => other !== holder.group) as Cluster;
-    // The node times its mandatory wait after joining a cluster with a clock that runs as fast as
-    // the drift bound allows.
+    // Worst case: the node's clock runs at the maximum allowed rate, which shortens the mandatory
+    // wait after joining a cluster.
     const waitMs = this.#rules.rights.computeSettlingTimeMs(this.#timing) / (1 + this.#drift);
     holder.settlesMs = holder.record === holder.group.name ? this.#nowMs : this.#nowMs + waitMs;
     if (this.#isSettled(holder)) this.#submit(holder.group, this.#enter(holder));
@@ -420,8 +423,8 @@ export class RightsSimulation {
   }
 
   /**
-   * Ends a right of way early. The node first ends its green, and then submits the command that
-   * releases the remaining time.
+   * Releases a right-of-way lease early. The node first ends its green, and then submits the
+   * release command.
    */
   #release(holder: Holder): void {
     if (!this.#isFollowing(holder)) return;
@@ -433,12 +436,12 @@ export class RightsSimulation {
     const clock = at.clocks.get(interval.term) as Clock;
     const boundMs = this.#timing.clockBoundMsMax;
     // The earliest time that the leader's clock could show now, given the clock error bound. The
-    // node's green counts as ended from this time.
+    // node's green is treated as ending at this time.
     const shownMs = clock.at(this.#nowMs) - boundMs;
     const { fromMs, group: id, term } = interval;
     const lateMs = this.#rng.chance(0.5) ? 0 : this.#rng.next() * 500;
-    // A lamp driver accepts commands only from a node's latest incarnation, but the greens of
-    // earlier incarnations stay in the record.
+    // A lamp driver accepts commands only from a node's latest incarnation, but the greens recorded
+    // for earlier incarnations must also be taken into account.
     const litKeys = Array.from({ length: incarnation }, (_, k) => `${node}.${k + 1} by ${key}`);
     const shows = litKeys.flatMap((who) => this.#lit.get(who) ?? []);
     const hasBegun = shows.some((lit) => lit.fromMs <= this.#nowMs);

@@ -16,7 +16,7 @@ export const timing = lan();
 export const crossing = createSharedDistrict([4]).intersections[0] as Intersection;
 export const NODES = ['n1n', 'n1e', 'n1s', 'n1w'] as const;
 export const BOUND_MS = timing.clockBoundMsMax;
-/** Time from the end of the green of signal group N to the end of its right of way. */
+/** Time from the end of signal group N's green to the end of its right-of-way lease. */
 export const TAIL_MS = 4_250;
 
 export const timescale = (
@@ -33,8 +33,8 @@ export const timescale = (
 });
 
 /**
- * Creates a right of way (an interval in which a signal group may show green). By default, it is
- * for signal group N, and its times refer to the clock of the leader of term 1.
+ * Creates a right-of-way lease (an interval in which a signal group may show green). By default,
+ * the lease is for signal group N, and its times refer to the clock of the leader of term 1.
  */
 export const interval = (
   fromMs: number,

@@ -1,7 +1,7 @@
 /**
- * Tests how a node at a shared intersection uses the rights of way granted to it. The node waits
- * after joining a cluster, registers in the replicated state, reads the grants from the log, and
- * sends lamp sequences to its lamp driver.
+ * Tests how a node at a shared intersection uses its right-of-way leases (time intervals in which a
+ * signal group may show green). The node waits after joining a cluster, registers in the replicated
+ * state, reads its leases from the log, and sends lamp sequences to its lamp driver.
  */
 import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
@@ -38,7 +38,10 @@ type Runner = MachineRunner<typeof holderMachine>;
 const startNode = (more: Partial<typeof input> | { settled: string } = {}): Runner =>
   new MachineRunner(holderMachine, { ...input, ...more }, { nowMs: 1_000 });
 
-/** Starts a registered node that holds the given rights of way and has a connected lamp driver. */
+/**
+ * Starts a registered node that holds the given right-of-way leases and has a connected lamp
+ * driver.
+ */
 const following = (...intervals: Parameters<typeof interval>[]): Runner => {
   const runner = startNode({ settled: 'g' });
   runner.send(synced());
@@ -72,7 +75,7 @@ describe('settling', () => {
     }
   });
 
-  test('a node that joins a cluster does not count as present until all earlier rights have expired', () => {
+  test('a node that joins a cluster does not confirm its membership until all earlier right-of-way leases have expired', () => {
     const runner = startNode();
     runner.send(formed);
     expect(only(runner.pass(computeSettlingTimeMs(timing) - 1), 'storage.write')).toEqual([]);
@@ -108,7 +111,7 @@ describe('settling', () => {
     expect(activeStateOf(runner).standing).toBe('entering');
   });
 
-  test('a node waits for the horizon in its own district file if that is longer than the cluster’s', () => {
+  test('a joining node computes its waiting period from its own district file if that file has a longer `rightHorizonMs` than the cluster', () => {
     const runner = startNode({
       timing: { ...timing, rightHorizonMs: timing.rightHorizonMs - 10_000 },
     });
@@ -117,7 +120,7 @@ describe('settling', () => {
     expect(only(runner.pass(1), 'storage.write')).toHaveLength(1);
   });
 
-  test('a node that settled in a different cluster must settle again', () => {
+  test('a node that completed the waiting period in a different cluster must wait again', () => {
     const runner = startNode({ settled: 'another' });
     expect(only(runner.send(formed), 'holder.settled')).toEqual([]);
     expect(activeStateOf(runner).standing).toBe('settling');
@@ -144,7 +147,7 @@ describe('registration', () => {
     expect(only(runner.pass(timing.retryMs), 'replica.request')).toEqual([]);
   });
 
-  test('a node lights nothing until its incarnation is registered, even if it holds rights of way', () => {
+  test('a node lights no signal group until its incarnation is registered, even if it holds right-of-way leases', () => {
     const runner = entering();
     const state = replicatedState({ entered: [], intervals: [interval(2_000, 20_000)] });
     expect(shows(runner.send(restored(state)))).toEqual([]);
@@ -196,7 +199,7 @@ describe('registration', () => {
 });
 
 describe('using rights of way', () => {
-  test('green, amber and red clearance all fit within the right of way', () => {
+  test('the green, the amber and the red clearance all fit within the right-of-way lease', () => {
     const runner = following([2_000, 20_000]);
     const green = 20_000 - TAIL_MS;
     expect(lastTimelineOfN(runner)).toEqual([
@@ -226,7 +229,7 @@ describe('using rights of way', () => {
     expect(shows(runner.send(ready))).toHaveLength(1);
   });
 
-  test('a right of way is not used until the driver’s clock is known accurately enough', () => {
+  test('a node does not use a right-of-way lease until its estimate of the lamp driver’s clock is accurate enough', () => {
     const runner = startNode({ settled: 'g' });
     runner.send(synced());
     runner.send({ ...ready, boundMs: 232 });
@@ -255,7 +258,7 @@ describe('using rights of way', () => {
     expect(shows(runner.pass(timing.retryMs))).toEqual([]);
   });
 
-  test('after a restart, a node uses the timescale bound that a later leader recorded', () => {
+  test('after a restart, a node uses the clock offset bound that a later leader recorded', () => {
     const runner = startNode({ settled: 'g' });
     runner.send(synced(2, { offsetMs: 0 }));
     runner.send(ready);
@@ -289,7 +292,7 @@ describe('using rights of way', () => {
 });
 
 describe('when cluster time is lost', () => {
-  test('a signal group whose green has not started stays red', () => {
+  test('when a node loses clock synchronisation, a signal group whose green has not started stays red', () => {
     const runner = following([5_000, 20_000]);
     runner.send(accepted(1));
     runner.send(voided);
@@ -297,7 +300,7 @@ describe('when cluster time is lost', () => {
     expect(lastTimelineOfN(runner)?.[0]).toMatch(/^red/);
   });
 
-  test('a green ends immediately and is followed by amber', () => {
+  test('when a node loses clock synchronisation, its green ends immediately and is followed by amber', () => {
     const runner = following([2_000, 30_000]);
     runner.send(accepted(1));
     runner.pass(9_000);
@@ -305,7 +308,7 @@ describe('when cluster time is lost', () => {
     expect(lastTimelineOfN(runner)?.slice(0, 2)).toEqual(['green 10000', 'amber 13000']);
   });
 
-  test('a green that has just started completes its minimum green', () => {
+  test('when a node loses clock synchronisation, a green that has just started still lasts for its minimum time', () => {
     const runner = following([2_000, 30_000]);
     runner.send(accepted(1));
     runner.pass(2_000);
@@ -313,7 +316,7 @@ describe('when cluster time is lost', () => {
     expect(lastTimelineOfN(runner)?.slice(0, 2)).toEqual(['green 6000', 'amber 9000']);
   });
 
-  test('the sequence is retried until the lamp driver accepts it', () => {
+  test('when a node loses clock synchronisation, it resends the shortened lamp sequence until the driver accepts it', () => {
     const runner = following([2_000, 30_000]);
     runner.send(accepted(1));
     runner.pass(9_000);
@@ -323,7 +326,7 @@ describe('when cluster time is lost', () => {
     expect(lastTimelineOfN(runner)?.[1]).toBe(`amber ${13_000 + timing.retryMs}`);
   });
 
-  test('a green resumes only after its amber has ended, even if time is synchronised again', () => {
+  test('an interrupted green resumes only after its amber has ended, even if the clock is synchronised again', () => {
     const runner = following([2_000, 40_000]);
     runner.send(accepted(1));
     runner.pass(9_000);
@@ -350,7 +353,7 @@ describe('releasing a right of way', () => {
     forS: 30,
   });
 
-  test('a release is proposed only after the lamp driver has accepted the shortened green', () => {
+  test('a node proposes to release a lease only after the lamp driver has accepted the shortened green', () => {
     const runner = following([500, 40_000]);
     runner.send(accepted(1));
     runner.pass(9_000);
@@ -366,7 +369,7 @@ describe('releasing a right of way', () => {
     ]);
   });
 
-  test('the release is retried until it is committed', () => {
+  test('a node retries the command that releases a lease until the command is committed', () => {
     const runner = following([500, 40_000]);
     runner.send(accepted(1));
     runner.pass(9_000);
@@ -380,7 +383,7 @@ describe('releasing a right of way', () => {
     expect(only(runner.send(accepted(4)), 'replica.request')).toEqual([]);
   });
 
-  test('the release time covers the minimum green and clearance of a green that started late', () => {
+  test('a released lease still covers the minimum green and the clearance of a green that started late', () => {
     const runner = following([500, 40_000]);
     runner.send(accepted(1));
     runner.pass(2_000);
@@ -396,12 +399,12 @@ describe('releasing a right of way', () => {
     const darkMs = last?.timelines['N']?.findLast(({ lamp }) => lamp === 'amber')?.untilMs ?? 0;
     expect(darkMs).toBeGreaterThan(runner.nowMs);
     const [released] = only(runner.send(accepted(last?.ticket ?? 0)), 'replica.request');
-    // The right of way ends after the amber, plus one second of red clearance and a margin for late
+    // The right-of-way lease covers the amber, one second of red clearance, and a margin for late
     // lamp changes.
     expect(released).toMatchObject({ command: { group: 'N', untilMs: darkMs + 1_250 } });
   });
 
-  test('a green is not released while cluster time is unknown', () => {
+  test('a node does not release a right-of-way lease while cluster time is unknown', () => {
     const runner = following([500, 40_000]);
     runner.send(accepted(1));
     runner.pass(9_000);

@@ -1,4 +1,4 @@
-/** Tests which rights of way the leader grants next at a shared intersection. */
+/** Tests which right-of-way leases the leader grants next at a shared intersection. */
 import { describe, expect, test } from 'vitest';
 import { computeStartUpRedMs } from '../../../cabinet/conflict-table.ts';
 import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
@@ -38,8 +38,8 @@ const outlook = (state: State, nowMs: number, more: Partial<ScheduleView> = {}):
 
 const proposeGrant = (state: State, nowMs: number, more: Partial<ScheduleView> = {}) => {
   const grant = computeNextGrant(outlook(state, nowMs, more), crossing);
-  // Every right-of-way grant that the scheduler proposes must be valid, or the leader would retry
-  // it forever.
+  // Every right-of-way lease that the scheduler proposes must be valid, or the leader would retry
+  // the proposal forever.
   if (grant) expect(validateCommand(state, grant)).toEqual([]);
   return grant;
 };
@@ -47,8 +47,8 @@ const proposeGrant = (state: State, nowMs: number, more: Partial<ScheduleView> =
 const groupsOf = (grant: GrantCommand | undefined) => grant?.grants.map(({ group }) => group);
 
 /**
- * Applies the right-of-way grants that the scheduler proposes at `nowMs`, until it proposes no
- * more.
+ * Repeatedly runs the scheduler at time `nowMs` and applies the right-of-way leases that it
+ * proposes, until it proposes no more.
  */
 const fillSchedule = (state: State, nowMs: number, more: Partial<ScheduleView> = {}): State => {
   const grant = proposeGrant(state, nowMs, more);
@@ -57,8 +57,8 @@ const fillSchedule = (state: State, nowMs: number, more: Partial<ScheduleView> =
 const lastOf = (state: State) => state.rights?.[0]?.last ?? lastStage();
 
 /**
- * Runs the scheduler every `retryMs` over a period, and returns the rights of way that it grants,
- * each with the time of the grant.
+ * Runs the scheduler every `retryMs` over a period. Returns the right-of-way leases, each with the
+ * time at which it was granted.
  */
 const run = (first: State, [fromMs, toMs]: [number, number], more: Partial<ScheduleView> = {}) => {
   const grants: { nowMs: number; grant: GrantCommand; state: State }[] = [];
@@ -217,7 +217,7 @@ describe('earlier rights of way', () => {
     expect(grant?.grants[0]).toMatchObject({ group: 'N', fromMs: 20_100 });
   });
 
-  test('a released green is not extended, and a new right of way starts after it', () => {
+  test('a released right-of-way lease is not extended, and a new lease starts after it', () => {
     const state = replicatedState({
       intervals: [interval(0, 20_000, { released: true })],
       last: lastStage({ greenUntilMs: 40_000, plannedMs: 40_000 }),
@@ -240,7 +240,7 @@ describe('a preemption', () => {
   const clear = untilMs + 2 * BOUND_MS;
   const held = interval(12_000, untilMs, { group: 'E', node: 'n1e' });
 
-  test('waits until conflicting greens are released or, if their nodes do not respond, until they expire', () => {
+  test('a preemption waits until conflicting leases are released or, if their nodes do not respond, until the leases expire', () => {
     const state = replicatedState({ intervals: [held], last: lastStage({ stage: 'ew' }) });
     expect(called(state, 15_000)).toBeUndefined();
     expect(called(state, 15_000, true)?.last).toMatchObject({ fromMs: clear, call: 'c' });

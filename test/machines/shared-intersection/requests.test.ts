@@ -62,8 +62,8 @@ interface Run {
 }
 
 /**
- * Runs the scheduler every `retryMs`, and returns the rights of way that it grants, each with the
- * time of the grant. Asserts that each one is valid.
+ * Runs the scheduler every `retryMs`. Returns the right-of-way leases, each with the time at which
+ * it was granted, and asserts that each lease is valid.
  */
 const run = ({
   intersection = quiet,
@@ -117,7 +117,7 @@ describe('an on-call crossing', () => {
     expect(new Set(walks.map(({ fromMs }) => fromMs)).size).toBe(1);
     expect(walks[0]?.nowMs).toBeGreaterThan(30_000);
     const { fromMs = 0, untilMs = 0 } = walks.at(-1) ?? {};
-    // The right of way must cover 4 s of walk, 4 s of pedestrian clearance and 1 s of red
+    // The right-of-way lease must cover 4 s of walk, 4 s of pedestrian clearance and 1 s of red
     // clearance.
     expect(untilMs - fromMs).toBeGreaterThanOrEqual(9 * SECOND_MS);
   });

@@ -67,7 +67,7 @@ const scheduling = (state = newest()): Runner => {
 };
 
 describe('a leader', () => {
-  test('opens the timescale of its term with a bound on its offset from the previous timescale', () => {
+  test('a new leader proposes its clock as the time base, with a bound on the offset from the previous leader’s clock', () => {
     const runner = startNode();
     const related = [
       { term: 7, boundMs: 1 },
@@ -81,7 +81,7 @@ describe('a leader', () => {
     });
   });
 
-  test('widens the bound by the clock drift that accumulates before the proposal', () => {
+  test('a new leader increases the clock offset bound by the drift that accumulates before its proposal', () => {
     const runner = new MachineRunner(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
     runner.send(timekeeping(8, [{ term: 1, boundMs: 3 }]));
     runner.pass(10_000);
@@ -153,14 +153,14 @@ describe('a leader', () => {
 });
 
 describe('presence', () => {
-  test('only presence reports from the current term count', () => {
+  test('a leader uses only membership confirmations from its current term', () => {
     const runner = startNode(newest());
     runner.send(timekeeping());
     for (const peer of NODES.slice(1)) runner.send(present(peer, START_MS + OFFSET_MS, 1));
     expect(requests(runner.pass(timing.retryMs))).toEqual([]);
   });
 
-  test('an outdated presence report does not overwrite a newer report', () => {
+  test('an outdated membership confirmation does not overwrite a newer one', () => {
     const runner = scheduling();
     runner.send(present('n1e', 3));
     const command = commandOf(runner.pass(timing.retryMs));
@@ -169,7 +169,7 @@ describe('presence', () => {
     });
   });
 
-  test('a leader that has not settled does not count itself as present', () => {
+  test('a leader does not count itself as a confirmed member until its waiting period has ended', () => {
     const runner = new MachineRunner(scheduleMachine, { id: 'n1n', timing }, { nowMs: START_MS });
     for (const peer of NODES.slice(1)) runner.send(joined(peer));
     runner.send(restored(newest()));

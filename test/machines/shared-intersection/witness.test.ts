@@ -15,8 +15,8 @@ const subscribe = (forMs = 60_000) =>
 const shown = (lamps: Record<string, 'red' | 'green'>) => ({ type: 'lamps.shown', lamps }) as const;
 
 /**
- * Creates a committed log entry in term 1 that grants the right of way to a stage, starting at
- * `atMs` on the node's clock.
+ * Creates a committed log entry in term 1 that schedules a stage to start at `atMs` on the node's
+ * clock.
  */
 const grant = (stage: string, atMs: number, more: { plan?: string; call?: string } = {}) => {
   const fromMs = atMs + OFFSET_MS;

@@ -24,10 +24,10 @@ const shows = (emitted: readonly Emitted[]) => only(emitted, 'lamps.show');
 
 describe('the controller sends no sequence', () => {
   test.each([
-    ['without a lamp driver', crossroads, []],
-    ['without an intersection', null, ['lamps.ready']],
+    ['the signal controller sends no lamp sequence without a lamp driver', crossroads, []],
+    ['the signal controller sends no lamp sequence without an intersection', null, ['lamps.ready']],
     [
-      'at a shared intersection, where every green requires a right of way',
+      'the signal controller sends no lamp sequence at a shared intersection, where every green requires a right-of-way lease',
       shared,
       ['lamps.ready'],
     ],
@@ -84,7 +84,7 @@ describe('the controller starts', () => {
 });
 
 describe('the controller never commands a colour directly', () => {
-  test('it sends only timed sequences that end in red', () => {
+  test('the signal controller sends only timed lamp sequences that end in red', () => {
     const runner = ready();
     const emitted = shows(runner.pass(600_000));
     expect(emitted.length).toBeGreaterThan(20);

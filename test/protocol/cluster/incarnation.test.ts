@@ -29,7 +29,7 @@ test.each([
   expect(nextIncarnation({ ...origin, draw: 0 })).toBe(expected);
 });
 
-test('two processes that receive the same report rarely choose the same number', () => {
+test('two processes that learn of the same newer incarnation rarely choose the same incarnation number', () => {
   const incarnations = [0, 0.25, 0.5, 0.999_999].map((draw) =>
     nextIncarnation({ wallMs: 7, known: 9, draw }),
   );

@@ -28,13 +28,16 @@ describe('a configuration change', () => {
     expect(problemsOf(to)).toEqual([]);
   });
 
-  test.each(RIGHT_OF_WAY_KEYS)('may not raise %s, and the error gives the remedy', (key) => {
-    const [problem, ...others] = problemsOf({ [key]: lan()[key] + 1 });
-    expect(others).toEqual([]);
-    expect(problem).toMatch(
-      new RegExp(`^timing.${key}: cannot be raised from ${lan()[key]} .* Stop all nodes`),
-    );
-  });
+  test.each(RIGHT_OF_WAY_KEYS)(
+    'a configuration change may not raise a right-of-way timing limit, and the error message gives the remedy (%s)',
+    (key) => {
+      const [problem, ...others] = problemsOf({ [key]: lan()[key] + 1 });
+      expect(others).toEqual([]);
+      expect(problem).toMatch(
+        new RegExp(`^timing.${key}: cannot be raised from ${lan()[key]} .* Stop all nodes`),
+      );
+    },
+  );
 
   test('that changes nothing is rejected', () => {
     expect(problemsOf({})).toEqual(['timing: no value differs from the active configuration']);

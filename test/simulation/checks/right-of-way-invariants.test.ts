@@ -83,7 +83,7 @@ test('consecutive greens within their rights of way violate no invariant', () =>
   expect(watched.streets.counts).toEqual({ grants: 2, releases: 0, greens: 2 });
 });
 
-test('never two greens: detects conflicting lamps at two cabinets immediately', () => {
+test('the invariant checker immediately detects conflicting lamps at two cabinets', () => {
   const { grant, show, found } = setUp();
   grant('N', 1_000, 20_000);
   grant('E', 1_000, 20_000);
@@ -92,7 +92,7 @@ test('never two greens: detects conflicting lamps at two cabinets immediately', 
   expect(found()).toEqual(['never two greens']);
 });
 
-test('never two greens: detects a green that starts during the clearance of a conflicting group, with no tolerance', () => {
+test('the invariant checker detects a green that starts during the clearance of a conflicting group, with no tolerance', () => {
   const { grant, show, found } = setUp();
   grant('N', 1_000, 20_000);
   grant('E', 19_000, 40_000);
@@ -103,7 +103,7 @@ test('never two greens: detects a green that starts during the clearance of a co
   expect(found()).toEqual(['never two greens']);
 });
 
-test('greens have a right: detects a green before, after or without a right of way', () => {
+test('the invariant checker detects a green before, after or without a right-of-way lease', () => {
   for (const [fromMs, endMs] of [
     [700, 15_000],
     [2_000, 16_500],
@@ -119,7 +119,7 @@ test('greens have a right: detects a green before, after or without a right of w
   expect(found()).toEqual(['greens have a right']);
 });
 
-test('greens are kept: detects a green that ends earlier than granted', () => {
+test('the invariant checker detects a green that ends earlier than its right-of-way lease specifies', () => {
   const { grant, show, found } = setUp();
   grant('E', 1_000, 40_000);
   show(1_000, { E: 'green' });

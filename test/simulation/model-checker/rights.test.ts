@@ -7,10 +7,10 @@ const testNames = {
   'rights-restarted':
     'conflicting groups are never lit together, whichever node crashes and restarts',
   'rights-called':
-    'conflicting groups are never lit together, even after a node releases a right of way and restarts',
+    'conflicting groups are never lit together, even after a node releases a right-of-way lease and restarts',
   'rights-turned':
-    'a protected turn ends its green before the traffic to which it yields gets green',
-  'rights-ordered': 'no cabinet flashes under an override while another cabinet shows green',
+    'a protected turn ends its green before the traffic that it must yield to gets green',
+  'rights-ordered': 'no cabinet flashes during an override while another cabinet shows green',
   'rights-resumed':
     'no cabinet flashes while another shows green, even if a node learns late that the override has ended',
 };

@@ -69,7 +69,7 @@ test('a flash override survives a leader failure, a preemption and a partition, 
   expect(city.violations).toEqual([]);
 }, 60_000);
 
-test('a dark override survives a power cut, even without a majority', async () => {
+test('an override that switches the lamps off survives a power cut, even without a quorum', async () => {
   const { city, shows } = startSimulation(createDistrict(3), 82);
   await city.run(60_000);
   const [intersection, ...others] = city.district.intersections;

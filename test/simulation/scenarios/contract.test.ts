@@ -121,7 +121,7 @@ describe('the cluster configuration of a running district', () => {
     expect(eventsOfType('election.elected').filter(({ t }) => t > SETTLED_MS)).toEqual([]);
   }, 60_000);
 
-  test('changes even if the leader crashes between the two phases and another node is offline', async () => {
+  test('the cluster configuration changes even if the leader crashes between the two phases and another node is offline', async () => {
     const run = startSimulation({ seed: 72, district: 5 });
     const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
@@ -147,7 +147,7 @@ describe('the cluster configuration of a running district', () => {
     expectNoNodeLost(run, [away, leader]);
   }, 60_000);
 
-  test('survives a simultaneous restart of all nodes, regardless of their district files', async () => {
+  test('the cluster configuration survives a simultaneous restart of all nodes, regardless of their district files', async () => {
     const run = startSimulation({ seed: 73, district: 4 });
     const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
@@ -213,7 +213,7 @@ test.each([0, 1])(
 );
 
 test.each([81, 82, 83])(
-  'a configuration change reaches all nodes despite message loss and an isolated leader: seed %i',
+  'a configuration change reaches all nodes despite message loss and an isolated leader (seed %i)',
   async (seed) => {
     const network = { lossRatio: 0.1, latencyMsMax: 40, duplicationRatio: 0.05 };
     const run = startSimulation({ seed, district: 7, network });
@@ -236,7 +236,7 @@ test.each([81, 82, 83])(
   120_000,
 );
 
-test('a configuration change interrupts no green at shared intersections, and the next timescale has the new values', {
+test('a configuration change interrupts no green at shared intersections, and the next leader uses the new timing limits', {
   tags: 'long',
   timeout: 120_000,
 }, async () => {

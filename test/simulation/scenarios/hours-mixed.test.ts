@@ -16,6 +16,6 @@ const hours = new HalfHours(101, [
 
 test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
 
-test('the runs add up to twenty hours at intersections of two to four nodes, with every kind of fault', () => {
+test('the simulations cover at least twenty hours of operation at intersections of two to four nodes, with every kind of fault', () => {
   hours.expectAtLeast(20);
 });

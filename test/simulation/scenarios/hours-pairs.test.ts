@@ -13,6 +13,6 @@ const hours = new HalfHours(
 
 test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
 
-test('the runs add up to thirty hours at intersections of two nodes, with every kind of fault', () => {
+test('the simulations cover at least thirty hours of operation at intersections of two nodes, with every kind of fault', () => {
   hours.expectAtLeast(30);
 });

@@ -18,6 +18,6 @@ const hours = new HalfHours(201, [
 
 test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
 
-test('the runs total at least four hours at intersections of two to four nodes, with every kind of fault', () => {
+test('the simulations cover at least four hours of operation at intersections of two to four nodes, with every kind of fault', () => {
   hours.expectAtLeast(4);
 });

@@ -62,7 +62,7 @@ test.each([
 
 test.each<[string, Run, Sabotage, string[]]>([
   [
-    'the clock error bound is ignored',
+    'the simulation finds a violation if a node ignores the limit on its clock error',
     largeSkew,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
@@ -72,7 +72,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['greens have a right', 'never two greens'],
   ],
   [
-    'only one of the two clock error bounds is applied',
+    'the simulation finds a violation if right-of-way leases are separated by the maximum clock error instead of twice that error',
     smallSkew,
     {
       file: 'machines/replicated-state/right-of-way.ts',
@@ -82,7 +82,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
   [
-    'there is no clearance between rights of way',
+    'the simulation finds a violation if a right-of-way lease omits the amber and the red clearance',
     callsAndLeaderChanges,
     {
       file: 'machines/shared-intersection/grant.ts',
@@ -92,7 +92,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
   [
-    'a right of way is shortened without a release',
+    'the simulation finds a violation if a right-of-way lease is shortened although its node has not released it',
     callsAndLeaderChanges,
     {
       file: 'machines/replicated-state/right-of-way.ts',
@@ -104,7 +104,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens', 'greens are kept'],
   ],
   [
-    'a release uses the planned end of a green instead of the actual end',
+    'the simulation finds a violation if a node that releases a lease reports the planned end of its green instead of the actual end',
     lateGreen,
     {
       file: 'machines/shared-intersection/granted-greens.ts',
@@ -114,7 +114,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
   [
-    'a green is lit without a committed right of way',
+    'the simulation finds a violation if a green is lit without a committed right-of-way lease',
     callsAndLeaderChanges,
     {
       file: 'machines/consensus/replica-leader.ts',
@@ -124,7 +124,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['committed is final', 'logs match', 'states agree', 'leaders are complete'],
   ],
   [
-    'a node does not wait after joining another cluster',
+    'the simulation finds a violation if a node does not wait after joining another cluster',
     apart,
     {
       file: 'machines/replicated-state/right-of-way.ts',
@@ -134,7 +134,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     ['never two greens'],
   ],
 ])(
-  'the simulation detects the fault "%s"',
+  '%s',
   async (_, run, sabotage, expected) => {
     const { violations } = await runScenario(sabotaged(sabotage), run);
     expect(expected).toContain(violations[0]?.invariant);

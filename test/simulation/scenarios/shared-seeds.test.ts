@@ -14,7 +14,7 @@ import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 const MINUTES = 4;
 
 const SEED =
-  'seed %i violates no invariant with %i nodes at shared intersections (bootstrapped separately: %s)';
+  'a simulation of shared intersections violates no invariant (seed %i, %i nodes, bootstrapped separately: %s)';
 
 const runSeed = async (seed: number, nodes: number, apart: boolean) => {
   const run = { seed, nodes, durationMs: MINUTES * 60_000, faults: 'heavy' as const };

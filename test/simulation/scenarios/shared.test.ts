@@ -47,7 +47,7 @@ test('a leader failure at any time does not interrupt the greens of the survivin
   }
 }, 120_000);
 
-test('new nodes show red until all rights of way of a previous cluster have expired', async () => {
+test('new nodes show red until all right-of-way leases of a previous cluster have expired', async () => {
   const city = shared([4], 62);
   await city.run(computeSettlingTimeMs(lan()));
   expect(greensOf(city)).toBe(0);

@@ -104,31 +104,34 @@ const leaderOf = (city: Simulation) => {
 };
 
 test.each([
-  ['of unshared intersections', false],
-  ['of a shared intersection', true],
-])(
-  'a leader %s steps down after its host was suspended, sends no stale time, and rejoins',
-  async (_, shared) => {
-    const { city, events } = await startConverged(shared);
-    const leader = leaderOf(city);
-    const from = city.now();
-    city.suspend(leader, 800);
-    await city.run(from + 30_000);
-    expect(city.violations).toEqual([]);
-    const after = events.filter(
-      ({ atMs, node }) => node === leader && atMs >= Math.floor(from + 800),
-    );
-    const of = (type: string) => after.filter((event) => event.type === type);
-    expect(of('clock.jumped')).toHaveLength(1);
-    expect(of('clock.jumped')[0]?.atMs).toBeLessThanOrEqual(from + 851);
-    const voided = after.findIndex(({ type }) => type === 'timekeeper.voided');
-    const firstTimeResponse = after.findIndex(({ type }) => type === 'timekeeper.tell');
-    expect(voided).toBeGreaterThanOrEqual(0);
-    expect(firstTimeResponse === -1 || firstTimeResponse > voided).toBe(true);
-    expect(of('election.lost').length).toBeGreaterThan(0);
-    expect(findConvergenceProblem(city)).toBeUndefined();
-  },
-);
+  [
+    'the leader of a district without shared intersections steps down after a host suspension, sends no stale time, and rejoins',
+    false,
+  ],
+  [
+    'the leader of a district with a shared intersection steps down after a host suspension, sends no stale time, and rejoins',
+    true,
+  ],
+])('%s', async (_, shared) => {
+  const { city, events } = await startConverged(shared);
+  const leader = leaderOf(city);
+  const from = city.now();
+  city.suspend(leader, 800);
+  await city.run(from + 30_000);
+  expect(city.violations).toEqual([]);
+  const after = events.filter(
+    ({ atMs, node }) => node === leader && atMs >= Math.floor(from + 800),
+  );
+  const of = (type: string) => after.filter((event) => event.type === type);
+  expect(of('clock.jumped')).toHaveLength(1);
+  expect(of('clock.jumped')[0]?.atMs).toBeLessThanOrEqual(from + 851);
+  const voided = after.findIndex(({ type }) => type === 'timekeeper.voided');
+  const firstTimeResponse = after.findIndex(({ type }) => type === 'timekeeper.tell');
+  expect(voided).toBeGreaterThanOrEqual(0);
+  expect(firstTimeResponse === -1 || firstTimeResponse > voided).toBe(true);
+  expect(of('election.lost').length).toBeGreaterThan(0);
+  expect(findConvergenceProblem(city)).toBeUndefined();
+});
 
 test('no two greens conflict while the hosts of a shared intersection are suspended in turn', {
   tags: 'long',

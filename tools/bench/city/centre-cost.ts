@@ -10,7 +10,9 @@ import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/
 import { NatsServer } from './nats-server.ts';
 import { SimulatedCity } from './simulated-city.ts';
 
-/** Warm-up time, long enough for every intersection to publish one chunk of its event log. */
+/**
+ * Warm-up time, long enough for every intersection to publish one batch of controller log events.
+ */
 const WARM_UP_MS = 65_000;
 const SAMPLE_MS = 10_000;
 

@@ -32,8 +32,8 @@ const STEP_MS = 1_000;
 const DELIVERY_INTERVAL_MS = 250;
 
 /**
- * Returns a district that contains intersections a3 and a4. The benchmark later splits it into two
- * districts.
+ * Returns a district that contains only intersections a3 and a4 of the bundled example district.
+ * The benchmark later splits it into two districts.
  */
 const loadCombinedDistrict = (): DistrictFile => {
   const text = readFileSync(shippedDistrict, 'utf8');
@@ -74,7 +74,9 @@ export class JoinedDistricts {
   readonly #model: QueueModel;
   readonly #sensors: QueueSensors;
   #messages: Message[] = [];
-  /** Cumulative delay of each vehicle at the last stop line that it crossed, in seconds. */
+  /**
+   * Each vehicle's cumulative delay in seconds, recorded when the vehicle last crossed a stop line.
+   */
   readonly #delays = new Map<number, number>();
   #nowMs = 0;
 

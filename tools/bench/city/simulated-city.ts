@@ -12,7 +12,7 @@ import type {
   Summary,
 } from '../../../integrations/nats/messages.ts';
 
-/** Interval between district summaries, the same as in a real gateway. */
+/** Interval between a district's status reports. A real gateway uses the same interval. */
 const SUMMARY_INTERVAL_MS = 10_000;
 const LOG_INTERVAL_MS = 60_000;
 /**
@@ -39,7 +39,7 @@ export class SimulatedCity {
     );
   }
 
-  /** Starts the districts at staggered times, spread over one interval between status summaries. */
+  /** Staggers the start times of the districts over one status reporting interval. */
   start(): void {
     const { length } = this.#districts;
     for (const [k, district] of this.#districts.entries()) district.start(k / length);
@@ -74,8 +74,8 @@ class SimulatedDistrict {
   }
 
   /**
-   * Starts publishing. The first message of each kind is delayed by `offsetFraction` of its
-   * interval.
+   * Starts publishing. The first message of each kind is delayed by a fraction (`offsetFraction`)
+   * of the publishing interval for that kind.
    */
   start(offsetFraction: number): void {
     const repeat = (ms: number, action: () => void) => {

@@ -16,8 +16,8 @@ import { evaluateForecasts, type ForecastOutcome, isWithinBounds } from './forec
  */
 const TOLERANCE_MS = 2000;
 /**
- * `--ahead` groups the results by forecast horizon. These are the upper limits of the groups, in
- * seconds.
+ * Upper limits of the forecast horizon buckets, in seconds. The `--ahead` option groups the results
+ * into these buckets.
  */
 const HORIZON_BUCKETS_S = [3, 6, 10, 15, 25, 40, Number.POSITIVE_INFINITY];
 

@@ -47,8 +47,8 @@ export interface ForecastOutcome {
 }
 
 /**
- * Virtual times at which the traffic and the recording of forecasts start. Recording starts after
- * the cluster has bootstrapped.
+ * Virtual times at which the traffic model starts and at which forecast recording starts. Recording
+ * starts after the cluster has bootstrapped.
  */
 const TRAFFIC_START_MS = 5_000;
 const RECORDING_START_MS = 60_000;
@@ -60,13 +60,13 @@ const STEP_MS = 1_000;
 const STEPS_PER_FORECAST = 3;
 const FORECAST_OFFSET_MS = 137;
 /**
- * Time margin around a disturbance, such as a preemption or a fault. It covers the time that a
- * command takes to reach its intersection, and the delay until the benchmark detects the
- * disturbance.
+ * Time margin around a disturbance, such as a preemption or a fault. The margin allows for the time
+ * that a command takes to reach its intersection, and for the time that the benchmark takes to
+ * detect the disturbance.
  */
 const DISTURBANCE_MARGIN_MS = 1_200;
 
-/** True if the lamp change occurred between the forecast's earliest and latest times. */
+/** True if the lamp change occurred between the earliest and the latest predicted time. */
 export const isWithinBounds = ({ expected, actualMs }: ForecastOutcome): boolean =>
   expected.earliestMs <= actualMs && actualMs <= (expected.latestMs ?? Number.POSITIVE_INFINITY);
 
@@ -178,8 +178,8 @@ class EvaluationRun {
   }
 
   /**
-   * Detects disturbances that the benchmark did not inject: changes of plan or control mode, and
-   * lamps that no longer follow the controller.
+   * Detects disturbances that the benchmark did not inject: a change of signal plan or control
+   * mode, or lamp states that differ from the commanded states.
    */
   #detectDisturbances(): void {
     for (const intersection of this.#simulation.district.intersections) {

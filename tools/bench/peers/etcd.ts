@@ -136,8 +136,8 @@ export class EtcdCluster implements MeasuredCluster, IdleCluster {
     const readBytesSent = () =>
       Promise.all(followers.map(async (one) => parseEtcdBytesSent(await fetchMetrics(one))));
     const readCpuMs = () => followers.map(({ process }) => process.cpuMs);
-    // Fetching etcd's metrics consumes CPU time, so both CPU readings are taken after the first
-    // fetch and before the second.
+    // Fetching etcd's metrics consumes CPU time. To exclude that cost, measure CPU time only
+    // between the two fetches.
     const sentBefore = await readBytesSent();
     const cpuBefore = readCpuMs();
     await wait(seconds * 1000);

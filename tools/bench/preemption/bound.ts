@@ -13,8 +13,8 @@ import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stage-choice.t
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 
 /**
- * Returns the upper bound on the time until a preemption call receives green, measured from when
- * the intersection's node receives the call.
+ * Returns the worst-case time from when a node receives a preemption call until the requested
+ * signal group turns green.
  */
 export const preemptionBoundMs = ({ groups }: Pick<Intersection, 'groups'>): number => {
   const longestMs = (seconds: (group: Group) => number) => 1000 * Math.max(...groups.map(seconds));

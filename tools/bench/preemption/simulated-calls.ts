@@ -18,8 +18,8 @@ const START_UP_MS = 30_000;
  */
 const PAUSE_MS_MAX = 70_000;
 /**
- * Each preemption call stays active this much longer than its maximum allowed response time, so
- * that a late green is also measured.
+ * Extra time for which a preemption call stays active beyond the maximum allowed response time, so
+ * that late responses are also measured.
  */
 const OVERRUN_MS = 5000;
 
@@ -33,8 +33,9 @@ export interface PreemptionSample {
    */
   readonly latencyMs: number;
   /**
-   * Time from the command to the start of the preemption green. It is 0 if the signal group stayed
-   * green throughout, and infinite if it was not green at the end of the call.
+   * Time from the operator's command until the requested signal group turns green. The value is 0
+   * if the signal group was green throughout, and infinite if the signal group was not green when
+   * the call ended.
    */
   readonly responseMs: number;
 }

@@ -31,7 +31,10 @@ export interface MeasuredCluster {
 
 /** A cluster whose idle resource usage is measured. */
 export interface IdleCluster {
-  /** Measures the idle resource usage of each node except the leader, if there is one. */
+  /**
+   * Measures the idle resource usage of every node except the leader. If the system has no leader,
+   * all nodes are measured.
+   */
   measureIdle(seconds: number): Promise<IdleUsage[]>;
   close(): Promise<void>;
 }

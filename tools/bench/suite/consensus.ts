@@ -18,8 +18,8 @@ interface NamedCluster {
 }
 
 /**
- * Starts a cluster for each revision and each installed comparison system, calls `measure`, and
- * stops the clusters.
+ * Starts one cluster per Greenwave revision and one per installed third-party system, calls
+ * `measure`, and then stops the clusters.
  */
 export const withVoters = async <Result>(
   run: BenchRun,

@@ -18,8 +18,8 @@ const SETTLE_MS = 5000;
 const IDLE_S = 30;
 
 /**
- * Takes one sample per follower. All clusters run at the same time, so that they see the same host
- * load.
+ * Measures the idle resource usage of each follower once. All clusters run at the same time, so
+ * that they are subject to the same host load.
  */
 export const measureIdle = async (
   run: BenchRun,

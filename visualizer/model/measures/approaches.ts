@@ -8,7 +8,10 @@ import type { Streets } from '../district-view.ts';
 import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 import type { TrafficView } from '../traffic-view.ts';
 
-/** Cosine of the maximum angle between a signal head and the street that it is assigned to. */
+/**
+ * A signal head is assigned to a street only if their directions differ by at most 50 degrees. This
+ * is the cosine of that angle.
+ */
 const ALIGNED_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
 /** Speed limit used if no link specifies one: 50 km/h, in metres per second. */
 const DEFAULT_SPEED_MPS = 13.9;

@@ -1,7 +1,7 @@
 /**
- * Green termination reasons, as shown by a split monitor: gap-out (no more vehicles arrived),
- * max-out (the maximum green was reached) or force-off (by a plan, a call, or higher demand from
- * other signal groups).
+ * Green termination reasons, as shown by a split monitor. A gap-out means that no more vehicles
+ * arrived, and a max-out that the maximum green was reached. A force-off is caused by a signal
+ * plan, a call, or higher demand from other signal groups.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
@@ -48,8 +48,8 @@ export class GreenEndReader {
 }
 
 /**
- * Returns the reason why the green that ended at `endMs` was terminated. The reason is taken from
- * the node's next report.
+ * Returns the termination reason of the green interval that ended at `endMs`. The reason is taken
+ * from the first report that the node made afterwards.
  */
 export const findEndReason = (ends: readonly GreenEnd[], endMs: number): EndReason | undefined => {
   const next = ends.find(({ atMs }) => atMs >= endMs);

@@ -67,8 +67,8 @@ export class PassageReader {
       const { lengthM, speedMps } = this.#approaches[approach] as Approach;
       const id = vehicles[k] as number;
       const previous = this.#tracked.get(id);
-      // If a vehicle is now on a different approach, it crossed the previous stop line between the
-      // last two traffic reports.
+      // If a vehicle has moved to a different approach, it must have crossed the stop line of its
+      // previous approach since the last traffic report.
       if (previous && previous.approach !== approach) this.#recordDeparture(id, previous, ms);
       const vehicle =
         previous?.approach === approach ? previous : this.#startTracking(id, approach);
@@ -84,8 +84,8 @@ export class PassageReader {
   }
 
   /**
-   * Estimates a vehicle's departure time as halfway between the last report that included it and
-   * the current report.
+   * Estimates when a vehicle crossed the stop line, as the midpoint between the last traffic report
+   * that included the vehicle and the current report.
    */
   #recordDeparture(id: number, { passage, lastMs }: TrackedVehicle, ms: number): void {
     if (passage) passage.leftMs = (lastMs + ms) / 2;

@@ -6,7 +6,10 @@ import type { Intersection, Link } from '../../../protocol/district/district.ts'
 import type { Streets } from '../district-view.ts';
 import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 
-/** Cosine of the largest change of direction at which a street still counts as straight. */
+/**
+ * A street counts as straight if its direction changes by no more than a threshold angle. This is
+ * the cosine of that angle.
+ */
 const STRAIGHT_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
 
 /** A stop line on the path of through traffic. */

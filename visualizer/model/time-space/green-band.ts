@@ -24,7 +24,10 @@ export interface StopLineGreens {
   readonly travelMs: number;
 }
 
-/** Returns the departure intervals for which a vehicle arrives on green at every stop line. */
+/**
+ * Returns the time intervals in which a vehicle can leave the first stop line and arrive on green
+ * at all the others.
+ */
 export const computeBands = (
   stopLines: readonly StopLineGreens[],
   widthMsMin = BAND_MS_MIN,
@@ -45,8 +48,8 @@ const intersectSpans = (spans: readonly TimeRange[], others: readonly TimeRange[
 
 export interface BandExtent {
   /**
-   * Number of stop lines that the green bands pass through. It equals the corridor's total if a
-   * band runs through the whole corridor.
+   * Number of stop lines that the green bands pass through. If a band runs through the whole
+   * corridor, this is the total number of stop lines.
    */
   readonly stops: number;
   readonly bands: readonly TimeRange[];
@@ -84,8 +87,8 @@ export const computePlannedBand = (way: CorridorDirection, plan: Plan): PlannedB
     travelMs,
   }));
   const { stops, bands } = findLongestBands(stopLines);
-  // Limit the bandwidth to one cycle. Otherwise a signal that is always green would produce a green
-  // band as wide as the search range, which is three cycles.
+  // Limit the width of the green band to one cycle. Otherwise a signal that is always green would
+  // produce a band that spans all three cycles that are searched.
   const widths = bands
     .filter(({ fromMs, toMs }) => fromMs < cycleMs && toMs > 0)
     .map(({ fromMs, toMs }) => Math.min(cycleMs, toMs - fromMs));

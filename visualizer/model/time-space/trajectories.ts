@@ -27,7 +27,10 @@ interface LanePosition {
 export class TrajectoryReader {
   readonly #reader = new IncrementalReader();
   #lanes: (LanePosition | undefined)[] = [];
-  /** For each direction: all trajectories, and the current trajectory of each vehicle. */
+  /**
+   * Stores, for each direction of travel, the list of all trajectories and a map from each vehicle
+   * to its current trajectory.
+   */
   #lines: { readonly all: Point[][]; readonly open: Map<number, Point[]> }[] = [];
 
   /** Returns the trajectories within `span` for each direction of the corridor. */

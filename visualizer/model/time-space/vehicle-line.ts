@@ -6,7 +6,10 @@ export interface Point {
   readonly m: number;
 }
 
-/** A vehicle that has not been reported for this long starts a new trajectory. */
+/**
+ * If a vehicle's position has not been reported for this long, its next position starts a new
+ * trajectory.
+ */
 export const TRAJECTORY_TIMEOUT_MS = 10_000;
 /**
  * A point is omitted if it deviates from the line between its neighbours by less than this many

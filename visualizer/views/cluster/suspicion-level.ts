@@ -1,6 +1,6 @@
 /**
- * Computes each node's suspicion level φ from the heartbeats in the leader's journal, using the
- * same formula as the nodes' failure detector (`machines/membership/phi-accrual.ts`).
+ * Computes each node's suspicion level φ from the heartbeats in the leader's journal. It uses the
+ * same formula as the phi accrual failure detector in `machines/membership/phi-accrual.ts`.
  */
 
 import { computeIntervalStats, phiAfter } from '../../../machines/membership/phi-accrual.ts';

@@ -21,8 +21,8 @@ import type { MapScene } from './scene.ts';
 /** Distance from the centre of an intersection to its exits, as a multiple of its radius. */
 const EXIT_DISTANCE_RADII = 0.9;
 /**
- * Sets how much of a road's length is drawn as the path across an intersection. The value is a
- * fraction of the length that this path has on the map.
+ * The first part of each road is drawn as a curve across the upstream intersection. The length of
+ * that part is the curve's length on the map multiplied by this ratio.
  */
 const CROSSING_LENGTH_RATIO = 0.5;
 const MIN_CROSSING_LENGTH_M = 15;
@@ -44,8 +44,8 @@ export interface RoadPath {
    */
   at(lane: number, m: number): Pose;
   /**
-   * `stop` returns the position and heading at a lane's stop line. `exit` returns them at the point
-   * where the lane leaves the upstream intersection.
+   * The `stop` function returns the position and heading at a lane's stop line. The `exit` function
+   * returns the position and heading where the lane leaves the upstream intersection.
    */
   stop(lane: number): Pose;
   exit(lane: number): Pose;

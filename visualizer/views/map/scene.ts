@@ -30,8 +30,7 @@ export interface MapScene {
 }
 
 /**
- * Distance between intersections that is assumed when scaling the map of a district with only one
- * intersection.
+ * Default intersection spacing, used to scale the map if the district has only one intersection.
  */
 const DEFAULT_BLOCK_LENGTH_M = 160;
 
@@ -66,8 +65,8 @@ export const buildMapScene = ({ intersections, links }: Streets): MapScene => {
 };
 
 /**
- * Returns the lower quartile of the distances between neighbouring intersections. Signals are drawn
- * in proportion to this value, so a few remote intersections must not increase it.
+ * Returns the lower quartile of the distances between neighbouring intersections. This value
+ * determines the drawn size of signals, so it must be robust against a few remote intersections.
  */
 const estimateBlockLengthM = (layouts: readonly IntersectionLayout[]): number => {
   const distances = layouts

@@ -7,7 +7,7 @@ import type { MapRenderState } from './draw.ts';
 import { computeRoadPath, interpolateTurn, type Pose, type RoadPath } from './road-path.ts';
 
 const CAR_LENGTH_M = 4.8;
-/** Minimum size of a vehicle's bar, so that it stays visible at any zoom level. */
+/** Minimum on-screen size of a vehicle, so that it stays visible at any zoom level. */
 const MIN_LENGTH_PX = 3.6;
 const MIN_WIDTH_PX = 4.5;
 /** Ratio of a vehicle's width to its length. */

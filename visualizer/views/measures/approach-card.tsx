@@ -19,8 +19,8 @@ const MINUTE_MS = 60_000;
 /** Minimum range of a bar chart's vertical axis, so that short bars do not fill the chart. */
 const MIN_AXIS_RANGE_S = 20;
 /**
- * Quantile of the cycle lengths at which the chart is clipped, so that one very long cycle does not
- * compress the others.
+ * The chart's vertical axis ends at this quantile of the cycle lengths, so that one very long cycle
+ * does not compress the others.
  */
 const CLIP_QUANTILE = 0.95;
 

@@ -25,8 +25,8 @@ const MINUTES = [5, 15, 60] as const;
 /** Refresh interval of the charts, which matches the interval of traffic reports. */
 const REFRESH_INTERVAL_MS = 1000;
 /**
- * In a controller event log, the reason for a green's termination may be timestamped up to this
- * long before the green ends.
+ * A controller event log may record a termination reason (such as gap-out) up to this long before
+ * the green interval ends.
  */
 const REASON_TOLERANCE_MS = 1000;
 

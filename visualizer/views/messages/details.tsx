@@ -12,9 +12,7 @@ import { collectExchanges, type Exchange } from './exchange.ts';
  * effects that are delayed by a slow disk write.
  */
 const LOOKAHEAD_MS = 5_000;
-/**
- * The selected message is searched for in the journal up to this long before the displayed time.
- */
+/** How far back from the displayed time to search the journal for the selected message. */
 const LOOKBACK_MS = 60_000;
 const MAX_LINES = 30_000;
 const MAX_EFFECTS_PER_NODE = 80;
@@ -166,8 +164,8 @@ const EffectText = ({ effect, onSelect }: { effect: Effect; onSelect: (key: stri
 };
 
 /**
- * Shows the message as it was sent on the wire. The payload is read from the journal, or else from
- * the data source if it is still cached there.
+ * Shows the message as it was sent on the wire. The payload is read from the journal if it was
+ * recorded there, and otherwise from the data source's cache.
  */
 const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange }) => {
   const { key, type, from, contents } = exchange;

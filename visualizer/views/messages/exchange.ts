@@ -119,8 +119,8 @@ const addLine = (
     for (const node of expected) existing.expected.add(node);
     return;
   }
-  // Each node writes its journal to a separate pipe, so a receive may be read before the matching
-  // send.
+  // Each node writes its journal to a separate pipe, so a receive event may be read before the
+  // matching send event.
   const { deliveries, repeated } = existing ?? createFromReceiveLine(line);
   const { type, node: from, peer: to, t: sentAtMs, bytes, cause, contents } = line;
   partials.set(key, {
@@ -159,7 +159,8 @@ const createFromReceiveLine = (line: MessageLine): PartialExchange => {
 };
 
 /**
- * Counts the sent messages by type. Counts received messages if the senders' journals are absent.
+ * Counts messages by type. Sent messages are counted if the senders' journals are available, and
+ * received messages otherwise.
  */
 export const countMessagesByType = (lines: readonly JournalLine[]): ReadonlyMap<string, number> => {
   const counts = new Map<string, number>();

@@ -32,7 +32,8 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
   for (const { node, standing } of nodes.values()) {
     if (standing === 'up' || standing === 'stalled') running.add(node);
   }
-  // A journal without machine states was written by an observer, such as `greenwave watch`.
+  // If a journal contains no state machine data, it was written by a passive observer such as
+  // `greenwave watch`.
   const isObserverJournal = [...nodes.values()].every(
     ({ machines }) => Object.keys(machines).length === 0,
   );

@@ -1,9 +1,9 @@
 /**
  * Computes the vertical positions in the sequence diagram.
- *
  * Rows follow the order of events and are not to scale, because a message takes about a millisecond
- * whereas its effects can take a second. Among events with the same timestamp, each is drawn below
- * its cause (Lamport 1978, section "Logical Clocks"), so a receive is below its send.
+ * whereas its effects can take a second. Events with the same timestamp are drawn in causal order
+ * (Lamport 1978, section "Logical Clocks"), so a receive event is always below the matching send
+ * event.
  */
 import type { Exchange } from './exchange.ts';
 
@@ -29,8 +29,8 @@ export const deliveryKey = (key: string, node: string): string => `${key} ${node
 const ROW_PX = 20;
 const TOP_PX = 14;
 /**
- * Extra vertical space in the sequence diagram after a period without messages. Each pair is the
- * minimum length of the period (ms) and the space (pixels).
+ * Extra vertical space that the sequence diagram inserts after an idle period. Each entry contains
+ * a minimum idle time in milliseconds and the space to insert in pixels.
  */
 const IDLE_GAPS: readonly (readonly [number, number])[] = [
   [1000, 34],

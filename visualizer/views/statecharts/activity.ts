@@ -20,11 +20,11 @@ export const listActiveStates = (value: unknown): ReadonlySet<string> => {
 };
 
 /**
- * Returns the transitions that may have been taken between two state values.
- * A journal records a machine's new state but not the trigger, so all candidates are returned.
- * `eventType` is the type of the last event before the state change, among the types that the
- * machine handles. If it is undefined, delayed and eventless transitions are preferred. `always`
- * transitions are taken immediately, so their intermediate states never appear in a journal.
+ * Returns all transitions that could have led from one state value to another. There may be
+ * several, because a journal records a machine's new state but not the trigger. `eventType` is the
+ * type of the most recent event that the machine handles. If `eventType` is undefined, delayed and
+ * eventless transitions are preferred. Eventless (`always`) transitions are taken immediately, so
+ * transient states never appear in a journal.
  */
 export const inferTransitions = (
   chart: Chart,

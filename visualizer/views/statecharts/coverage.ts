@@ -19,9 +19,9 @@ export interface CoverageReport {
 }
 
 /**
- * Test coverage of a statechart element. `partly` means that the element is covered, but one
- * outcome of its guard is not. `excused` means that no test can cover the element, and that the
- * reason is documented.
+ * Test coverage status of a statechart element. The value `partly` means that the element is
+ * covered, but one outcome of its guard is not. The value `excused` marks a documented exemption
+ * for an element that no test can cover.
  */
 export type CoverageStatus = 'whole' | 'partly' | 'excused' | 'missing';
 const WORST_FIRST: readonly CoverageStatus[] = ['missing', 'partly', 'excused', 'whole'];
@@ -43,8 +43,8 @@ const statusOf = ({ counts, uncovered }: CoverageReport, name: string): Coverage
 };
 
 /**
- * Returns the name of each transition in the coverage data. Transitions that share a trigger are
- * numbered.
+ * Returns the name that identifies each transition in the coverage data. Transitions with the same
+ * trigger are distinguished by a number.
  */
 const nameTransitions = ({ transitions }: Chart): ReadonlyMap<ChartTransition, string> => {
   const seen = new Map<string, number>();
@@ -81,7 +81,10 @@ export const computeChartCoverage = (
   };
 };
 
-/** Returns the worst coverage status of several transitions that are drawn as one edge. */
+/**
+ * When several transitions are drawn as one edge, returns the coverage status of the least covered
+ * one.
+ */
 export const findWorstStatus = (
   coverage: ChartCoverage | undefined,
   transitions: readonly ChartTransition[],

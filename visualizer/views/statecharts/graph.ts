@@ -93,8 +93,8 @@ export const buildChartGraph = (chart: Chart, { showsDetails }: GraphOptions): C
     const lines = transitions.flatMap((part) => buildLabelLines(part, showsDetails));
     const texts = lines.map((line) => line.text);
     const { width, height } = estimateTextSize(texts);
-    // The ELK layout engine ignores labels without text, and does not measure labels that already
-    // have a size.
+    // Give each label both a text and a size. The ELK layout engine ignores labels without text,
+    // and uses the given size instead of measuring the text.
     const text = texts.join(' ');
     const size = { width: width + 2 * LABEL_PAD_PX, height: height + 2 * LABEL_PAD_PX };
     const labels = lines.length > 0 ? [{ id: `${id} label`, text, ...size }] : [];

@@ -22,7 +22,10 @@ interface JournalPosition {
   readonly history: History;
 }
 
-/** Maximum time between an event and a transition for the event to count as its cause. */
+/**
+ * An event counts as the cause of a transition only if it occurred at most this long before the
+ * transition.
+ */
 const CAUSE_WINDOW_MS = 2;
 
 export const findLastStep = (

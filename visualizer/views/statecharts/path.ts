@@ -20,8 +20,8 @@ export const buildRoundedPath = (points: readonly Point[]): string => {
 };
 
 /**
- * Returns the point on the line from `bend` to `other` at which a rounded corner ends. Its distance
- * from `bend` is the corner radius, but at most half the length of the line.
+ * Returns the end point of a rounded corner on the segment from `bend` to `other`. The point is one
+ * corner radius away from `bend`, but no further than the midpoint of the segment.
  */
 const stepTowards = (bend: Point, other: Point): Point => {
   const length = Math.hypot(other.x - bend.x, other.y - bend.y);

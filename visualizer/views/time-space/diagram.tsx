@@ -152,8 +152,8 @@ const toCssBox = (plot: { x: number; y: number; width: number; height: number })
 });
 
 /**
- * Computes a plot area tall enough to separate the two closest intersections, up to
- * `MAX_HEIGHT_PX`.
+ * Computes the plot area. It is tall enough to draw the two closest intersections without overlap,
+ * but no taller than `MAX_HEIGHT_PX`.
  */
 const computeFrame = ({ stops }: Corridor, size: Size): Frame => {
   const lengthM = stops.at(-1)?.distanceM ?? 1;

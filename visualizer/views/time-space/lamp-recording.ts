@@ -9,8 +9,8 @@ import type { LampChange, TimeRange } from '../../../simulation/traffic/lamp-str
 import type { History } from '../../model/history.ts';
 
 /**
- * If the wall clock and the monotonic clock disagree about the time of a lamp change by at most
- * this much, the wall clock is assumed to have been corrected.
+ * Largest difference between the wall clock and the monotonic clock that is treated as a wall clock
+ * correction. Up to this limit, lamp changes are timed by the monotonic clock.
  */
 const MAX_CLOCK_CORRECTION_MS = 1_000;
 
@@ -34,8 +34,8 @@ export class LampRecording {
     const extendsPrevious = span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
     const canResume = history === this.#history && extendsPrevious;
     if (!canResume) this.#reset(history, span);
-    // Read the journal lines at the last timestamp again, because lines that arrived out of order
-    // since the previous call were given that timestamp.
+    // Re-read the journal lines that have the last timestamp. Lines that have arrived out of order
+    // since the previous call were assigned that same timestamp.
     this.#add(history, { fromMs: canResume ? toMs - 1 : span.fromMs, toMs: span.toMs });
     for (const changes of this.#changes.values()) {
       const first = changes.findLastIndex(({ atMs }) => atMs <= span.fromMs);

@@ -36,8 +36,8 @@ const DEFAULT_CYCLE_S = 60;
 const MARGIN_RATIO = 0.05;
 
 /**
- * Maximum gap between the last journal line and the displayed time. A longer gap means that lines
- * are still in transit, so the lamp states in the gap are unknown.
+ * If the last journal line is more than this long before the displayed time, newer lines must
+ * still be in transit. The lamp states after that last line are then treated as unknown.
  */
 const MAX_JOURNAL_GAP_MS = 2000;
 
@@ -115,8 +115,8 @@ export const computeDisplaySpan = (
 };
 
 /**
- * Returns the earliest time for which lamp states are needed to compute the green bands at the
- * start of the displayed range.
+ * Returns the earliest time from which lamp states must be loaded. The green bands at the start of
+ * the displayed range depend on earlier lamp states.
  */
 export const computeRecordingStartMs = ({ fromMs }: TimeRange, { ways }: Corridor): number =>
   fromMs - Math.max(0, ...ways.map(({ stops }) => stops.at(-1)?.travelMs ?? 0));

@@ -17,8 +17,8 @@ interface Props {
   /** Converts a time to an x coordinate in pixels. */
   readonly x: (ms: number) => number;
   /**
-   * The y coordinate of the edge between the bar for the actual lamp state and the bar for the
-   * planned green. If `isUp` is true, the planned green is drawn above this edge.
+   * The y coordinate of the boundary between two adjacent bars, one showing the actual lamp state
+   * and one showing the planned green. If `isUp` is true, the planned green is the upper bar.
    */
   readonly y: number;
   readonly isUp: boolean;
