@@ -195,7 +195,7 @@ const initialiseSubscriptions = async (
 };
 
 /**
- * Returns the values of these command outcomes. Throws one `SumoError` that lists all rejected
+ * Returns the results of the TraCI commands. Throws one `SumoError` that lists all rejected
  * commands.
  */
 const unwrapOutcomes = <T>(outcomes: readonly Outcome<T>[]): T[] => {

@@ -36,7 +36,7 @@ export interface Absence {
 
 /**
  * An intersection that has been offline for this many minutes is treated as permanently removed.
- * The leader counts the minutes when it checks the plan.
+ * The leader updates the elapsed time at each plan check.
  */
 const ABSENCE_REVIEWS_MAX = 10;
 

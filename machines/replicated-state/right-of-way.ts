@@ -290,25 +290,29 @@ const validateGrant = (
     (interval) => interval.group === group && interval.term === term && !interval.byOrder,
   );
   const extended = groupRights.find((interval) => interval.fromMs === fromMs);
-  if (untilMs <= fromMs) problems.push(`${group}: the right of way must end after it starts`);
+  if (untilMs <= fromMs) problems.push(`${group}: the right-of-way lease must end after it starts`);
   if (extended) {
-    if (extended.released) problems.push(`${group}: cannot extend a released right of way`);
+    if (extended.released)
+      problems.push(`${group}: cannot extend a right-of-way lease that was released`);
     if (extended.node !== holderOf(intersection, group)) {
-      problems.push(`${group}: the right of way is held by ${extended.node}`);
+      problems.push(`${group}: the right-of-way lease is held by ${extended.node}`);
     }
     // An expired lease must not be extended, because it could then overlap later leases that have
     // already been pruned from the state.
     if (extended.untilMs < nowMs)
-      problems.push(`${group}: cannot extend a right of way that has ended`);
+      problems.push(`${group}: cannot extend an expired right-of-way lease`);
     if (untilMs < extended.untilMs)
-      problems.push(`${group}: an extension cannot shorten a right of way`);
+      problems.push(`${group}: an extension cannot shorten a right-of-way lease`);
     if (grant.permissive !== extended.permissive)
       problems.push(`${group}: an extension cannot switch between protected and permissive green`);
   } else {
-    if (fromMs < nowMs) problems.push(`${group}: the right of way starts before the grant time`);
+    if (fromMs < nowMs)
+      problems.push(`${group}: the right-of-way lease starts before the grant time`);
     const others = groupRights.filter((interval) => !isEmptyInterval(interval));
     if (others.some((interval) => fromMs < interval.untilMs && interval.fromMs < untilMs)) {
-      problems.push(`${group}: the right of way overlaps another right of the same signal group`);
+      problems.push(
+        `${group}: the right-of-way lease overlaps another lease of the same signal group`,
+      );
     }
   }
   const mayOverlap = createOverlapCheck(intersection);
@@ -318,7 +322,7 @@ const validateGrant = (
     const isSeparated = other.term === term && areSeparated(grant, other, gapMs);
     if (!isSeparated && fromMs < computeClearTimeMs(state, other)) {
       problems.push(
-        `${group}: the right of way is too close to the conflicting right of ${other.group}`,
+        `${group}: the right-of-way lease is too close to the conflicting lease of ${other.group}`,
       );
     }
   }

@@ -20,9 +20,9 @@ export const formatLogCommand = (command: Command): string => {
     case 'right.enter':
       return `${command.node} registers at its shared intersection`;
     case 'right.grant':
-      return `right of way for stage ${command.last.stage} at ${command.intersection}`;
+      return `right-of-way lease for stage ${command.last.stage} at ${command.intersection}`;
     case 'right.release':
-      return `${command.node} releases the remaining right of way of ${command.group} at ${command.intersection}`;
+      return `${command.node} releases the rest of the right-of-way lease for ${command.group} at ${command.intersection}`;
     case 'preempt.call':
       return `green for ${command.group} at ${command.intersection}, ${command.forS} s at most`;
     case 'preempt.clear':

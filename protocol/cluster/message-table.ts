@@ -151,7 +151,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       district,
       peer: 'Id of the node that announced an outdated incarnation.',
       announced: 'Outdated incarnation that the peer announced.',
-      known: 'Newest incarnation of the peer that the sender knows.',
+      known: 'Latest incarnation of the peer known to the sender.',
     },
   },
   'membership.present': {

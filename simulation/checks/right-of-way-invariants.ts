@@ -34,7 +34,7 @@ export const rightOfWayInvariants = {
     'conflicting signal groups of an intersection are never lit together or within the clearance ' +
     'time, even across cabinets; a flashing-amber override conflicts with all lit lamps except flashing amber',
   'greens have a right':
-    'a signal group of a shared intersection is only lit during a committed right of way, within the clock error bound',
+    'a signal group of a shared intersection is green or amber only during a committed right-of-way lease, within the clock error bound',
   'greens are kept':
     'once a node knows its scheduled green interval, the green lasts for that whole interval, even if other nodes fail',
 } as const;

@@ -53,7 +53,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
       await page.getByRole('checkbox', { name: 'details' }).uncheck();
       // The web UI shows the previous chart until the layout of the new one is complete.
       await page.waitForTimeout(5_000);
-      await page.getByRole('button', { name: 'Whole chart' }).click();
+      await page.getByRole('button', { name: 'Fit to view' }).click();
     },
   },
   {

@@ -423,7 +423,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0029: {
     componentKind: 'controller',
     title: 'Forced inputs',
-    how: 'The inputs that are forced by an operator, by M0006 or by M0019.',
+    how: 'The forced inputs, whether set with greenwave order, M0006 or M0019.',
     since: '1.0.13',
     values: { status: ({ inputs }) => encodeForcedFlags(inputs) },
   },

@@ -165,7 +165,7 @@ export const genesisModel = ({ nodes, rounds, ...rest }: Options): Model => ({
     ),
     'no proposer retries a ballot',
     'all nodes stay visible to each other, and none discovers an existing cluster',
-    'every node proposes no later than in the time slot for its rank',
+    'no node waits beyond its own time slot before it proposes',
   ],
   isWithinBounds: (view) => {
     const genesis = genesisOf(view);

@@ -176,11 +176,11 @@ const rightsOf = (view: NodeView) =>
   holderOf(view)?.state.rights?.flatMap(({ intervals }) => intervals) ?? [];
 
 const sometimes: Model['sometimes'] = {
-  'node a lights its signal group': ({ after }) => after.local.node === 'a' && isLit(after),
+  'node a turns its signal group green': ({ after }) => after.local.node === 'a' && isLit(after),
 };
 
 const sometimesSecondNodeLit: Model['sometimes'] = {
-  'node b lights its signal group': ({ after }) => after.local.node === 'b' && isLit(after),
+  'node b turns its signal group green': ({ after }) => after.local.node === 'b' && isLit(after),
 };
 
 const sometimesAfterLeaderChange: Model['sometimes'] = {
@@ -209,7 +209,7 @@ const sometimesLitAfterRestart: Model['sometimes'] = {
 };
 
 const sometimesWithPreemption: Model['sometimes'] = {
-  'a right of way is extended': ({ before, after }) =>
+  'a right-of-way lease is extended': ({ before, after }) =>
     rightsOf(before).some(({ group, fromMs, term, untilMs }) =>
       rightsOf(after).some(
         (current) =>

@@ -277,7 +277,7 @@ describe('a release', () => {
       'n2 is not the holder of signal group a',
     );
     expect(problemText(state, grantAt(2000, [['a', 1000, 12_000]]))).toBe(
-      'a: the right of way is held by n1',
+      'a: the right-of-way lease is held by n1',
     );
     expect(problemText(state, release({ incarnation: 2 }))).toBe('');
   });

@@ -64,13 +64,13 @@ describe('a grant', () => {
       'a grant that does not end after it starts is rejected',
       stateWith(...UP),
       grantAt(1000, [['a', 2000, 2000]]),
-      'a: the right of way must end after it starts',
+      'a: the right-of-way lease must end after it starts',
     ],
     [
       'a grant that starts in the past is rejected',
       stateWith(...UP),
       grantAt(5000, [['a', 4999, 6000]]),
-      'a: the right of way starts before the grant time',
+      'a: the right-of-way lease starts before the grant time',
     ],
     [
       'a grant that lists a signal group twice is rejected',
@@ -94,31 +94,31 @@ describe('a grant', () => {
       'a grant that starts too soon after a conflicting right of way is rejected',
       stateWith(...LIT),
       grantAt(2000, [['b', 9999 + GAP, 12_000]]),
-      'b: the right of way is too close to the conflicting right of a',
+      'b: the right-of-way lease is too close to the conflicting lease of a',
     ],
     [
       'a grant that ends too close to the start of a conflicting right of way is rejected',
       stateWith(...UP, grantAt(1000, [['a', 6000, 10_000]])),
       grantAt(2000, [['b', 2000, 6001 - GAP]]),
-      'b: the right of way is too close to the conflicting right of a',
+      'b: the right-of-way lease is too close to the conflicting lease of a',
     ],
     [
       'a grant of a protected green to a signal group that must yield is rejected',
       stateWith(...LIT),
       grantAt(2000, [['c', 2000, 9000]]),
-      'c: the right of way is too close to the conflicting right of a',
+      'c: the right-of-way lease is too close to the conflicting lease of a',
     ],
     [
       'a grant that overlaps another right of way of the same signal group is rejected',
       stateWith(...LIT),
       grantAt(2000, [['a', 9999, 12_000]]),
-      'a: the right of way overlaps another right of the same signal group',
+      'a: the right-of-way lease overlaps another lease of the same signal group',
     ],
     [
       'a grant that shortens a right-of-way lease is rejected',
       stateWith(...LIT),
       grantAt(2000, [['a', 1000, 9999]]),
-      'a: an extension cannot shorten a right of way',
+      'a: an extension cannot shorten a right-of-way lease',
     ],
     [
       'a grant that extends a protected green as a permissive green is rejected',
@@ -130,19 +130,19 @@ describe('a grant', () => {
       'a grant that extends a released right of way is rejected',
       stateWith(...LIT, release()),
       grantAt(2000, [['a', 1000, 12_000]]),
-      'a: cannot extend a released right of way',
+      'a: cannot extend a right-of-way lease that was released',
     ],
     [
       'a grant that extends an expired right of way is rejected',
       stateWith(...LIT),
       grantAt(10_001, [['a', 1000, 12_000]]),
-      'a: cannot extend a right of way that has ended',
+      'a: cannot extend an expired right-of-way lease',
     ],
     [
       'a grant that extends a right of way too close to a conflicting one is rejected',
       stateWith(...LIT, grantAt(2000, [['b', 11_000, 12_000]])),
       grantAt(3000, [['a', 1000, 10_601]]),
-      'a: the right of way is too close to the conflicting right of b',
+      'a: the right-of-way lease is too close to the conflicting lease of b',
     ],
   ])('%s', (_, state, command, problem) => {
     expect(problemText(state, command)).toBe(problem);
@@ -222,12 +222,12 @@ describe('a grant', () => {
     const clearMs = computeClearTimeMs(related, { term: 1, untilMs: 10_000 });
     const at = (fromMs: number) => grantAt(6000, [['b', fromMs, 20_000]], { term: 2 });
     expect(problemText(related, at(clearMs - 0.01))).toBe(
-      'b: the right of way is too close to the conflicting right of a',
+      'b: the right-of-way lease is too close to the conflicting lease of a',
     );
     expect(problemText(related, at(clearMs))).toBe('');
     const unrelated = stateWith(...LIT, open(2, 5000));
     expect(problemText(unrelated, at(clearMs))).toBe(
-      'b: the right of way is too close to the conflicting right of a',
+      'b: the right-of-way lease is too close to the conflicting lease of a',
     );
   });
 

@@ -61,7 +61,7 @@ export interface TrafficRun {
   run(seconds: number, each?: (passings: readonly StopLineCrossing[]) => void): void;
 }
 
-/** Sets up a queue model of a district with fixed-time lamps, which can run for up to two hours. */
+/** Sets up a queue model of a district under fixed-time control. It runs for up to two hours. */
 export const createTrafficRun = ({
   district,
   seed = 1,

@@ -93,7 +93,7 @@ const formatStatistics = ({ onGreen, meanDelayS, greens }: ApproachMeasures): st
 const formatGreens = (count: number, meanS: number): string =>
   count === 1
     ? `1 green of ${meanS.toFixed(0)} s`
-    : `${count} greens of ${meanS.toFixed(0)} s on average`;
+    : `${count} greens, average duration ${meanS.toFixed(0)} s`;
 
 interface ChartProps {
   readonly measures: ApproachMeasures;
