@@ -174,7 +174,7 @@ describe('an incompatible node', () => {
       exchange(sent(ours.pass(5000)), true);
       exchange(sent(theirs.pass(5000)), false);
     }
-    expect(reasons.sort()).toEqual([here, there]);
+    expect(reasons.sort()).toEqual([here, there].sort());
     expect(codes).toEqual(['contractMismatch', 'contractMismatch']);
     expect(messages.filter((type) => type === 'membership.contract').length).toBeLessThan(5);
     expect([viewOf(ours), viewOf(theirs)]).toEqual([{}, {}]);

@@ -128,7 +128,7 @@ describe('a green', () => {
     ]);
     const ended = apply(flashing, end);
     expect(validateCommand(ended, green(9_199, 20_000)).join()).toContain(
-      'too close to the conflicting right of',
+      'too close to the conflicting lease of',
     );
     expect(validateCommand(ended, green(9_200, 20_000))).toEqual([]);
   });
