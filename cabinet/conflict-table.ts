@@ -65,7 +65,7 @@ export interface HeadState {
    * minimum green is measured from this time.
    */
   readonly greenSinceMs: number;
-  /** The time at which the green was actually lit. The minimum green is enforced from this time. */
+  /** The time at which the green actually came on. The minimum green is enforced from this time. */
   readonly greenLitMs: number;
   /**
    * The traffic priority (protected or yielding, for example) that the signal group had before it

@@ -72,7 +72,8 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'plan',
-      description: 'Apply a signal plan to a running district, and show where it took effect',
+      description:
+        'Apply a signal plan to a running district, and list the intersections that use it',
       import: async () => (await import('./commands/plan.ts')).planCommand,
     },
     {

@@ -77,9 +77,9 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .option('--data <dir>', 'data directory of the node (default: none; state is not persisted)')
   .option(
     '--lamps <socket>',
-    'Unix socket of the lamp driver, or `own` to wait for a separately started driver on ' +
-      'the intersection’s default socket (default: use that socket, and start a driver if ' +
-      'none is running)',
+    'Unix socket of the lamp driver; `own` waits for a driver that you start yourself on the ' +
+      'intersection’s default socket (default: connect to the default socket, and start a ' +
+      'driver if none is running)',
   )
   .addOption(inspectOption())
   .option('--reference', 'deprecated and ignored: a node always runs on the XState interpreter')

@@ -58,18 +58,20 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
       '**If people are working in the intersection:** `flash` and `dark` stay active until ' +
         'they expire or until any operator ends them. They survive a leader failure, a ' +
         'restart of a node or its host, and a power cut. Without `--for` or `--until`, only ' +
-        'another operator command ends them. The lamps change safely: every green first ' +
-        'completes its minimum time, amber and red clearance. Therefore, do not rely on the ' +
-        'command output; wait until you see the lamps flash. If the command reports that an ' +
-        'intersection did not respond, the override may not have reached it.',
-      '`sensor SENSOR occupied` or `empty` overrides a sensor, and `input preempt:GROUP` or ' +
-        '`call:GROUP` with `on` or `off` overrides an input. The value `normal` restores the ' +
-        'hardware value. SENSOR is a sensor name as shown in alarms, or a lane or approach to ' +
-        'select all of its sensors. Forced values always expire, at the latest after ' +
-        '`forcedHoursMax` in the district file (one day by default). While a preemption input ' +
-        'is forced off, trains and emergency vehicles cannot trigger preemption through it. ' +
-        'Greenwave does not switch outputs itself: `output OUTPUT on` is for external programs ' +
-        'that watch `orders.changed` in the journal.',
+        'another operator command ends them. An override does not take effect immediately: ' +
+        'each current green first runs for its minimum time, followed by amber and red ' +
+        'clearance. Therefore, do not rely on the command output; wait until you see the lamps ' +
+        'flash. If the command reports that an intersection did not respond, the override may ' +
+        'not have reached it.',
+      'To force a sensor reading, use `sensor SENSOR occupied` or `sensor SENSOR empty`. ' +
+        'SENSOR is a sensor name as shown in alarms, or a lane or approach to select all of ' +
+        'its sensors. To force an input, use `input preempt:GROUP` or `input call:GROUP`, ' +
+        'followed by `on` or `off`. To use the hardware reading again, specify `normal` as the ' +
+        'value. Forced values always expire, at the latest after `forcedHoursMax` in the ' +
+        'district file (one day by default). While a preemption input is forced off, trains ' +
+        'and emergency vehicles cannot trigger preemption through it. `output OUTPUT on` ' +
+        'switches no hardware: it is recorded as an `orders.changed` event in the journal, ' +
+        'where an external program can read it and switch the output.',
     ],
     examples: [
       {

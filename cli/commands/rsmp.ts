@@ -44,11 +44,10 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
       .argParser(parseSupervisorAddress)
       .makeOptionMandatory(),
   )
-  .option(
-    '--intersection <list>',
-    'connect only these intersections, such as a1,a2',
-    commaSeparatedList(),
-    [],
+  .addOption(
+    new Option('--intersection <list>', 'connect only these intersections, such as a1,a2')
+      .argParser(commaSeparatedList())
+      .default([], 'all'),
   )
   .option(
     '--site-id <pattern>',
@@ -61,11 +60,13 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
     '1.2.1',
   )
   .option('--core <version>', 'highest RSMP core version to offer (default: all versions)')
-  .option(
-    '--allow <list>',
-    'commands that the supervisor may send, such as M0001,M0002, or all (default: none)',
-    commaSeparatedList([...Object.keys(commands), 'all']),
-    [],
+  .addOption(
+    new Option(
+      '--allow <list>',
+      'commands that the supervisor may send, such as M0001,M0002, or all',
+    )
+      .argParser(commaSeparatedList([...Object.keys(commands), 'all']))
+      .default([], 'none'),
   )
   .option('--codes <file>', 'file with the two security codes; must be readable only by its owner')
   .option(
@@ -74,11 +75,13 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
     integerInRange(1, 1440),
     60,
   )
-  .option(
-    '--keep <list>',
-    'RSMP status codes whose updates are buffered while the supervisor is disconnected',
-    commaSeparatedList([...Object.keys(statuses), 'all']),
-    [],
+  .addOption(
+    new Option(
+      '--keep <list>',
+      'RSMP status codes whose updates are buffered while the supervisor is disconnected',
+    )
+      .argParser(commaSeparatedList([...Object.keys(statuses), 'all']))
+      .default([], 'none'),
   )
   .option(
     '--state <dir>',

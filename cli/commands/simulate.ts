@@ -91,8 +91,8 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .addOption(
     new Option(
       '--city <districts>',
-      'simulate this many districts that report to a control centre through servers that ' +
-        'fail at random',
+      'simulate a city with this many districts and a control centre, and inject random ' +
+        'failures into the NATS servers that connect them',
     )
       .argParser(integerInRange(1, DISTRICTS_MAX))
       .conflicts(['seeds', 'district', 'shared', 'sharers', 'apart', 'orders', 'only', 'shrink']),

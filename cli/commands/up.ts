@@ -96,9 +96,10 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .addOption(contentsOption())
   .document({
     notes: [
-      'Each node runs in its own process, and one more process controls all ' +
-        'lamps. Ctrl-C shuts them down gracefully, which can take as long as a ' +
-        'green and its amber. A second Ctrl-C stops them immediately.',
+      'Each node runs in its own process, and a separate lamp driver process controls all ' +
+        'lamps. Press Ctrl-C to shut down gracefully; the processes may keep running until the ' +
+        'current greens and ambers have ended. Press Ctrl-C again to stop all processes ' +
+        'immediately.',
     ],
     examples: [
       {

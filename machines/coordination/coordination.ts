@@ -215,8 +215,8 @@ export const coordinationMachine = setup({
       const absences = reviewAbsences(context.absences);
       const reviews = Math.min(CORRIDOR_EXPIRY_REVIEWS, context.reviews + 1);
       enqueue.assign({ absences, reviews });
-      // The time of day was last read one minute ago, so add one minute. Otherwise the leader could
-      // adopt a plan that is valid for less than a minute.
+      // `context.minute` (the time of day) is one minute old, so advance it. With the stale value,
+      // the leader could adopt a signal plan whose scheduled period is about to end.
       const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_PER_DAY;
       const planning = { ...context, absences, minute, count: context.count + 1 };
       const hasAbsenceExpired = absences.length < context.absences.length;

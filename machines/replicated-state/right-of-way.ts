@@ -1,17 +1,17 @@
 /**
  * Validates and applies the commands for right-of-way leases. Pure helper functions for
  * `apply-command.ts`. A lease is a time interval, on the clock of the leader that granted it,
- * during which a signal group of a shared intersection may be lit. It includes the green, the amber
- * and the red clearance. The horizon (`horizonMs`) limits how far into the future a lease may
- * extend.
+ * during which a signal group of a shared intersection may show green or amber. It includes the
+ * green, the amber and the red clearance. The horizon (`horizonMs`) limits how far into the future
+ * a lease may extend.
  *
- * Safety: two conflicting signal groups are never lit together. Let `a` and `b` be committed leases
- * of conflicting signal groups at one intersection, with `b` committed later.
- * - A node lights its signal group only between its own estimates of `fromMs` and `untilMs`, and
+ * Safety: two conflicting signal groups are never green or amber together. Let `a` and `b` be
+ * committed leases of conflicting signal groups at one intersection, with `b` committed later.
+ * - A node shows green or amber only between its own estimates of `fromMs` and `untilMs`, and
  *   only while the error of those estimates is within `clockBoundMs`. On the leader's clock, the
- *   lamps of `a` are therefore unlit from `clockBoundMs` after its end, and those of `b` are unlit
- *   until `clockBoundMs` before its start. The two leases are separated by at least the sum of both
- *   bounds.
+ *   lamps of `a` therefore show neither from `clockBoundMs` after its end, and those of `b` show
+ *   neither until `clockBoundMs` before its start. The two leases are separated by at least the sum
+ *   of both bounds.
  * - The clocks of different leaders drift apart. A new leader records its clock in the log, with a
  *   bound on the difference from an earlier leader's clock. These bounds are summed over successive
  *   leaders and grow with drift. If no bound is known, the horizon applies: every lease in the log

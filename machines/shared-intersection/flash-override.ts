@@ -16,8 +16,8 @@ import { MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
 import { type HolderView, toLocalSpan } from './granted-greens.ts';
 
 /**
- * Duration of a command to flash red. The lamps of a shared intersection continue to flash red
- * after the command expires.
+ * Time until a red flash command to the lamp driver expires. Expiry does not change the lamps,
+ * because a shared intersection also flashes red when its driver has no command.
  */
 const RED_FLASH_DURATION_MS = 240_000;
 

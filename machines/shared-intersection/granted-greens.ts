@@ -181,10 +181,10 @@ export const toLocalSpan = (view: HolderView, interval: Interval): LitSpan | nul
 };
 
 /**
- * Returns the right-of-way leases that this node is releasing early, each with the time at which
- * its red clearance actually ends in the given lamp sequence. That time can be later than planned,
- * because a green that started late must still complete its minimum green. A lease is omitted if
- * the clock error at that time would exceed the allowed maximum.
+ * Computes the end time of each right-of-way lease that this node is releasing early. The lease
+ * ends when the signal group's red clearance ends in `timelines`. This can be later than planned,
+ * because a green that started late must still last for the minimum green time. Omits a lease if
+ * the node's clock error would exceed its limit by that end time.
  */
 export const computeActualReleases = (view: HolderView, timelines: Timelines): Release[] =>
   view.pendingReleases.flatMap((release): Release[] => {

@@ -23,8 +23,8 @@
  *
  * To release a lease early, the node first updates its lamps. It proposes `right.release` only
  * after the lamp driver has accepted a sequence without that green. The proposal contains the time
- * at which the red clearance ends. Until the proposal is committed, the signal group is not lit
- * beyond that time.
+ * at which the red clearance ends. Until the proposal is committed, the signal group does not show
+ * green or amber beyond that time.
  *
  * Rejected alternatives:
  * - Recording early releases on the node's disk. The disk may be lost, and the record would not

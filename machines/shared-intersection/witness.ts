@@ -4,9 +4,10 @@
  * instead.
  *
  * The stage sequence comes from the log, and the lamp state comes from the lamp driver. A stage is
- * reported as lit once its start time has passed and the driver shows green for one of this node's
- * signal groups. The report therefore reflects the actual output of the cabinet, not the commanded
- * state. This machine does not affect the lamps, and sets no timers unless it has subscribers.
+ * reported as green (`lit`) once its start time has passed and the driver shows green for one of
+ * this node's signal groups. The report therefore reflects the actual output of the cabinet, not
+ * the commanded state. This machine does not affect the lamps, and sets no timers unless it has
+ * subscribers.
  *
  * Rejected alternatives:
  * - Reporting from `holder.ts`. That machine knows only the commanded state.

@@ -44,8 +44,8 @@ const MIN_STEP_MS = 3000;
 const MAX_STEP_MS = 120_000;
 
 /**
- * Cache of compiled programs. Intersections are immutable, and the program is needed at every
- * green.
+ * Caches each intersection's compiled fixed-time program, so that it is not recompiled for every
+ * green. Entries never become stale, because `Intersection` objects are immutable.
  */
 const programCache = new WeakMap<Intersection, OwnProgram | null>();
 

@@ -23,8 +23,8 @@ const OPEN_ENDED_CALL_MS = 86_400_000;
  */
 const HELD_LEADS = { likely: 2, max: 3 };
 /**
- * Confidence, in percent, reported with the predicted time of a signal change during a preemption.
- * The value is a guess, because a preemption can be cancelled early.
+ * Confidence, in percent, of a signal timing forecast while a preemption is active. The value is
+ * not based on measurements: a preemption can be cancelled at any time.
  */
 const PREEMPTED_CONFIDENCE = 50;
 /**

@@ -1,13 +1,13 @@
 /**
- * Implements recall: a call that is placed without a detected vehicle or pedestrian (NEMA; minimum,
- * maximum and pedestrian recall in `phaseOptions` of NTCIP 1202). Recall is either configured in
- * the district file or caused by a failed sensor, which leaves the arrivals unknown. Pure helper
- * functions for `arrivals.ts` and `signal-control/actuation.ts`.
+ * Implements NEMA recall, which requests green for a signal group even if no vehicle or pedestrian
+ * is detected. See minimum, maximum and pedestrian recall in `phaseOptions` of NTCIP 1202. A signal
+ * group is on recall if the district file specifies it or if its sensor has failed. These pure
+ * functions are used by `arrivals.ts` and `signal-control/actuation.ts`.
  *
  * A signal group on recall gets one virtual vehicle that has been waiting since the group's last
- * green. Every sensor control mode therefore serves the group, for its minimum green if no real
- * vehicle arrives. On maximum recall, the green also does not gap out. Adaptive control does not
- * use gaps and treats maximum recall as minimum recall.
+ * green. Every sensor-based control mode therefore gives the group at least its minimum green. On
+ * maximum recall, a gap in traffic does not end the green. Adaptive control does not use gaps and
+ * treats maximum recall as minimum recall.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';

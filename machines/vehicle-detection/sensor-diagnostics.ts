@@ -72,9 +72,9 @@ const PAUSES_MIN = 20;
  */
 const LONGEST_IDLE_DECAY = 0.995;
 /**
- * A loop detector has a maximum presence fault if its continuous occupancy exceeds the first
- * threshold in total and the second threshold during green. Both are in seconds. No real queue
- * exceeds both.
+ * A loop detector is considered stuck on (a maximum presence fault) once it has been continuously
+ * occupied for `COVERED_S_MAX` seconds, including at least `COVERED_LIT_S_MAX` seconds of green. A
+ * real queue would have moved during that much green.
  */
 const COVERED_S_MAX = 300;
 const COVERED_LIT_S_MAX = 60;

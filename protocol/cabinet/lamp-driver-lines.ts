@@ -292,7 +292,7 @@ export const statusSchema = Type.Object(
         intersection: idSchema,
         mode: Type.Enum(DRIVER_MODES, {
           description:
-            '`steady`: the driver executes commands. `flashing`: the driver has no commands. `latched`: the lamps flash red after a fault, until an operator clears the latch.',
+            'Operating mode of the lamp driver. `steady`: the lamps follow the commands from a node. `flashing`: the lamps flash because the driver has no command to execute. `latched`: a fault occurred, and the lamps flash red until an operator clears the fault.',
         }),
         reason: Type.Optional(
           Type.String({ description: 'The fault that latched the driver in flashing mode.' }),

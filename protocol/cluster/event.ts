@@ -893,9 +893,9 @@ export const facts = {
    */
   'timekeeper.present': Type.Object({ peer, term: count, sinceMs: milliseconds }),
   /**
-   * The leader has defined the cluster time for its term as its local clock plus `offsetMs`. The
-   * `related` field lists upper bounds on the offset between the new cluster time and the cluster
-   * time of each earlier term, newest first. Only the leader emits this event.
+   * The leader's clock has become the cluster's time base for `term`: cluster time is the leader's
+   * local time plus `offsetMs`. `related` lists earlier terms, newest first, each with the maximum
+   * difference between that term's time base and the new one. Only the leader emits this event.
    */
   'timekeeper.kept': Type.Object({
     term: count,

@@ -139,7 +139,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       store,
       reply,
       presentMs:
-        'How long the sender has been connected to a leader and to peers without interruption, in milliseconds. If this duration exceeds the recipient’s own by more than `heartbeatTimeoutMs`, the recipient exits without responding.',
+        'How long the sender has been continuously connected to a leader and to peers, in milliseconds. It decides which of two nodes with the same id keeps running: if the sender has been connected longer than the recipient by more than `heartbeatTimeoutMs`, the recipient exits without responding.',
     },
   },
   'membership.life': {

@@ -277,7 +277,7 @@ export const intersectionSchema = Type.Object(
       Type.Array(pair('group', 'group'), {
         maxItems: PAIRS_MAX,
         description:
-          'Pairs of signal groups whose traffic comes from the same SUMO edge and then merges. SUMO lists these pairs as foes, but Greenwave does not treat them as conflicts. The list is informational only.',
+          'Pairs of signal groups whose traffic comes from the same SUMO edge and then merges. SUMO marks such merging movements as conflicting (`foes`), but Greenwave allows them to be green together. The list is informational only.',
       }),
     ),
     lanes: Type.Optional(Type.Array(laneSchema, lanesOptions)),

@@ -6,7 +6,7 @@
  * The log invariants are those in figure 3 of the Raft paper (Ongaro and Ousterhout 2014): election
  * safety, log matching, leader completeness and state machine safety. In addition, a node votes at
  * most once per term and only after persisting the vote, acknowledges only persisted entries, and
- * never lights conflicting lamps.
+ * never shows green or amber to conflicting signal groups.
  */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import {

@@ -2,8 +2,9 @@
  * Checks the lamps of shared intersections across all of their cabinets, which cannot observe each
  * other. The checks allow no tolerance for late timestamps, because virtual time is exact. The
  * checker can read every leader's clock exactly, and knows every right-of-way lease (a time window
- * in which a signal group may be lit) that any node considers committed. It therefore detects a
- * lamp that is lit outside its lease long before two conflicting lamps are lit together.
+ * in which a signal group may show green or amber) that any node considers committed. It therefore
+ * detects a green or amber outside its lease long before two conflicting signal groups are green or
+ * amber together.
  */
 import { LATE_MS, tailMs } from '../../machines/shared-intersection/grant.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -67,7 +68,10 @@ interface Right {
 interface GroupLamp {
   readonly group: Group;
   lamp: Lamp;
-  /** The time at which the signal group was last lit, or negative infinity if it never was. */
+  /**
+   * The time at which the signal group was last green or amber, or negative infinity if it never
+   * was.
+   */
   unlitSinceMs: number;
 }
 

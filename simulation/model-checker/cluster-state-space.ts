@@ -113,9 +113,9 @@ export class StateSpace implements TransitionSystem {
   readonly #next: Int32Array;
   readonly #budget: FaultBudget;
   /**
-   * For each value of the remaining fault budget, a bit mask that indicates whether crashes and
-   * timeouts can still occur. The mask determines which in-flight messages can no longer have an
-   * effect and can be discarded.
+   * Lookup table from the remaining fault budget to a bit mask of the faults that can still be
+   * injected (`BY_CRASH`, `BY_TIMEOUT`). The model checker uses the mask to discard in-flight
+   * messages that could only have an effect after a fault that is no longer possible.
    */
   readonly #faultsLeft: Int32Array;
   readonly #relevance: MessageRelevance | undefined;

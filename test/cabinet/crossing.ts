@@ -100,7 +100,7 @@ export interface DriverFixtureOptions {
 }
 
 /**
- * An interval during which `lamps` were certainly lit. It runs from the end of one switching
+ * An interval during which `lamps` were certainly shown. It runs from the end of one switching
  * operation to the start of the next.
  */
 export interface LitInterval {

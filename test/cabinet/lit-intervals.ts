@@ -1,4 +1,4 @@
-/** Uses recorded bulb changes to compute a lower bound on how long each lamp state was lit. */
+/** Uses recorded bulb changes to compute a lower bound on how long each lamp state was shown. */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { LitInterval } from './crossing.ts';
 

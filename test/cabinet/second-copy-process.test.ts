@@ -1,6 +1,7 @@
 /**
  * A supervisor starts a second instance of a node while the first is stopped. When the first
- * process resumes, it has stale state and sends further sequences, none of which may light a lamp.
+ * process resumes, it has stale state and sends further sequences, none of which may turn a signal
+ * green.
  */
 import { spawn } from 'node:child_process';
 import { rmSync } from 'node:fs';

@@ -16,8 +16,8 @@ const isAccepted = (line: JournalLine): boolean =>
 /**
  * Waits until the lamp driver accepts a command from the surviving instance of the node, because
  * the current green may have been commanded by the instance that exited. Returns immediately if the
- * intersection is not shared. In that case the node receives no acknowledgements, and commands at
- * most a few greens in advance.
+ * intersection is not shared, because the driver then sends no acknowledgements and a node
+ * schedules at most a few greens in advance.
  */
 const waitForLampControl = async (cluster: HostCluster, node: string): Promise<void> => {
   if (!cluster.kind.isShared) return;

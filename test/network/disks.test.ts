@@ -1,7 +1,7 @@
 /**
- * Tests lost, truncated and rolled-back disks, and a second instance of a node. No conflicting
- * lamps may be lit, the lamps of running nodes must keep cycling, and a restarted node must rejoin
- * the cluster.
+ * Tests lost, truncated and rolled-back disks, and a second instance of a node. Conflicting signal
+ * groups must never be green or amber together, the lamps of running nodes must keep cycling, and a
+ * restarted node must rejoin the cluster.
  */
 import { cpSync, readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Tests network faults. No conflicting lamps may be lit, the lamps of reachable nodes must keep
- * cycling, and the cluster must recover fully after each fault.
+ * Tests network faults. Conflicting signal groups must never be green or amber together, the lamps
+ * of reachable nodes must keep cycling, and the cluster must recover fully after each fault.
  */
 import { setTimeout as pass } from 'node:timers/promises';
 import { expect } from 'vitest';

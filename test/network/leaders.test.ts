@@ -1,7 +1,7 @@
 /**
- * Kills leaders at random times. No conflicting lamps may be lit, and no green granted to a running
- * node may be skipped or shortened. The killed node's green must complete its minimum green, amber
- * and red clearance.
+ * Kills leaders at random times. Conflicting signal groups must never be green or amber together,
+ * and no green granted to a running node may be skipped or shortened. The killed node's green must
+ * complete its minimum green, amber and red clearance.
  */
 import { expect } from 'vitest';
 import { machineMs } from './lamp-record.ts';

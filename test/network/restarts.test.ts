@@ -1,7 +1,7 @@
 /**
- * Tests process, clock and power failures. No conflicting lamps may be lit, and the lamps of
- * running nodes must keep cycling. A restarted node must rejoin, even if all nodes have lost their
- * state and formed separate clusters.
+ * Tests process, clock and power failures. Conflicting signal groups must never be green or amber
+ * together, and the lamps of running nodes must keep cycling. A restarted node must rejoin, even if
+ * all nodes have lost their state and formed separate clusters.
  */
 import { expect } from 'vitest';
 import { machineMs } from './lamp-record.ts';

@@ -49,7 +49,7 @@ const topicOf = (name: string): string => {
   return `${folder[0]?.toUpperCase()}${folder.slice(1).replaceAll('-', ' ')}`;
 };
 
-/** Groups entries by topic. */
+/** Groups machines or event types by documentation topic, in the order of `TOPICS`. */
 export const groupByTopic = <T extends readonly [string, unknown]>(
   entries: readonly T[],
 ): readonly (readonly [topic: string, entries: readonly T[]])[] => {

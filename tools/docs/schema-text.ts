@@ -58,10 +58,17 @@ export const formatType = (schema: Schema, name = ''): string => {
 };
 
 const formatArray = ({ items, minItems, maxItems }: Schema): string => {
-  if (Array.isArray(items)) return `[${items.map((one) => formatType(one)).join(', ')}]`;
+  if (Array.isArray(items)) return formatTuple(items);
   const range = formatRange(minItems, maxItems);
   const unit = (maxItems ?? minItems) === 1 ? 'item' : 'items';
   return `array${range && ` (${range} ${unit})`} of ${formatType((items as Schema | undefined) ?? {})}`;
+};
+
+/** Formats a tuple. Semicolons separate the item types, which can themselves contain commas. */
+const formatTuple = (items: readonly Schema[]): string => {
+  const types = items.map((one) => formatType(one));
+  if (types.length === 2 && types[0] === types[1]) return `pair of values (each: ${types[0]})`;
+  return `tuple (${types.join('; ')})`;
 };
 
 const formatObject = (schema: Schema): string => {

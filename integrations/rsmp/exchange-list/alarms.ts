@@ -134,7 +134,7 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'detector',
     title: 'Serious detector error (logic)',
     priority: 2,
-    how: 'No detector is essential, so logic errors are reported as A0302.',
+    how: 'The signals keep running if a detector fails, so every detector logic error is reported as the less severe alarm A0302.',
     since: '1.1',
     isNeverRaised: true,
   },

@@ -1,11 +1,11 @@
 /**
  * Selects the program of a traffic light and removes conflicting greens from its phases.
- * `G` is a protected green and `g` a permissive green. A link is called lit if it is green or
- * yellow, and a yellow link has the priority of the preceding green. `r`, `u` and the off states
- * `o` and `O` are not lit. Neither is `s`, because a turn after a stop is made on red.
- * Two foes may be lit together only if one of them is permissive and the right-of-way matrix
- * requires it to yield to the other. SUMO never checks this: it runs a program with two conflicting
- * `G` as written, and a `g` link with priority in the matrix never yields.
+ * `G` is a protected green and `g` a permissive green. A yellow link has the priority of the
+ * preceding green. `r`, `u` and the off states `o` and `O` count as neither green nor yellow. The
+ * same applies to `s`, because a turn after a stop is made on red. Two foes may be green or yellow
+ * together only if one of them is permissive and the right-of-way matrix requires it to yield to
+ * the other. SUMO never checks this: it runs a program with two conflicting `G` as written, and a
+ * `g` link with priority in the matrix never yields.
  */
 
 import type { Warning } from '../../../runtime/import/imported-district.ts';

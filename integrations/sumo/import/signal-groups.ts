@@ -9,7 +9,8 @@
  *   lane.)
  * - *conflict*: the groups have any other foes.
  * - *yield* [a, b], only for a conflict: a safe stage of the network gives `a` a permissive green
- *   while `b` is lit, and the right-of-way matrix makes `a` yield to `b` wherever they are foes.
+ *   while `b` is green or amber, and the right-of-way matrix makes `a` yield to `b` wherever they
+ *   are foes.
  *
  * The matrix alone does not justify a yield, because it also lets a minor road wait for a gap in
  * the major road; only the permissive turns that the network's engineers chose are imported. The

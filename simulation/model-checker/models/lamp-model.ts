@@ -1,8 +1,8 @@
 /**
  * Models a node's lamps, which are external to the node and survive its crashes. The state holds
- * the future intervals in which each signal group is lit according to the last lamp sequence sent.
- * The modelled lamp driver accepts every sequence immediately, including sequences that a real
- * driver would reject, so the model over-approximates the real behaviour.
+ * the future intervals in which each signal group is green or amber according to the last lamp
+ * sequence sent. The modelled lamp driver accepts every sequence immediately, including sequences
+ * that a real driver would reject, so the model over-approximates the real behaviour.
  */
 import type { BusEvent, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
 import type { Environment } from '../node-model.ts';
@@ -96,7 +96,10 @@ const clipIntervals = (lit: LitIntervals, ms: number): LitIntervals =>
     .filter(([fromMs]) => fromMs < ms)
     .map(([fromMs, untilMs]) => [fromMs, Math.min(ms, untilMs)] as const);
 
-/** Returns the intervals within the next `ms` milliseconds in which any signal group is lit. */
+/**
+ * Returns the intervals within the next `ms` milliseconds in which any signal group is green or
+ * amber.
+ */
 export const litWithin = ({ [OVERRIDE_KEY]: _, ...groups }: Lamps, ms: number): LitIntervals =>
   Object.values(groups).flatMap((lit) => clipIntervals(lit, ms));
 

@@ -2,7 +2,7 @@
  * Timed models of right-of-way leases, which the leader grants to allow a signal group to show
  * green. Two nodes control conflicting signal groups at one intersection. Each node runs the real
  * machines for clock synchronisation (`timekeeper`), lease scheduling (`schedule`) and lamp control
- * (`holder`). Clocks drift apart, lamps stay lit when their node crashes, and the leader changes.
+ * (`holder`). Clocks drift apart, greens stay on when their node crashes, and the leader changes.
  * The log is a single list whose entries reach each node after a delay, and a leader can be elected
  * at any time (`oracle-log.ts`). The lamp driver shows the last sequence that it received
  * (`lamp-model.ts`). One clock defines the length of a tick, and the other drifts from it at the
@@ -348,7 +348,8 @@ export const rightsModel = (options: Options): Model => {
       return { lit: litWithin(lamps, tickMs), overridden: overrideWithin(lamps, tickMs) };
     },
     // Neither node is guaranteed to act before the next tick. Check that their current lamp
-    // sequences do not light conflicting signal groups at the same time before that tick.
+    // sequences do not show green or amber to conflicting signal groups at the same time before
+    // that tick.
     invariant: (summaries) => {
       const [a, b] = summaries as [Summary, Summary];
       const canOverlap = (some: LitIntervals, others: LitIntervals) =>

@@ -47,8 +47,8 @@ interface Light {
 }
 
 /**
- * True if two signal groups may be lit together. Implemented independently of the code under test,
- * so that it can serve as an oracle.
+ * True if two signal groups may be green or amber together. Implemented independently of the code
+ * under test, so that it can serve as an oracle.
  */
 export const areCompatible = (a: Light, b: Light): boolean => {
   const pair = [a.group, b.group].sort().join('');

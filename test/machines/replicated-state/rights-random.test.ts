@@ -1,7 +1,7 @@
 /**
  * Runs thousands of randomised right-of-way simulations. Checks that two conflicting signal groups
- * are never lit at the same real time, provided that clocks, nodes and messages behave within their
- * assumed bounds.
+ * are never green or amber at the same real time, provided that clocks, nodes and messages behave
+ * within their assumed bounds.
  *
  * @module-tag long
  */

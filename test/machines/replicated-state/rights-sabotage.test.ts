@@ -1,7 +1,7 @@
 /**
  * Shows that every right-of-way rule is necessary. Each test breaks one rule in a copy of the
- * source, and expects two conflicting signal groups to be lit together in a simulation that is safe
- * with the original rules.
+ * source, and expects two conflicting signal groups to be green or amber together in a simulation
+ * that is safe with the original rules.
  *
  * @module-tag long
  */

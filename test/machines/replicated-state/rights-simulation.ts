@@ -1,7 +1,7 @@
 /**
  * A randomised simulation that tests the rules for right-of-way leases (time intervals in which a
  * signal group may show green). It models one shared intersection with four nodes, and two clusters
- * that compete to control it. Leader clocks have the maximum allowed drift, and lamps are lit
+ * that compete to control it. Leader clocks have the maximum allowed drift, and lamps show green
  * whenever a node could consider its lease valid. Conflicts are measured in real time, which no
  * simulated node can read. Messages are never forged, but may be delayed, duplicated or lost. The
  * implementation of the rules is a parameter, so that a copy with an injected bug can run in the
@@ -62,7 +62,7 @@ interface Holder {
   cuts: Map<string, number>;
 }
 
-/** An interval of real time during which a signal group may be lit. */
+/** An interval of real time during which a signal group may be green or amber. */
 interface Lit {
   readonly group: string;
   readonly permissive: boolean;
@@ -409,7 +409,7 @@ export class RightsSimulation {
       const key = keyOf(at, interval);
       const clock = at.clocks.get(interval.term) as Clock;
       const endMs = Math.min(interval.untilMs, cuts.get(key) ?? Infinity);
-      // Skip intervals of zero duration, because they never light a lamp.
+      // Skip intervals of zero duration, because no green is shown in them.
       if (endMs <= interval.fromMs) continue;
       const untilMs = clock.when(endMs + boundMs);
       const who = `${node}.${incarnation} by ${key}`;

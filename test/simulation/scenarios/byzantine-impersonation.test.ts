@@ -98,8 +98,8 @@ test('with keys, a node is accepted again after an attack that forged a high mes
 });
 
 /**
- * Returns a copy of an intersection that has no conflicts and lights all signal groups in one
- * stage.
+ * Returns a copy of an intersection that has no conflicts and shows green to all signal groups in
+ * one stage.
  */
 const withoutConflicts = (intersection: Intersection): Intersection => ({
   ...intersection,

@@ -131,7 +131,7 @@ test('an isolated node responds to its cabinet inputs', async () => {
 
 /**
  * Sends a preemption call. Returns the delays until the call is committed and until the green is
- * lit.
+ * shown.
  */
 const preempt = async (
   { city, shown, facts }: RecordedSimulation,

@@ -9,8 +9,9 @@ import type { LampChange, TimeRange } from '../../../simulation/traffic/lamp-str
 import type { History } from '../../model/history.ts';
 
 /**
- * Largest difference between the wall clock and the monotonic clock that is treated as a wall clock
- * correction. Up to this limit, lamp changes are timed by the monotonic clock.
+ * The time of a lamp change is computed from the monotonic clock, so that small wall clock
+ * adjustments do not distort durations. If the result differs from the change's wall clock
+ * timestamp by more than this limit, the wall clock timestamp is used instead.
  */
 const MAX_CLOCK_CORRECTION_MS = 1_000;
 
