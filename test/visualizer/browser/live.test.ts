@@ -246,7 +246,7 @@ test('the demand slider raises the traffic of a live district and lowers it to z
   await page.keyboard.press('Home');
   await page.locator('[data-demand="0"]').waitFor();
   await page.getByRole('tab', { name: 'Cluster' }).click();
-  await page.getByText('demand set to 0 vehicles per hour').waitFor();
+  await page.getByText('demand set to 0 vehicles per hour', { exact: true }).waitFor();
   expect(errors).toEqual([]);
 }, 120_000);
 
