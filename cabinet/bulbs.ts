@@ -56,6 +56,7 @@ export const bulbsFor = (
       return ['red'];
     case 'redAmber':
       return isPedestrian ? ['red'] : ['red', 'amber'];
+    case 'flashingGreen':
     case 'green':
     case 'greenPermissive':
       return ['green'];

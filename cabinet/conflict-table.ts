@@ -28,6 +28,7 @@ const CLAIMS: Record<Lamp, Claim> = {
   redAmber: 'yielding',
   green: 'protected',
   greenPermissive: 'yielding',
+  flashingGreen: 'protected',
   amber: 'protected',
   flashingAmber: 'protected',
   flashingRed: 'none',

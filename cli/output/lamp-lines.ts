@@ -50,6 +50,7 @@ const LAMP_COLOURS: Record<Lamp, (text: string) => string> = {
   red: pc.red,
   redAmber: pc.yellow,
   green: pc.green,
+  flashingGreen: pc.green,
   greenPermissive: pc.green,
   amber: pc.yellow,
   flashingAmber: pc.yellow,

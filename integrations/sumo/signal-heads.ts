@@ -135,6 +135,7 @@ export const toStateString = (heads: MatchedLight['heads'], lamps: Lamps): strin
 const toLinkState = (lamp: Lamp, { kind, mayTurn, hasPriority }: SignalHead): string => {
   const isPedestrian = kind === 'pedestrian';
   switch (lamp) {
+    case 'flashingGreen':
     case 'green':
       return 'G';
     case 'greenPermissive':

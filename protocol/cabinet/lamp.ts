@@ -5,11 +5,21 @@
 import { type Static, Type } from '../schema.ts';
 
 export const lampSchema = Type.Enum(
-  ['red', 'redAmber', 'green', 'greenPermissive', 'amber', 'flashingAmber', 'flashingRed', 'dark'],
+  [
+    'red',
+    'redAmber',
+    'green',
+    'greenPermissive',
+    'amber',
+    'flashingAmber',
+    'flashingRed',
+    'dark',
+    'flashingGreen',
+  ],
   {
     title: 'Lamp',
     description:
-      'Lamp state of a signal group. For pedestrians, green means walk and amber is the clearance interval.',
+      'Lamp state of a signal group. For pedestrians, green means walk and amber is the clearance interval. `flashingGreen` is the last part of a green, and is permissive if that green was.',
   },
 );
 /**
@@ -21,16 +31,12 @@ export type Lamp = Static<typeof lampSchema>;
 /** Lamp states by signal group id. */
 export type Lamps = Record<string, Lamp>;
 
-/** Returns true for a protected or permissive green. */
+/** Returns true for a protected, permissive or flashing green. */
 export const isGreen = (lamp: Lamp | undefined): boolean =>
-  lamp === 'green' || lamp === 'greenPermissive';
+  lamp === 'green' || lamp === 'greenPermissive' || lamp === 'flashingGreen';
 
 export const isLit = (lamp: Lamp): boolean =>
-  lamp === 'green' ||
-  lamp === 'greenPermissive' ||
-  lamp === 'amber' ||
-  lamp === 'redAmber' ||
-  lamp === 'flashingAmber';
+  isGreen(lamp) || lamp === 'amber' || lamp === 'redAmber' || lamp === 'flashingAmber';
 
 export const isFlashing = (lamp: Lamp | undefined): boolean =>
   lamp === 'flashingAmber' || lamp === 'flashingRed';

@@ -52,20 +52,28 @@ const nodeSchema = (description?: string) =>
 const seconds = (description: string) =>
   Type.Number({ exclusiveMinimum: 0, maximum: 600, description: `${description}, in seconds.` });
 
+/** Signal heads for pedestrians. They differ in how they display the clearance interval. */
+export const PEDESTRIAN_HEADS = ['flashingGreen', 'flashingDontWalk', 'steadyRed'] as const;
+
+const rank = (description: string) =>
+  Type.Optional(Type.Integer({ minimum: 1, maximum: 99, description }));
+
 export const groupSchema = Type.Object(
   {
     id: idSchema,
     kind: Type.Enum(['vehicle', 'pedestrian', 'bicycle', 'transit'], {
       description: 'Type of road user that the signal group controls.',
     }),
-    minGreenS: seconds('Minimum green (for pedestrians, the walk interval)'),
+    minGreenS: seconds(
+      'Minimum green (for pedestrians, the walk interval), counted from the signal group’s own start',
+    ),
     maxGreenS: seconds('Maximum green time while there is demand for another stage'),
     amberS: seconds('Duration of amber (for pedestrians, the clearance interval)'),
     redClearanceS: Type.Number({
       minimum: 0,
       maximum: 60,
       description:
-        'Red clearance: the time from the end of amber until a conflicting group may start, in seconds.',
+        'Red clearance (for pedestrians, the buffer): the time from the end of amber until a conflicting group may start, in seconds. An entry in `intergreensS` takes precedence.',
     }),
     redAmberS: Type.Optional(
       Type.Number({
@@ -74,10 +82,89 @@ export const groupSchema = Type.Object(
         description: 'Duration of red-amber before green, in seconds, for countries that use it.',
       }),
     ),
+    minRedS: Type.Optional(
+      Type.Number({
+        minimum: 0.25,
+        maximum: 60,
+        description:
+          'Minimum red (red revert) before the signal group returns to red-amber or green, in seconds. Default: 1.',
+      }),
+    ),
+    flashingGreenS: Type.Optional(
+      Type.Number({
+        exclusiveMinimum: 0,
+        maximum: 10,
+        description:
+          'Duration of flashing green before amber, in seconds, for countries that use it. Flashing green is the last part of the green and counts towards the minimum green.',
+      }),
+    ),
+    passageS: Type.Optional(
+      Type.Number({
+        minimum: 0,
+        maximum: 30,
+        description:
+          'Passage time (vehicle extension), in seconds. An actuated green gaps out when no vehicle arrives within this time. Default: 3.',
+      }),
+    ),
+    head: Type.Optional(
+      Type.Enum([...PEDESTRIAN_HEADS, 'flashingYellowArrow'], {
+        description:
+          'Type of signal head. A pedestrian head displays the clearance interval as `flashingGreen` (the default), `flashingDontWalk` (United States) or `steadyRed` (Germany). A `flashingYellowArrow` head displays the permissive green of a turn on a bulb of its own, so the turn can continue while the adjacent through signal is red.',
+      }),
+    ),
+    leadingIntervalS: Type.Optional(
+      Type.Number({
+        minimum: 0,
+        maximum: 30,
+        description:
+          'Leading pedestrian interval: the time from the start of walk until a turn that yields to this crossing may start, in seconds. Default: 0 (walk starts no later than the turn).',
+      }),
+    ),
+    restInWalk: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, walk continues until the stage is about to end. By default, walk ends after `minGreenS` whenever sensors determine the end of the stage.',
+      }),
+    ),
+    crossingLengthM: Type.Optional(
+      Type.Number({
+        exclusiveMinimum: 0,
+        maximum: 200,
+        description:
+          'Length of a pedestrian crossing, in metres. Used only to check that the pedestrian clearance is plausible.',
+      }),
+    ),
+    speedMps: Type.Optional(
+      Type.Number({
+        exclusiveMinimum: 0,
+        maximum: 70,
+        description:
+          'Approach speed, in metres per second. Used only to check that the amber is plausible. Default: the speed limit of the signal group’s lanes.',
+      }),
+    ),
+    skipWhenEmpty: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, the signal group stays red for as long as working sensors detect no vehicle. By default, it gets its minimum green at the waiting limit (`maxWaitS`), in case a vehicle was not detected.',
+      }),
+    ),
+    preemptRanks: Type.Optional(
+      Type.Object(
+        {
+          local: rank('Rank of the cabinet’s preemption contact. Default: 10.'),
+          remote: rank('Rank of a preemption that arrives over the network. Default: 20.'),
+        },
+        {
+          additionalProperties: false,
+          description:
+            'Ranks of the preemptions for this signal group. A lower number interrupts a higher one. Equal ranks are served in order of arrival.',
+        },
+      ),
+    ),
     onCall: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the signal group stays red until it receives a call. The setting always applies at a shared intersection; at other intersections, it applies only when no plan is running. By default, the signal group is served in every cycle.',
+          'If true, the signal group stays red until it receives a call, for example from a push button. A fixed-time timetable shows its greens regardless of calls. By default, the signal group is served in every cycle.',
       }),
     ),
     recall: Type.Optional(
@@ -273,6 +360,34 @@ export const intersectionSchema = Type.Object(
       description:
         'Pairs of signal groups in which the first yields to the second. The two may be green together only if the first has a permissive green.',
     }),
+    intergreensS: Type.Optional(
+      recordOf(recordOf(Type.Number({ minimum: 0, maximum: 660 })), {
+        description:
+          'Intergreen matrix, by ending and then by starting signal group: the time from the end of green (for pedestrians, of walk) to the start of a conflicting green, in seconds. It includes amber and red-amber. Default for each pair: `amberS` + `redClearanceS` of the ending group + `redAmberS` of the starting group.',
+      }),
+    ),
+    opposing: Type.Optional(
+      Type.Array(pair('turn', 'oncoming'), {
+        maxItems: PAIRS_MAX,
+        description:
+          'The pairs of `yields` in which a turn crosses oncoming vehicles. The permissive green of the turn must not end while the oncoming green continues (yellow trap). If the field is absent, the controller derives the pairs from `yields` and `movements`, and the lamp driver does not enforce the rule.',
+      }),
+    ),
+    yellowTraps: Type.Optional(
+      Type.Array(pair('turn', 'oncoming'), {
+        maxItems: PAIRS_MAX,
+        description:
+          'The pairs of `opposing` for which the configured stage order or timetable contains a yellow trap that is accepted. Each causes a warning.',
+      }),
+    ),
+    maxWaitS: Type.Optional(
+      Type.Number({
+        minimum: 10,
+        maximum: 3600,
+        description:
+          'Waiting limit: every call is served within this time, in seconds. Preemptions and operator overrides suspend the limit. Default: 180.',
+      }),
+    ),
     merges: Type.Optional(
       Type.Array(pair('group', 'group'), {
         maxItems: PAIRS_MAX,

@@ -20,6 +20,29 @@ export const planSchema = Type.Object(
       Type.Object(
         {
           id: name,
+          cycleS: Type.Optional(
+            Type.Number({
+              minimum: 5,
+              maximum: 600,
+              description:
+                'Cycle length of this intersection, in seconds, for example half of the common cycle. Default: the common cycle.',
+            }),
+          ),
+          coordinated: Type.Optional(
+            Type.Array(name, {
+              minItems: 1,
+              maxItems: 64,
+              description:
+                'The coordinated signal groups, which stay green until their yield point. If set, the intersection runs actuated coordination: all other signal groups gap out, or are skipped without a call.',
+            }),
+          ),
+          fixedForceOffs: Type.Optional(
+            Type.Array(name, {
+              maxItems: 64,
+              description:
+                'Signal groups with a fixed force-off, which may use the time that earlier groups left unused. All other force-offs are floating: the green is limited to its planned duration.',
+            }),
+          ),
           offsetS: Type.Number({
             minimum: 0,
             maximum: 600,
@@ -34,7 +57,7 @@ export const planSchema = Type.Object(
                   exclusiveMinimum: 0,
                   maximum: 600,
                   description:
-                    'Split: the sum of the stage’s green, amber and red clearance, in seconds.',
+                    'Split: the time from the start of this stage to the start of the next, in seconds.',
                 }),
               },
               { additionalProperties: false },

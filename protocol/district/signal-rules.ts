@@ -1,0 +1,119 @@
+/**
+ * The timing rules of an intersection with their defaults applied. Defaults are applied here, when
+ * a value is read, and never stored, so that an unchanged district file keeps its digest.
+ *
+ * File validation and the controllers use these functions. The lamp driver and the safety checker
+ * do not, because they must not share code with what they check.
+ */
+import type { Group, Intersection, Stage, Timetable } from './district.ts';
+import { greenGroupsOf, streetOf } from './queries.ts';
+
+export const DEFAULT_MIN_RED_S = 1;
+export const DEFAULT_PASSAGE_S = 3;
+export const DEFAULT_MAX_WAIT_S = 180;
+
+export type GroupPair = readonly [string, string];
+
+export const hasPair = (pairs: readonly GroupPair[], first: string, second: string): boolean =>
+  pairs.some(([a, b]) => a === first && b === second);
+
+/** Returns the entry of the intergreen matrix, or undefined if the file states none. */
+export const statedIntergreenS = (
+  { intergreensS = {} }: Pick<Intersection, 'intergreensS'>,
+  ending: string,
+  starting: string,
+): number | undefined => {
+  const row = Object.hasOwn(intergreensS, ending) ? intergreensS[ending] : undefined;
+  return row && Object.hasOwn(row, starting) ? row[starting] : undefined;
+};
+
+/** Returns the time from the end of one green to the start of a conflicting green, in seconds. */
+export const intergreenS = (
+  intersection: Pick<Intersection, 'intergreensS'>,
+  ending: Group,
+  starting: Group,
+): number =>
+  statedIntergreenS(intersection, ending.id, starting.id) ??
+  ending.amberS + ending.redClearanceS + (starting.redAmberS ?? 0);
+
+/** True if a signal group has a movement in one of the directions, or lists no directions. */
+const mayMove = ({ movements = [] }: Group, directions: string): boolean =>
+  movements.every(({ direction }) => direction === undefined) ||
+  movements.some(({ direction }) => direction !== undefined && directions.includes(direction));
+
+/**
+ * Returns the pairs [turn, oncoming] to which the yellow trap rule applies. If the file does not
+ * list them, they are the left turns that yield to through vehicles.
+ */
+export const opposingPairsOf = ({
+  groups,
+  yields,
+  opposing,
+}: Pick<Intersection, 'groups' | 'yields' | 'opposing'>): readonly GroupPair[] => {
+  if (opposing) return opposing;
+  const matches = (id: string, directions: string) =>
+    groups.some((one) => one.id === id && one.kind === 'vehicle' && mayMove(one, directions));
+  return yields.filter(([turn, oncoming]) => matches(turn, 'lL') && matches(oncoming, 's'));
+};
+
+/**
+ * Returns the pairs [turn, through] of one approach in which the turn depends on the through
+ * signal: without a flashing yellow arrow, a permissive green is displayed as a circular green.
+ */
+export const adjacentPairsOf = (
+  intersection: Pick<Intersection, 'groups' | 'yields' | 'opposing'>,
+): GroupPair[] => {
+  const turns = new Set(opposingPairsOf(intersection).map(([turn]) => turn));
+  const { groups } = intersection;
+  return groups.flatMap(({ id, head, movements = [] }) => {
+    const isTurnOnly = movements.every(({ direction }) => direction !== 's');
+    if (!turns.has(id) || head === 'flashingYellowArrow' || !isTurnOnly) return [];
+    const streets = new Set(movements.map(({ from }) => streetOf(from)));
+    const isAdjacent = ({ kind, movements: others = [] }: Group) =>
+      kind === 'vehicle' &&
+      others.some(({ from, direction }) => direction === 's' && streets.has(streetOf(from)));
+    return groups.filter(isAdjacent).map((through): GroupPair => [id, through.id]);
+  });
+};
+
+/** Returns the pairs for which a cyclic order of stages contains a yellow trap. */
+export const findStageTraps = (pairs: readonly GroupPair[], stages: readonly Stage[]) =>
+  pairs.filter(([turn, oncoming]) =>
+    stages.some((from, k) => {
+      const next = greenGroupsOf(stages[(k + 1) % stages.length] ?? from);
+      const isContinuing = greenGroupsOf(from).includes(oncoming) && next.includes(oncoming);
+      return isContinuing && from.permissive?.includes(turn) && !next.includes(turn);
+    }),
+  );
+
+/** Tolerance for comparing the times of a timetable, which are rounded to the millisecond. */
+const ROUNDING_S = 0.002;
+
+/** Returns the pairs for which a timetable contains a yellow trap. */
+export const findTimetableTraps = (pairs: readonly GroupPair[], { cycleS, greens }: Timetable) => {
+  const isGreenAt = (group: string, atS: number) =>
+    greens[group]?.some(
+      ({ fromS, untilS }) => (((atS - fromS) % cycleS) + cycleS) % cycleS < untilS - fromS,
+    );
+  return pairs.filter(([turn, oncoming]) =>
+    greens[turn]?.some(({ permissive, untilS }) => {
+      const afterS = untilS + ROUNDING_S;
+      return permissive && !isGreenAt(turn, afterS) && isGreenAt(oncoming, afterS);
+    }),
+  );
+};
+
+/**
+ * Returns the yellow traps that the configured sequence may keep. A file without `opposing` keeps
+ * the traps that its stage order and its timetable already contain.
+ */
+export const acceptedTrapsOf = (intersection: Intersection): readonly GroupPair[] => {
+  if (intersection.opposing) return intersection.yellowTraps ?? [];
+  const pairs = opposingPairsOf(intersection);
+  const timetable = intersection.programs?.[0]?.timetable;
+  const filed = [
+    ...findStageTraps(pairs, intersection.stages),
+    ...(timetable ? findTimetableTraps(pairs, timetable) : []),
+  ];
+  return pairs.filter((pair) => filed.includes(pair));
+};
