@@ -69,6 +69,7 @@ const LampBar = ({ x, y, fromMs, toMs, lamp }: LampInterval & Pick<Props, 'x' | 
 
 const LAMP_STYLES: Record<Lamp, 'full' | 'hollow' | 'hatched' | 'line' | 'line broken'> = {
   green: 'full',
+  flashingGreen: 'full',
   greenPermissive: 'hollow',
   amber: 'hatched',
   redAmber: 'hatched',
