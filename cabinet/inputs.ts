@@ -1,5 +1,5 @@
 /**
- * The inputs of one cabinet: preemption contacts (railway, fire station) and pedestrian push
+ * The inputs of one cabinet: preemption contacts (such as a fire station's) and pedestrian push
  * buttons. They work without the rest of the district: the driver reports them directly to the
  * nodes that serve the intersection, and repeats active preemptions when a node connects. An input
  * can have an expiry time, in case it is never cleared.

@@ -68,8 +68,8 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
         'its sensors. To force an input, use `input preempt:GROUP` or `input call:GROUP`, ' +
         'followed by `on` or `off`. To use the hardware reading again, specify `normal` as the ' +
         'value. Forced values always expire, at the latest after `forcedHoursMax` in the ' +
-        'district file (one day by default). While a preemption input is forced off, trains ' +
-        'and emergency vehicles cannot trigger preemption through it. `output OUTPUT on` ' +
+        'district file (one day by default). While a preemption input is forced off, ' +
+        'emergency vehicles cannot trigger preemption through it. `output OUTPUT on` ' +
         'switches no hardware: it is recorded as an `orders.changed` event in the journal, ' +
         'where an external program can read it and switch the output.',
     ],

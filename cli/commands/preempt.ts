@@ -77,8 +77,8 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
         'respond, the other nodes wait up to 30 seconds for that node’s right-of-way lease ' +
         '(its time-limited permission to show green) to expire. At a shared intersection, ' +
         '`--local` is best effort: the local node must commit the call to the replicated ' +
-        'log, which requires a leader and a quorum. A `--local` call takes precedence over ' +
-        'calls that did not come from a cabinet input.',
+        'log, which requires a leader and a quorum. By default (`preemptRanks`), a `--local` ' +
+        'call takes precedence over calls that did not come from a cabinet input.',
     ],
     examples: [
       {

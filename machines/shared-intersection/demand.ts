@@ -7,12 +7,12 @@
  *   schedule. A report is repeated while it applies, because the leader expires old reports.
  *   Reports are not written to the log: a call that is lost in a leader change is resent to the
  *   next leader, and an unnecessary stage wastes time but is never unsafe.
- * - *A preempt input* (rail, fire) is proposed as a preemption through the log. It can have no
- *   effect until it is committed, because the conflicting greens are in other nodes' cabinets,
- *   which this node cannot control. It is therefore best effort, and requires a leader and a
- *   majority. Where that is insufficient (rail), a single node must serve the whole intersection.
- *   The preemption takes precedence over all calls that do not come from a cabinet. It is renewed
- *   while the input is active, so it expires within a minute if its node fails.
+ * - *A preempt input* (such as a fire station's) is proposed as a preemption through the log. It
+ *   can have no effect until it is committed, because the conflicting greens are in other nodes'
+ *   cabinets, which this node cannot control. It is therefore best effort, and requires a leader
+ *   and a majority. Where that is insufficient, a single node must serve the whole intersection.
+ *   The preemption has the local rank of its signal group. It is renewed while the input is active,
+ *   so it expires within a minute if its node fails.
  *
  * All nodes at a cabinet receive its inputs. The node that controls the signal group acts first,
  * and the other nodes act only if that had no effect.

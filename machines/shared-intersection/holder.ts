@@ -39,7 +39,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Estimate, withEstimate } from '../consensus/clock-estimate.ts';
-import { firstActiveCall, nextBoundaryMs } from '../intersection-model/active-calls.ts';
+import { nextBoundaryMs } from '../intersection-model/active-calls.ts';
 import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
 import { isReadyToFlash } from '../replicated-state/flash-intervals.ts';
 import { computeSettlingTimeMs } from '../replicated-state/right-of-way.ts';
@@ -54,7 +54,12 @@ import {
   isSameSequence,
   type Release,
 } from './granted-greens.ts';
-import { listPreemptionCalls, type ReceivedTimes, updateReceivedTimes } from './preemptions.ts';
+import {
+  listPreemptionCalls,
+  type ReceivedTimes,
+  selectPreemption,
+  updateReceivedTimes,
+} from './preemptions.ts';
 
 export interface HolderInput {
   readonly id: string;
@@ -193,9 +198,9 @@ export const holderMachine = setup({
     releaseForPreemption: enqueueActions(({ context, event, enqueue }) => {
       const view = holderViewOf(context);
       if (!view) return;
-      const query = { intersection: view.intersection.id, now: event.at };
+      const query = { intersection: view.intersection, now: event.at };
       const calls = listPreemptionCalls(context.state, context.preemptionsReceivedAt, query);
-      const activeCall = firstActiveCall(calls, event.at);
+      const activeCall = selectPreemption(context.state, calls, query);
       const releases = activeCall ? computePreemptionReleases(view, activeCall, event.at) : [];
       if (releases.length > 0)
         enqueue.assign({

@@ -11,8 +11,10 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import {
+  firstActiveCall,
+  isCallActive,
   preemptionPeriod,
-  sortByServiceOrder,
+  preemptionRankOf,
   type TimedCall,
 } from '../intersection-model/active-calls.ts';
 import {
@@ -22,14 +24,16 @@ import {
 } from '../replicated-state/right-of-way.ts';
 
 /**
- * Maps each preemption id to the time at which this node received the preemption, on the node's own
- * clock.
+ * Maps each preemption id to the times at which this node first and last received the preemption,
+ * on the node's own clock. They differ for a cabinet input, which is renewed while it is active.
  */
-export type ReceivedTimes = Readonly<Record<string, number>>;
+export type ReceivedTimes = Readonly<
+  Record<string, { readonly firstMs: number; readonly lastMs: number }>
+>;
 
 /**
- * Returns the time at which this node received each preemption in `state`. The time of a known
- * preemption changes only if `command` renews that preemption.
+ * Returns the times at which this node received each preemption in `state`. The times of a known
+ * preemption change only if `command` renews that preemption.
  */
 export const updateReceivedTimes = (
   { preemptions = [] }: State,
@@ -38,22 +42,51 @@ export const updateReceivedTimes = (
 ): ReceivedTimes => {
   if (preemptions.length === 0 && Object.keys(before).length === 0) return before;
   const renewedId = command?.kind === 'preempt.call' ? command.id : null;
-  const receivedAtOf = (id: string) => (id === renewedId ? now : (lookUp(before, id) ?? now));
-  return Object.fromEntries(preemptions.map(({ id }) => [id, receivedAtOf(id)]));
+  return Object.fromEntries(
+    preemptions.map(({ id, isLocal }) => {
+      const known = lookUp(before, id);
+      if (known && id !== renewedId) return [id, known];
+      return [id, { firstMs: known && isLocal ? known.firstMs : now, lastMs: now }];
+    }),
+  );
 };
 
-/** Returns the preemption calls at `intersection`, in the order in which they are served. */
+interface CallQuery {
+  readonly intersection: Intersection;
+  readonly now: number;
+}
+
+/** Returns the preemption calls at `intersection`, in log order. */
 export const listPreemptionCalls = (
   { preemptions = [] }: State,
   receivedAt: ReceivedTimes,
-  { intersection, now }: { readonly intersection: string; readonly now: number },
-): TimedCall[] => {
-  const intersectionCalls = preemptions.filter((call) => call.intersection === intersection);
-  return sortByServiceOrder(intersectionCalls, ({ isLocal = false }) => isLocal).map((call) => ({
-    id: call.id,
-    group: call.group,
-    ...preemptionPeriod(call, lookUp(receivedAt, call.id) ?? now),
-  }));
+  { intersection, now }: CallQuery,
+): TimedCall[] =>
+  preemptions
+    .filter((call) => call.intersection === intersection.id)
+    .map((call) => {
+      const { firstMs = now, lastMs = now } = lookUp(receivedAt, call.id) ?? {};
+      return {
+        id: call.id,
+        group: call.group,
+        rank: preemptionRankOf(intersection, call),
+        fromMs: preemptionPeriod(call, firstMs).fromMs,
+        untilMs: preemptionPeriod(call, lastMs).untilMs,
+      };
+    });
+
+/**
+ * Returns the call to serve. Nodes time calls on their own clocks, so they can disagree on the order
+ * of arrival. Among calls of equal rank, they all keep the one that the log shows as being served.
+ */
+export const selectPreemption = (
+  state: State,
+  calls: readonly TimedCall[],
+  { intersection, now }: CallQuery,
+): TimedCall | undefined => {
+  const first = firstActiveCall(calls, now);
+  const served = calls.find(({ id }) => id === rightOf(state, intersection.id)?.last.call);
+  return served && served.rank === first?.rank && isCallActive(served, now) ? served : first;
 };
 
 /**

@@ -13,12 +13,12 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../collections/immutable-map.ts';
-import { findExpiredCalls, firstActiveCall } from '../intersection-model/active-calls.ts';
+import { findExpiredCalls } from '../intersection-model/active-calls.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import type { TransitCall } from './grant-priority.ts';
 import { canServeGroup, type PreemptionRequest } from './next-grant.ts';
-import { listPreemptionCalls, type ReceivedTimes } from './preemptions.ts';
+import { listPreemptionCalls, type ReceivedTimes, selectPreemption } from './preemptions.ts';
 
 /**
  * Time allowed for nodes to give up the greens that conflict with a preemption, in milliseconds.
@@ -125,13 +125,11 @@ export const updateTransitVehicles = (
 
 export const findPreemptionRequest = (
   { state, preemptionsReceivedAt }: RequestContext,
-  { id }: Intersection,
+  intersection: Intersection,
   now: number,
 ): PreemptionRequest | undefined => {
-  const activeCall = firstActiveCall(
-    listPreemptionCalls(state, preemptionsReceivedAt, { intersection: id, now }),
-    now,
-  );
+  const calls = listPreemptionCalls(state, preemptionsReceivedAt, { intersection, now });
+  const activeCall = selectPreemption(state, calls, { intersection, now });
   if (!activeCall) return undefined;
   return {
     id: activeCall.id,
@@ -170,10 +168,7 @@ export const createClearCommands = (
   { state, preemptionsReceivedAt }: RequestContext,
   { intersection, view, preemption, nowMs }: ClearCallsInput,
 ): [string, Command][] => {
-  const calls = listPreemptionCalls(state, preemptionsReceivedAt, {
-    intersection: intersection.id,
-    now: nowMs,
-  });
+  const calls = listPreemptionCalls(state, preemptionsReceivedAt, { intersection, now: nowMs });
   const expired = findExpiredCalls(calls, nowMs).map(({ id }) => id);
   const isUnservable =
     preemption?.isReleaseOverdue && !canServeGroup(view, intersection, preemption.group);

@@ -2,11 +2,10 @@
  * Maintains the calls for green at an intersection that a single node controls. Pure helper
  * functions for `phases.ts`.
  *
- * District preemptions come from the log (see `active-calls.ts` for their timing). Cabinet inputs
- * (rail, fire) take precedence over them and stay active as long as the cabinet reports them, with
- * or without a cluster. The lamp driver holds the state of these inputs and reports it again
- * whenever a node connects, so an input survives a node restart. A transit call adjusts a green
- * once and does not preempt.
+ * District preemptions come from the log (see `active-calls.ts` for their timing and ranks).
+ * Cabinet inputs stay active as long as the cabinet reports them, with or without a cluster. The
+ * lamp driver holds the state of these inputs and reports it again whenever a node connects, so an
+ * input survives a node restart. A transit call adjusts a green once and does not preempt.
  */
 
 import type { FactOf } from '../../protocol/cluster/event.ts';
@@ -14,7 +13,9 @@ import type { Command, Preemption } from '../../protocol/cluster/log-commands.ts
 import type { Intersection } from '../../protocol/district/district.ts';
 import {
   firstActiveCall,
+  LOWEST_RANK,
   preemptionPeriod,
+  preemptionRankOf,
   type TimedCall,
 } from '../intersection-model/active-calls.ts';
 
@@ -94,6 +95,7 @@ const applyInput = (
     id,
     kind: 'local',
     group,
+    rank: preemptionRankOf(intersection, { group, isLocal: true }),
     fromMs: at,
     untilMs: null,
     adjustedGreenStartMs: null,
@@ -110,7 +112,7 @@ const applyCommand = (
     case 'preempt.call': {
       if (!isAtIntersection(command, scope.intersection)) return calls;
       const others = without(calls, isDistrictCall(command.id));
-      return sortAndLimit([...others, createDistrictCall(command, scope.at)]);
+      return sortAndLimit([...others, createDistrictCall(command, scope)]);
     }
     case 'preempt.clear':
       return without(calls, isDistrictCall(command.id));
@@ -121,7 +123,15 @@ const applyCommand = (
       const [fromMs, untilMs] = [scope.at, scope.at + forS * 1000];
       return sortAndLimit([
         ...others,
-        { id, kind: 'transit', group, fromMs, untilMs, adjustedGreenStartMs: null },
+        {
+          id,
+          kind: 'transit',
+          group,
+          rank: LOWEST_RANK,
+          fromMs,
+          untilMs,
+          adjustedGreenStartMs: null,
+        },
       ]);
     }
     default:
@@ -145,8 +155,17 @@ const applyOrders = (
   if (!stage) return others;
   const id = `manual:${stage.id}`;
   const group = stage.green[0] ?? stage.permissive?.[0] ?? '';
-  const times = { fromMs: at, untilMs: null, adjustedGreenStartMs: null };
-  return sortAndLimit([...others, { id, kind: 'manual', group, stage: stage.id, ...times }]);
+  const call: Call = {
+    id,
+    kind: 'manual',
+    group,
+    stage: stage.id,
+    rank: LOWEST_RANK,
+    fromMs: at,
+    untilMs: null,
+    adjustedGreenStartMs: null,
+  };
+  return sortAndLimit([...others, call]);
 };
 
 const isDistrictCall =
@@ -154,12 +173,13 @@ const isDistrictCall =
   (call: Call): boolean =>
     call.kind === 'district' && call.id === id;
 
-const createDistrictCall = (preemption: Preemption, at: number): Call => {
+const createDistrictCall = (preemption: Preemption, { intersection, at }: CallScope): Call => {
   const { id, group } = preemption;
   return {
     id,
     kind: 'district',
     group,
+    rank: preemptionRankOf(intersection, preemption),
     ...preemptionPeriod(preemption, at),
     adjustedGreenStartMs: null,
   };
@@ -173,21 +193,22 @@ const createDistrictCall = (preemption: Preemption, at: number): Call => {
 const applySnapshot = (
   calls: readonly Call[],
   preemptions: readonly Preemption[],
-  { intersection, at }: CallScope,
+  scope: CallScope,
 ): readonly Call[] => {
-  const relevant = preemptions.filter((call) => isAtIntersection(call, intersection));
-  const findExisting = (id: string) => calls.find(isDistrictCall(id));
+  const relevant = preemptions.filter((call) => isAtIntersection(call, scope.intersection));
+  const findExisting = ({ id, group }: Preemption) =>
+    calls.find((call) => isDistrictCall(id)(call) && call.group === group);
   const others = without(calls, ({ kind }) => kind === 'district');
   if (relevant.length === 0) return others;
   return sortAndLimit([
     ...others,
-    ...relevant.map((call) => findExisting(call.id) ?? createDistrictCall(call, at)),
+    ...relevant.map((call) => findExisting(call) ?? createDistrictCall(call, scope)),
   ]);
 };
 
 /**
- * Sorts calls into service order and keeps at most `CALLS_MAX`, not counting cabinet inputs or an
- * operator's stage override.
+ * Sorts calls by source and keeps at most `CALLS_MAX`, not counting cabinet inputs or an operator's
+ * stage override.
  */
 const sortAndLimit = (calls: readonly Call[]): Call[] => {
   const ofKind = (kind: Call['kind']) => calls.filter((call) => call.kind === kind);
@@ -195,7 +216,7 @@ const sortAndLimit = (calls: readonly Call[]): Call[] => {
   return [...ofKind('local'), ...others.slice(-CALLS_MAX), ...ofKind('manual')];
 };
 
-/** Returns the active preemption with the highest priority. */
+/** Returns the active preemption that takes precedence. */
 export const activePreemption = (calls: readonly Call[], at: number): Call | undefined =>
   firstActiveCall(
     calls.filter(({ kind }) => kind !== 'transit'),

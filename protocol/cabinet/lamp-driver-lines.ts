@@ -217,7 +217,7 @@ export const inputSchema = Type.Object(
     intersection: idSchema,
     input: Type.Enum(['preempt', 'call'], {
       description:
-        '`preempt`: a preemption input, for example from a railway crossing or a fire station. `call`: a pedestrian call.',
+        '`preempt`: a preemption input, for example from a fire station. `call`: a pedestrian call.',
     }),
     group: Type.String({ minLength: 1, maxLength: 200 }),
     active: Type.Boolean(),

@@ -684,7 +684,7 @@ export const facts = {
   /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
   'lamps.outlived': Type.Object({ by: count }),
   /**
-   * A cabinet input changed: either a preemption input (railway or fire station) or a pedestrian
+   * A cabinet input changed: either a preemption input (such as a fire station's) or a pedestrian
    * call. Pedestrian detectors also place their calls with this event.
    */
   'lamps.input': Type.Object({

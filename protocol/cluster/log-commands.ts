@@ -72,7 +72,7 @@ const preemptionFields = {
   isLocal: Type.Optional(
     Type.Boolean({
       description:
-        'True if the preemption call came from a cabinet input. Calls from cabinet inputs take priority over all other calls.',
+        'True if the preemption call came from a cabinet input. The call then has the local rank of its signal group (`preemptRanks`), which by default takes precedence over all other calls.',
     }),
   ),
 };

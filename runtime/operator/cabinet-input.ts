@@ -1,7 +1,6 @@
 /**
- * Sets an input of a cabinet on this host, emulating a hard-wired railway preemption input, fire
- * preemption input or pedestrian push button. This requires only the lamp driver, not a running
- * district.
+ * Sets an input of a cabinet on this host, emulating a hard-wired preemption input or pedestrian
+ * push button. This requires only the lamp driver, not a running district.
  */
 import { connect } from 'node:net';
 import { cabinetSocket } from '../../cabinet/address.ts';

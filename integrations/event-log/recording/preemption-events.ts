@@ -1,6 +1,6 @@
 /**
- * Derives preemption events (emergency vehicles, railways) and transit priority events: the calls,
- * and when the signal serves them.
+ * Derives preemption events (emergency vehicles) and transit priority events: the calls, and when
+ * the signal serves them.
  */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';

@@ -1,14 +1,28 @@
 /** Tests which preemptions are active at a shared intersection, and which has precedence. */
 import { describe, expect, test } from 'vitest';
-import { firstActiveCall } from '../../../machines/intersection-model/active-calls.ts';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import {
   listPreemptionCalls,
   type ReceivedTimes,
+  selectPreemption,
   updateReceivedTimes,
 } from '../../../machines/shared-intersection/preemptions.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { replicatedState } from './four-node-intersection.ts';
+import { crossing, lastStage, replicatedState } from './four-node-intersection.ts';
+
+const RANKS: Record<string, { local?: number; remote?: number }> = {
+  E: { local: 1 },
+  W: { remote: 5 },
+};
+const intersection = {
+  ...crossing,
+  groups: crossing.groups.map((group) => ({ ...group, preemptRanks: RANKS[group.id] ?? {} })),
+};
+
+const select = (state: State, times: ReceivedTimes, now: number) => {
+  const query = { intersection, now };
+  return selectPreemption(state, listPreemptionCalls(state, times, query), query)?.id;
+};
 
 type Call = Extract<Command, { kind: 'preempt.call' }>;
 const call = (id: string, more: Partial<Call> = {}): Call => ({
@@ -31,9 +45,7 @@ const applyCalls = (...commands: readonly [nowMs: number, command: Command][]) =
     state = apply(state, command);
     times = updateReceivedTimes(state, times, { now, command });
   }
-  const first = (now: number) =>
-    firstActiveCall(listPreemptionCalls(state, times, { intersection: 'x1', now }), now)?.id;
-  return { at: first, state };
+  return { at: (now: number) => select(state, times, now), state };
 };
 
 describe('a preemption', () => {
@@ -64,5 +76,27 @@ describe('a preemption', () => {
     );
     expect(at(4_000)).toBe('b');
     expect(state.preemptions?.map(({ id }) => id)).toEqual(['a', 'b', 'c']);
+  });
+
+  test.each<[string, Partial<Call>]>([
+    ['cabinet input', { group: 'E', isLocal: true }],
+    ['remote call', { group: 'W' }],
+  ])('is interrupted by a %s with a lower rank, and then resumes', (_, urgent) => {
+    const { at } = applyCalls(
+      [0, call('a', { isLocal: true })],
+      [20_000, call('b', { ...urgent, forS: 10 })],
+    );
+    expect([at(19_999), at(20_000), at(30_000)]).toEqual(['a', 'b', 'a']);
+  });
+
+  test('with a delay does not interrupt a call of the same rank that started before it', () => {
+    const { at } = applyCalls([0, call('a', { afterS: 30 })], [5_000, call('b')]);
+    expect([at(30_000), at(65_000)]).toEqual(['b', 'a']);
+  });
+
+  test('that is being served keeps its turn on a node that restores a snapshot', () => {
+    const { state: logged } = applyCalls([0, call('a')], [0, call('b')]);
+    const state = { ...logged, ...replicatedState({ last: lastStage({ call: 'b' }) }) };
+    expect(select(state, updateReceivedTimes(state, {}, { now: 9_000 }), 9_000)).toBe('b');
   });
 });
