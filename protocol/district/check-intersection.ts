@@ -4,8 +4,10 @@
  * in messages.
  */
 import type { Problem } from '../assert.ts';
+import { checkSignalRules } from './check-signal-rules.ts';
 import type { Group, Intersection, Stage } from './district.ts';
 import type { IntersectionPlan, Plan } from './plan.ts';
+import { computeLeadS, describeShortWindow, findShortWindows } from './plan-windows.ts';
 import { greenGroupsOf } from './queries.ts';
 import { checkTimetable } from './timetable.ts';
 
@@ -27,9 +29,9 @@ const indexById = (intersections: readonly Intersection[]): ReadonlyMap<string, 
 };
 
 /**
- * Checks that intersections can run a plan: every planned intersection and stage exists, each split
- * covers the minimum green, amber and red clearance, the splits add up to the cycle, and each
- * offset is within the cycle.
+ * Checks that intersections can run a plan: every planned intersection, stage and signal group
+ * exists, the consecutive stages of each signal group cover its minimum green and intergreen, the
+ * splits add up to the cycle, and each offset is within the cycle.
  *
  * @param plan - The plan to check. It must already match the plan schema.
  * @param intersections - The intersections of the district.
@@ -45,7 +47,8 @@ export const checkPlan = (plan: Plan, intersections: readonly Intersection[]): P
     const report: Report = (path, message) =>
       problems.push({ path: ['intersections', k, ...path], message });
     const intersection = intersectionsById.get(planned.id);
-    if (intersection) checkIntersectionPlan(planned, { intersection, cycleS: plan.cycleS }, report);
+    const cycleS = planned.cycleS ?? plan.cycleS;
+    if (intersection) checkIntersectionPlan(planned, { intersection, cycleS }, report);
     else report(['id'], `no intersection ${planned.id}`);
   });
   return problems;
@@ -59,17 +62,29 @@ const checkIntersectionPlan = (
   findDuplicateIndexes(planned.splits.map(({ stage }) => stage)).forEach((s) => {
     report(['splits', s, 'stage'], 'appears twice in the plan');
   });
-  planned.splits.forEach(({ stage, splitS }, s) => {
+  const stages = planned.splits.map(({ stage }, s) => {
     const found = intersection.stages.find(({ id }) => id === stage);
-    const minimumS = found ? stageSecondsMin(intersection, found) : 0;
     if (!found) report(['splits', s, 'stage'], `no stage ${stage}`);
-    if (splitS < minimumS - 1e-6) {
-      report(
-        ['splits', s, 'splitS'],
-        `${splitS} s is less than the sum of minimum green, amber and red clearance (${minimumS} s)`,
-      );
-    }
+    return found;
   });
+  for (const field of ['coordinated', 'fixedForceOffs'] as const) {
+    planned[field]?.forEach((id, g) => {
+      if (stages.some((stage) => stage && greenGroupsOf(stage).includes(id))) return;
+      const exists = intersection.groups.some((group) => group.id === id);
+      report([field, g], exists ? `${id} is not green in any stage of the plan` : `no group ${id}`);
+    });
+  }
+  // Most plans give every stage its stand-alone minimum, which is cached and covers every window.
+  const hasShortSplit = planned.splits.some(({ splitS }, s) => {
+    const stage = stages[s];
+    return stage && splitS < stageSecondsMin(intersection, stage) - 1e-6;
+  });
+  // Actuated coordination skips a signal group whose minimum does not fit, which is only a warning.
+  if (hasShortSplit && !planned.coordinated) {
+    for (const window of findShortWindows(intersection, planned)) {
+      report(['splits', window.splits[0] ?? 0, 'splitS'], describeShortWindow(window, planned));
+    }
+  }
   const total = planned.splits.reduce((sum, { splitS }) => sum + splitS, 0);
   if (Math.abs(total - cycleS) > 1e-6) {
     report(['splits'], `add up to ${total} s, but the cycle is ${cycleS} s`);
@@ -88,8 +103,9 @@ interface CachedDuration {
 const minDurationCache = new WeakMap<Stage, CachedDuration>();
 
 /**
- * Returns the minimum duration of a stage, in seconds: the longest minimum green of its signal
- * groups plus the longest sum of amber and red clearance.
+ * Returns a split that is long enough for a stage whichever stages precede and follow it, in
+ * seconds: the longest minimum green of its signal groups, including any leading interval and
+ * flashing green, plus their longest clearance or entry in the intergreen matrix.
  */
 export const stageSecondsMin = (intersection: Intersection, stage: Stage): number => {
   const cached = minDurationCache.get(stage);
@@ -100,12 +116,16 @@ export const stageSecondsMin = (intersection: Intersection, stage: Stage): numbe
 };
 
 const computeMinStageS = (intersection: Intersection, stage: Stage): number => {
-  const lit = new Set(greenGroupsOf(stage));
-  const groups = intersection.groups.filter(({ id }) => lit.has(id));
+  const lit = greenGroupsOf(stage);
+  const groups = intersection.groups.filter(({ id }) => lit.includes(id));
+  const rows = Object.entries(intersection.intergreensS ?? {}).filter(([id]) => lit.includes(id));
   const longest = (of: (group: Group) => number) => Math.max(0, ...groups.map(of));
   return (
-    longest(({ minGreenS }) => minGreenS) +
-    longest(({ amberS, redClearanceS }) => amberS + redClearanceS)
+    longest((group) => computeLeadS(intersection, group, lit) + group.minGreenS) +
+    Math.max(
+      longest(({ amberS, redClearanceS }) => amberS + redClearanceS),
+      ...rows.flatMap(([, row]) => Object.values(row)),
+    )
   );
 };
 
@@ -190,6 +210,7 @@ export const checkIntersection = (intersection: Intersection): Problem[] => {
       if (a === b) report([name, p], `${a} is paired with itself`);
     });
   }
+  problems.push(...checkSignalRules(intersection));
   reportStages(intersection, groupIds, report);
   reportFlash(intersection, report);
   intersection.programs?.forEach(({ steps, timetable }, p) => {

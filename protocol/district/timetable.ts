@@ -4,12 +4,13 @@
  * approach whose green ends early, an all-red interval, or a vehicle green that outlasts the
  * parallel pedestrian green.
  *
- * A timetable that would shorten a minimum green, an amber or a red clearance, or show conflicting
- * greens, is rejected when the file is read. Otherwise the error would surface only at run time,
- * when the lamp driver rejects the sequence.
+ * A timetable that would shorten a minimum time or an intergreen, show conflicting greens, or break
+ * a stated yellow trap rule or leading interval is rejected when the file is read. Otherwise the
+ * error would surface only at run time, when the lamp driver rejects the sequence.
  */
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Timetable } from './district.ts';
+import { findTimetableTraps, type GroupPair, hasPair, statedIntergreenS } from './signal-rules.ts';
 
 /** Minimum red between an amber and the next green of the same signal group, in seconds. */
 export const RED_S_MIN = 0.25;
@@ -44,7 +45,7 @@ export interface GreenRun {
 /** Returns the uninterrupted greens of a signal group, sorted by start time. */
 export const computeGreenRuns = (
   { cycleS, greens }: Timetable,
-  { id, amberS, redAmberS = 0 }: Group,
+  { id, amberS, redAmberS = 0, minRedS = RED_S_MIN }: Group,
 ): GreenRun[] => {
   const rows = [...(greens[id] ?? [])].sort((a, b) => a.fromS - b.fromS);
   type Row = (typeof rows)[number];
@@ -72,22 +73,26 @@ export const computeGreenRuns = (
   return runs.map((run, k) => {
     const last = runs.at(k - 1) as GreenRun;
     const redS = mod(run.fromS - last.untilS, cycleS) - last.amberS;
-    const hasRoom = !isEndless && redS >= redAmberS + RED_S_MIN - ROUNDING_S;
+    const hasRoom = !isEndless && redS >= redAmberS + minRedS - ROUNDING_S;
     return hasRoom ? { ...run, redAmberS } : run;
   });
 };
 
 type Report = (group: string, message: string) => void;
-type ConflictDescription = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
+type ConflictDescription = Pick<
+  Intersection,
+  'groups' | 'conflicts' | 'yields' | 'intergreensS' | 'opposing' | 'yellowTraps'
+>;
 
 /**
  * Validates a fixed-time timetable against the minimum signal times and the conflict table. Returns
  * all violations, or an empty list if the timetable is valid.
  */
 export const checkTimetable = (
-  { groups, conflicts, yields }: ConflictDescription,
+  intersection: ConflictDescription,
   timetable: Timetable,
 ): Problem[] => {
+  const { groups, conflicts, yields } = intersection;
   const problems: Problem[] = [];
   const report: Report = (group, message) =>
     problems.push({ path: ['greens', group], message: `${group} ${message}` });
@@ -111,6 +116,7 @@ export const checkTimetable = (
         one,
         other,
         cycleS: timetable.cycleS,
+        intergreenS: statedIntergreenS(intersection, one.id, other.id),
         mayYield: [
           yieldingPairs.has(`${one.id} ${other.id}`),
           yieldingPairs.has(`${other.id} ${one.id}`),
@@ -120,11 +126,48 @@ export const checkTimetable = (
       if (conflict) report(one.id, conflict);
     }
   }
+  const { opposing = [], yellowTraps = [] } = intersection;
+  const enforced = opposing.filter(([turn, oncoming]) => !hasPair(yellowTraps, turn, oncoming));
+  for (const [turn, oncoming] of findTimetableTraps(enforced, timetable)) {
+    report(
+      turn,
+      `ends its permissive green while ${oncoming} stays green (yellow trap); end both together, or list the pair in yellowTraps`,
+    );
+  }
+  for (const [turn, crossing] of findLateWalks(intersection, timetable)) {
+    const leadS = groupsById.get(crossing)?.leadingIntervalS;
+    if (leadS === undefined) continue;
+    report(
+      crossing,
+      `must start at least ${leadS} s before ${turn} (leadingIntervalS), and not while ${turn} is green`,
+    );
+  }
   return problems;
 };
 
+/**
+ * Returns the pairs [turn, crossing] for which a walk starts during the green of a turn that yields
+ * to it, or less than the crossing's leading interval before that green.
+ */
+export const findLateWalks = (
+  { groups, yields }: Pick<Intersection, 'groups' | 'yields'>,
+  timetable: Timetable,
+): GroupPair[] =>
+  yields.filter((pair) => {
+    const [turn, crossing] = pair.map((id) => groups.find((group) => group.id === id));
+    if (!turn || crossing?.kind !== 'pedestrian') return false;
+    const leadS = crossing.leadingIntervalS ?? 0;
+    const walks = computeGreenRuns(timetable, crossing).filter(({ isEndless }) => !isEndless);
+    return computeGreenRuns(timetable, turn).some(({ fromS, untilS, isEndless }) =>
+      walks.some((walk) => {
+        const lateS = mod(walk.fromS - (fromS - leadS) - ROUNDING_S, timetable.cycleS);
+        return isEndless || lateS < untilS - fromS + leadS - 2 * ROUNDING_S;
+      }),
+    );
+  });
+
 const reportTimes = (
-  { minGreenS, amberS }: Group,
+  { minGreenS, amberS, minRedS = 0 }: Group,
   runs: readonly GreenRun[],
   { cycleS, report }: { readonly cycleS: number; readonly report: Report },
 ): void => {
@@ -143,11 +186,14 @@ const reportTimes = (
       report(run.group, `has ${run.amberS} s of amber, less than its required ${amberS} s`);
     }
     const nextS = runs[k + 1]?.fromS ?? (runs[0]?.fromS ?? 0) + cycleS;
-    if (nextS < run.untilS + run.amberS + RED_S_MIN - ROUNDING_S) {
+    const redS = nextS - run.untilS - run.amberS;
+    if (redS < RED_S_MIN - ROUNDING_S) {
       report(
         run.group,
         `has no red between its amber and the green at ${+(nextS % cycleS).toFixed(3)} s`,
       );
+    } else if (redS < minRedS - ROUNDING_S) {
+      report(run.group, `is red for ${+redS.toFixed(3)} s, less than its minimum of ${minRedS} s`);
     }
   });
 };
@@ -161,24 +207,31 @@ interface ConflictPair {
    */
   readonly mayYield: readonly [boolean, boolean];
   readonly cycleS: number;
+  /** The entry of the intergreen matrix from `one` to `other`, if the file states one. */
+  readonly intergreenS: number | undefined;
 }
 
 /**
  * Returns an error message if two conflicting signal groups overlap. Signal group `other` must stay
- * red from the time that `one` leaves red until the red clearance of `one` has elapsed. It is also
- * an error if `other` starts after `one` has changed from a protected to a permissive green without
- * amber.
+ * red from the time that `one` leaves red until the red clearance of `one` has elapsed. A matrix
+ * entry replaces that clearance, and limits the green of `other` instead of its red-amber. It is
+ * also an error if `other` starts after `one` has changed from a protected to a permissive green
+ * without amber.
  */
 const findConflict = (
-  { one, other, mayYield: [oneYields, otherYields], cycleS }: ConflictPair,
+  { one, other, mayYield: [oneYields, otherYields], cycleS, intergreenS }: ConflictPair,
   ownRuns: readonly GreenRun[],
   otherRuns: readonly GreenRun[],
 ): string | undefined => {
   const isConflict = (own: GreenPart, theirs: GreenPart) =>
     !(oneYields && own.permissive) && !(otherYields && theirs.permissive);
+  const lit = otherRuns.flatMap((run) =>
+    listLitIntervals(intergreenS === undefined ? run : { ...run, redAmberS: 0 }),
+  );
   for (const run of ownRuns) {
-    const own = listOccupiedIntervals(run, one);
-    for (const theirs of otherRuns.flatMap(listLitIntervals)) {
+    const clearanceS = Math.max(run.amberS, intergreenS ?? run.amberS + one.redClearanceS);
+    const own = listOccupiedIntervals(run, clearanceS);
+    for (const theirs of lit) {
       const found = own.find(
         (claim) => isConflict(claim, theirs) && overlap(claim, theirs, cycleS),
       );
@@ -201,16 +254,11 @@ const findConflict = (
 /**
  * Returns the intervals in which a signal group's traffic occupies the intersection during one
  * continuous green. Each protected or permissive part of the green is a separate interval. The last
- * interval also includes amber and red clearance.
+ * interval also includes the `clearanceS` seconds after the green.
  */
-const listOccupiedIntervals = (
-  { parts, amberS, isEndless }: GreenRun,
-  { redClearanceS }: Group,
-): GreenPart[] =>
+const listOccupiedIntervals = ({ parts, isEndless }: GreenRun, clearanceS: number): GreenPart[] =>
   parts.map((part, k) =>
-    k < parts.length - 1 || isEndless
-      ? part
-      : { ...part, untilS: part.untilS + amberS + redClearanceS },
+    k < parts.length - 1 || isEndless ? part : { ...part, untilS: part.untilS + clearanceS },
   );
 
 /**
