@@ -1,0 +1,142 @@
+/**
+ * The recent and scheduled greens of each signal group, which are the input and the output of
+ * `transition.ts`. Amber, red-amber and flashing green follow from these times (`timelines.ts`).
+ * All times are in milliseconds on one clock.
+ */
+import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import { timingTableOf } from './timing-table.ts';
+
+export type GreenLamp = 'green' | 'greenPermissive';
+
+/** One protected or permissive green. Two greens that touch are displayed as one green. */
+export interface GreenTime {
+  readonly lamp: GreenLamp;
+  readonly fromMs: number;
+  /** End of the green (for pedestrians, of walk), or null while no end is scheduled. */
+  readonly untilMs: number | null;
+  /** The time from which the minimum green counts. */
+  readonly sinceMs: number;
+  /** Duration of the following amber, if it is longer than the signal group's amber. */
+  readonly amberMs?: number;
+}
+
+/** The greens of every signal group in time order. The last green of a group is always kept. */
+export type GreenTimes = Readonly<Record<string, readonly GreenTime[]>>;
+
+export const lampIn = (stage: Stage, group: string): GreenLamp | undefined =>
+  stage.green.includes(group)
+    ? 'green'
+    : stage.permissive?.includes(group)
+      ? 'greenPermissive'
+      : undefined;
+
+/** Returns the times of an intersection at which `stage`, if any, has been green since `fromMs`. */
+export const createGreenTimes = ({ groups }: Intersection, stage?: Stage, fromMs = 0): GreenTimes =>
+  Object.fromEntries(
+    groups.map(({ id }) => {
+      const lamp = stage && lampIn(stage, id);
+      return [id, lamp ? [{ lamp, fromMs, untilMs: null, sinceMs: fromMs }] : []];
+    }),
+  );
+
+export const lastGreenOf = (times: GreenTimes, group: string): GreenTime | undefined =>
+  times[group]?.at(-1);
+
+/** Returns the green of a signal group if no end is scheduled for it. */
+export const openGreenOf = (times: GreenTimes, group: string): GreenTime | undefined => {
+  const last = lastGreenOf(times, group);
+  return last?.untilMs === null ? last : undefined;
+};
+
+/** True if a signal group is green at `atMs`, or is scheduled to turn green later. */
+export const hasGreenAfter = (times: GreenTimes, group: string, atMs: number): boolean => {
+  const last = lastGreenOf(times, group);
+  return last !== undefined && (last.untilMs === null || last.untilMs > atMs);
+};
+
+/** Returns the greens with a change to the last one. */
+export const withLast = (greens: readonly GreenTime[], change: Partial<GreenTime>): GreenTime[] =>
+  greens.map((green, k) => (k === greens.length - 1 ? { ...green, ...change } : green));
+
+export const mapGreenTimes = (
+  times: GreenTimes,
+  change: (greens: readonly GreenTime[], group: string) => readonly GreenTime[],
+): GreenTimes =>
+  Object.fromEntries(Object.entries(times).map(([id, greens]) => [id, change(greens, id)]));
+
+/** Removes the greens that can no longer delay anything after `atMs`. */
+export const pruneGreenTimes = (
+  intersection: Intersection,
+  times: GreenTimes,
+  atMs: number,
+): GreenTimes => {
+  const { groups } = timingTableOf(intersection);
+  return mapGreenTimes(times, (greens, id) => {
+    const oldestMs = atMs - (groups.get(id)?.longestMs ?? 0);
+    // The last green that has ended stays, because waiting times are measured from its end.
+    return greens.filter(({ untilMs }, k) => k >= greens.length - 2 || (untilMs ?? 0) >= oldestMs);
+  });
+};
+
+/** Returns the time of the first lamp change that leads to a green: the start of its red-amber. */
+const noticeMs = (greens: readonly GreenTime[], k: number, redAmberMs: number): number => {
+  const { fromMs } = greens[k] as GreenTime;
+  return greens[k - 1]?.untilMs === fromMs ? fromMs : fromMs - redAmberMs;
+};
+
+/**
+ * Cancels every start and end of green that road users cannot have seen by `atMs`. A turn that has
+ * begun to flash keeps the end of its oncoming green too, because otherwise it would be trapped.
+ */
+export const cancelChangesAfter = (
+  intersection: Intersection,
+  times: GreenTimes,
+  atMs: number,
+): GreenTimes => {
+  const { groups, opposing } = timingTableOf(intersection);
+  const started = mapGreenTimes(times, (greens, id) =>
+    greens.filter((_, k) => noticeMs(greens, k, groups.get(id)?.redAmberMs ?? 0) < atMs),
+  );
+  const endOf = (id: string) => lastGreenOf(started, id)?.untilMs ?? Number.POSITIVE_INFINITY;
+  const isSwitch = (id: string) => times[id]?.some(({ fromMs }) => fromMs === endOf(id));
+  const kept = new Set(
+    [...groups.values()]
+      .filter(({ id, flashingMs }) => endOf(id) - (isSwitch(id) ? 0 : flashingMs) < atMs)
+      .map(({ id }) => id),
+  );
+  // Iterating a set also visits the members that the loop adds.
+  for (const id of kept) {
+    for (const [turn, oncoming] of opposing) {
+      if (turn === id && endOf(turn) >= atMs && endOf(oncoming) <= endOf(turn)) kept.add(oncoming);
+    }
+  }
+  return mapGreenTimes(started, (greens, id) =>
+    kept.has(id) ? greens : withLast(greens, { untilMs: null }),
+  );
+};
+
+/**
+ * Postpones the vehicle greens that road users cannot have seen by `atMs`, so that none of them
+ * starts (with red-amber) before `untilMs`. Walks are not postponed, so they still lead the turns.
+ */
+export const postponeStarts = (
+  intersection: Intersection,
+  times: GreenTimes,
+  { atMs, untilMs }: { readonly atMs: number; readonly untilMs: number },
+): GreenTimes => {
+  const { groups } = timingTableOf(intersection);
+  return mapGreenTimes(times, (greens, id) => {
+    const [timing, last] = [groups.get(id), greens.at(-1)];
+    if (!timing || timing.isCrossing || last?.untilMs !== null) return greens;
+    const beginMs = noticeMs(greens, greens.length - 1, timing.redAmberMs);
+    if (beginMs < atMs || beginMs >= untilMs) return greens;
+    const fromMs = last.fromMs + untilMs - beginMs;
+    const earlier = greens.slice(0, -1);
+    const isSwitch = earlier.at(-1)?.untilMs === last.fromMs;
+    if (isSwitch && last.lamp === 'greenPermissive') return greens;
+    return [
+      ...(isSwitch ? withLast(earlier, { untilMs: fromMs }) : earlier),
+      { ...last, fromMs, sinceMs: fromMs },
+    ];
+  });
+};

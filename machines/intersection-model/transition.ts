@@ -1,0 +1,292 @@
+/**
+ * Times a stage change. A stage only says which signal groups are wanted; this pure function
+ * computes when each group ends and starts. Every kind of control uses it.
+ *
+ *     end[g]   ≥ start[g] + minGreen[g]
+ *     start[h] ≥ end[g] + intergreen[g][h]   for the last green of every conflicting group g
+ *     start[g] ≥ end[g] + amber[g] + minRed[g] + redAmber[g]
+ *     start[turn] ≥ start[crossing] + leadingInterval[crossing]
+ *     end[turn]   ≥ end[oncoming]            for a permissive turn (no yellow trap)
+ *
+ * Every group starts as early as these rules allow. Every group then ends as late as it can without
+ * delaying a start. That is why a pedestrian clearance runs during the parallel vehicle green, and
+ * why phases with different clearances reach a barrier together.
+ *
+ * A change may begin before the previous one is complete, as the changes of two rings do.
+ */
+import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import { statedIntergreenS } from '../../protocol/district/signal-rules.ts';
+import { type EndingOptions, findEndingGroups, guardedPairsOf } from './ending-groups.ts';
+import {
+  type GreenLamp,
+  type GreenTime,
+  type GreenTimes,
+  hasGreenAfter,
+  lampIn,
+  lastGreenOf,
+  mapGreenTimes,
+  openGreenOf,
+  pruneGreenTimes,
+  withLast,
+} from './green-times.ts';
+import { type GroupTiming, type TimingTable, timingTableOf } from './timing-table.ts';
+
+export interface TransitionOptions extends EndingOptions {
+  /** No lamp changes before this time. */
+  readonly atMs: number;
+  /** The planned start of the new stage. Ending groups stay green for as long as it allows. */
+  readonly startMs?: number;
+  /** Time that is added to every minimum green, to allow for late timers. */
+  readonly marginMs?: number;
+}
+
+export interface Transition {
+  readonly times: GreenTimes;
+  /** Time of the first lamp change. */
+  readonly beginMs: number;
+  /** Time at which the new stage is green, apart from turns that a leading interval holds. */
+  readonly startMs: number;
+  /** The signal groups whose green ends, including those that start again. */
+  readonly ending: ReadonlySet<string>;
+}
+
+/** The stage without any green. */
+export const ALL_RED: Stage = { id: '', green: [] };
+
+/** The inputs of one stage change. */
+interface Change extends TransitionOptions {
+  readonly intersection: Intersection;
+  readonly table: TimingTable;
+  readonly times: GreenTimes;
+  readonly wanted: Stage;
+  readonly ending: ReadonlySet<string>;
+}
+
+/** A time for each of several signal groups. */
+type Instants = Map<string, number>;
+
+/** Returns the times of all signal groups after a change to the stage `wanted`. */
+export const transition = (
+  intersection: Intersection,
+  times: GreenTimes,
+  wanted: Stage,
+  options: TransitionOptions,
+): Transition => {
+  const table = timingTableOf(intersection);
+  const ending = findEndingGroups(intersection, times, wanted, options);
+  const change: Change = { ...options, intersection, table, times, wanted, ending };
+  const earliestEnds = computeEarliestEnds(change);
+  const starts = computeStarts(change, earliestEnds);
+  const lastStartMs = Math.max(options.atMs, options.startMs ?? options.atMs, ...starts.values());
+  holdTurns(change, starts);
+  const ends = computeLatestEnds(change, { earliestEnds, starts, lastStartMs });
+  const timingOf = (id: string) => table.groups.get(id) as GroupTiming;
+  const clearedMs = [...ends]
+    .filter(([id]) => starts.size === 0 && ending.has(id) && !timingOf(id).isCrossing)
+    .map(([id, endMs]) => endMs + timingOf(id).clearanceMs);
+  const edgesMs = [
+    ...[...ends].filter(([id]) => ending.has(id)).map(([id, ms]) => ms - timingOf(id).flashingMs),
+    ...[...starts].map(([id, ms]) => ms - timingOf(id).redAmberMs),
+  ];
+  const isImmediate =
+    edgesMs.length === 0 ||
+    [...ends].some(([id, ms]) => ms < (lastGreenOf(times, id)?.untilMs ?? ms)) ||
+    [...table.groups.keys()].some((id) => isLosingProtection(change, id));
+  return {
+    times: pruneGreenTimes(intersection, applyChange(change, ends, starts), options.atMs),
+    beginMs: isImmediate ? options.atMs : Math.max(options.atMs, Math.min(...edgesMs)),
+    startMs: Math.max(lastStartMs, ...clearedMs),
+    ending,
+  };
+};
+
+/** True if a protected green turns permissive without amber, because nothing conflicts with it. */
+const isLosingProtection = ({ times, wanted, ending }: Change, id: string): boolean =>
+  !ending.has(id) &&
+  openGreenOf(times, id)?.lamp === 'green' &&
+  lampIn(wanted, id) === 'greenPermissive';
+
+/** Returns the earliest end of each ending green, and of each unwanted walk that is still on. */
+const computeEarliestEnds = (change: Change): Instants => {
+  const { table, times, wanted, ending, atMs, marginMs = 0 } = change;
+  const ends: Instants = new Map();
+  for (const { id, isCrossing, minGreenMs, flashingMs } of table.groups.values()) {
+    const last = lastGreenOf(times, id);
+    const isUnwantedWalk = isCrossing && !lampIn(wanted, id) && hasGreenAfter(times, id, atMs);
+    if (!last || !(ending.has(id) || isUnwantedWalk)) continue;
+    const endMs = Math.max(
+      Math.max(atMs, last.fromMs) + flashingMs,
+      last.sinceMs + minGreenMs + marginMs,
+    );
+    ends.set(id, Math.min(endMs, last.untilMs ?? endMs));
+  }
+  const pairs = findEndingTurns(change);
+  repeatUntilStable(pairs, ([turn, oncoming]) => {
+    const oncomingMs = ends.get(oncoming) ?? lastGreenOf(times, oncoming)?.untilMs ?? atMs;
+    return raise(ends, turn, oncomingMs);
+  });
+  return ends;
+};
+
+/** Returns the pairs [turn, oncoming] in which a permissive green of the turn ends. */
+const findEndingTurns = (change: Change) =>
+  guardedPairsOf(change.table, change).filter(
+    ([turn]) =>
+      change.ending.has(turn) && openGreenOf(change.times, turn)?.lamp === 'greenPermissive',
+  );
+
+/** Sets a group's time to at least `atMs`. Returns true if the time changed. */
+const raise = (instants: Instants, id: string, atMs: number): boolean => {
+  const isRaised = (instants.get(id) ?? atMs) < atMs;
+  if (isRaised) instants.set(id, atMs);
+  return isRaised;
+};
+
+/** Applies `adjust` to all items until it changes nothing. A chain has at most all the items. */
+const repeatUntilStable = <T>(items: readonly T[], adjust: (item: T) => boolean): void => {
+  for (let round = 0; round < items.length; round += 1) {
+    if (items.filter(adjust).length === 0) return;
+  }
+};
+
+/** Returns the start of each wanted green that is not on yet, or that becomes protected. */
+const computeStarts = (change: Change, ends: Instants): Instants => {
+  const { table, times, wanted, ending, atMs } = change;
+  const starting = [...table.groups.values()].filter(({ id, isCrossing }) => {
+    const [lamp, open] = [lampIn(wanted, id), openGreenOf(times, id)];
+    if (!lamp || ending.has(id)) return lamp !== undefined;
+    if (open) return lamp === 'green' && open.lamp !== 'green';
+    return !(isCrossing && hasGreenAfter(times, id, atMs));
+  });
+  const starts = new Map(starting.map((one) => [one.id, computeEarliestStart(change, one, ends)]));
+  const { startMs } = change;
+  if (startMs === undefined) return starts;
+  // Under a plan, each ending group ends its longest intergreen before the planned start. A group
+  // with a shorter intergreen may then start before the others.
+  const plannedEnds = [...ending].map((id) => {
+    const gaps = new Map(starting.map((one) => [one.id, gapMs(change, id, one)]));
+    return { gaps, endMs: startMs - Math.max(0, ...[...gaps.values()].map((ms) => ms ?? 0)) };
+  });
+  for (const { id } of starting) {
+    const planned = plannedEnds.flatMap(({ gaps, endMs }) => {
+      const ms = gaps.get(id);
+      return ms === undefined ? [] : [endMs + ms];
+    });
+    raise(starts, id, planned.length > 0 ? Math.max(...planned) : startMs);
+  }
+  return starts;
+};
+
+/** Returns the time from the end of a green to the start of `starting`, if that has to wait. */
+const gapMs = ({ table }: Change, id: string, starting: GroupTiming): number | undefined =>
+  id === starting.id ? starting.restartMs : table.groups.get(id)?.intergreensMs.get(starting.id);
+
+const computeEarliestStart = (change: Change, starting: GroupTiming, ends: Instants): number => {
+  const { table, times, ending, atMs } = change;
+  const open = ending.has(starting.id) ? undefined : openGreenOf(times, starting.id);
+  let startMs = open ? Math.max(atMs, open.fromMs) : atMs + starting.redAmberMs;
+  for (const { id, amberMs } of table.groups.values()) {
+    const waitMs = gapMs(change, id, starting);
+    if (waitMs === undefined || (open && id === starting.id)) continue;
+    const greens = times[id] ?? [];
+    greens.forEach((green, k) => {
+      const isLast = k === greens.length - 1;
+      const isSwitch = isLast
+        ? isLosingProtection(change, id)
+        : greens[k + 1]?.fromMs === green.untilMs;
+      const endMs = isLast ? (ends.get(id) ?? (isSwitch ? atMs : green.untilMs)) : green.untilMs;
+      if (endMs === null || mayOverlap(change, { id, green, isSwitch }, starting.id)) return;
+      startMs = Math.max(startMs, endMs + waitMs + Math.max(0, (green.amberMs ?? 0) - amberMs));
+    });
+  }
+  return startMs;
+};
+
+/**
+ * True if the end of a green does not delay the start of `starting`. That is so if the green only
+ * changes its type and the two were compatible before, or if a turn starts during a pedestrian
+ * clearance that was already scheduled and that it must yield to anyway.
+ */
+const mayOverlap = (
+  { intersection, table, wanted, ending }: Change,
+  { id, green, isSwitch }: { id: string; green: GreenTime; isSwitch: boolean },
+  starting: string,
+): boolean => {
+  const isScheduledWalk =
+    table.groups.get(id)?.isCrossing === true &&
+    !ending.has(id) &&
+    table.conflicts.yields(starting, id) &&
+    statedIntergreenS(intersection, id, starting) === undefined;
+  const isPermissive = lampIn(wanted, starting) === 'greenPermissive';
+  return (
+    (isSwitch || isScheduledWalk) &&
+    table.conflicts.allows(id, green.lamp === 'greenPermissive', starting, isPermissive)
+  );
+};
+
+/**
+ * Holds each starting turn until the walks that it yields to have had their leading interval, and
+ * until its adjacent through signal is green.
+ */
+const holdTurns = ({ table, times, wanted, atMs }: Change, starts: Instants): void => {
+  for (const [turn, crossing] of table.crossings) {
+    const walking = hasGreenAfter(times, crossing, atMs) ? lastGreenOf(times, crossing) : undefined;
+    const walkMs = starts.get(crossing) ?? walking?.fromMs;
+    const { leadingIntervalS = 0 } = table.groups.get(crossing)?.group ?? {};
+    if (walkMs !== undefined) raise(starts, turn, walkMs + leadingIntervalS * 1000);
+  }
+  for (const [turn, through] of table.adjacent) {
+    if (lampIn(wanted, turn) !== 'greenPermissive') continue;
+    raise(starts, turn, starts.get(through) ?? openGreenOf(times, through)?.fromMs ?? atMs);
+  }
+};
+
+/** Moves each end as late as it can be without delaying a start. */
+const computeLatestEnds = (
+  change: Change,
+  timed: { earliestEnds: Instants; starts: Instants; lastStartMs: number },
+): Instants => {
+  const { table, times, wanted } = change;
+  const { earliestEnds, starts, lastStartMs } = timed;
+  const ends: Instants = new Map();
+  for (const [id, earliestMs] of earliestEnds) {
+    const { clearanceMs, amberMs } = table.groups.get(id) as GroupTiming;
+    const last = lastGreenOf(times, id) as GreenTime;
+    const limitsMs = [...starts].flatMap(([other, startMs]) => {
+      const waitMs = gapMs(change, id, table.groups.get(other) as GroupTiming);
+      if (waitMs === undefined) return [];
+      if (mayOverlap(change, { id, green: last, isSwitch: false }, other)) return [];
+      return [startMs - waitMs - Math.max(0, (last.amberMs ?? 0) - amberMs)];
+    });
+    if (last.untilMs !== null && wanted !== ALL_RED) limitsMs.push(last.untilMs);
+    if (limitsMs.length === 0) limitsMs.push(lastStartMs - clearanceMs);
+    ends.set(id, Math.max(earliestMs, Math.min(...limitsMs)));
+  }
+  // A permissive turn and its oncoming traffic end together.
+  const pairs = findEndingTurns(change).filter(([, oncoming]) => ends.has(oncoming));
+  repeatUntilStable(pairs, ([turn, oncoming]) => {
+    const [turnMs, oncomingMs] = [ends.get(turn) as number, ends.get(oncoming) as number];
+    if (oncomingMs > turnMs) ends.set(oncoming, turnMs);
+    return oncomingMs > turnMs;
+  });
+  for (const turn of new Set(pairs.map(([id]) => id))) {
+    const oncomingMs = pairs.flatMap(([id, other]) => (id === turn ? (ends.get(other) ?? []) : []));
+    ends.set(turn, Math.max(earliestEnds.get(turn) as number, ...oncomingMs));
+  }
+  return ends;
+};
+
+const applyChange = (change: Change, ends: Instants, starts: Instants): GreenTimes =>
+  mapGreenTimes(change.times, (greens, id) => {
+    const [endMs, startMs] = [ends.get(id), starts.get(id)];
+    const lamp = lampIn(change.wanted, id) as GreenLamp;
+    const open = openGreenOf(change.times, id);
+    if (open && isLosingProtection(change, id)) {
+      const fromMs = Math.max(change.atMs, open.fromMs);
+      return [...withLast(greens, { untilMs: fromMs }), { ...open, lamp, fromMs }];
+    }
+    const untilMs = endMs ?? (open && startMs);
+    const ended = untilMs === undefined ? greens : withLast(greens, { untilMs });
+    if (startMs === undefined) return ended;
+    return [...ended, { lamp, fromMs: startMs, untilMs: null, sinceMs: startMs }];
+  });
