@@ -118,12 +118,47 @@ export interface Malformed {
   readonly refused: string;
 }
 
-const malformed = (fault: DecodeFault, text: () => string): Malformed => ({
-  fault,
-  get refused() {
-    return text();
-  },
-});
+/**
+ * A class rather than an object literal, because V8 allocates the getter of each literal in the old
+ * generation. That keeps every rejected message alive until the next full garbage collection.
+ */
+class DecodeFailure implements Malformed {
+  readonly fault: DecodeFault;
+  readonly #describe: () => string;
+
+  constructor(fault: DecodeFault, describe: () => string) {
+    this.fault = fault;
+    this.#describe = describe;
+  }
+
+  get refused(): string {
+    return this.#describe();
+  }
+}
+
+const malformed = (fault: DecodeFault, describe: () => string): Malformed =>
+  new DecodeFailure(fault, describe);
+
+/** Matches if the first character of a text can start a JSON value. */
+const JSON_START = /^[ \t\n\r]*[{["\-\dtfn]/;
+
+/**
+ * Parses UTF-8 JSON, and returns undefined if it is invalid. An exception costs several times as
+ * much as decoding a valid message, so obvious garbage is rejected without one, and stack trace
+ * capture is disabled for the rest.
+ */
+const parseJson = (bytes: Uint8Array): unknown => {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    const text = decoder.decode(bytes);
+    return JSON_START.test(text) ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+};
 
 const describeFirstError = (validator: SchemaCheck, value: unknown, sizeBytes: number): string => {
   if (sizeBytes > DIAGNOSED_BYTES_MAX) return `${sizeBytes} bytes, too large to locate the error`;
@@ -136,12 +171,8 @@ const describeFirstError = (validator: SchemaCheck, value: unknown, sizeBytes: n
  * throws.
  */
 export const decode = (bytes: Uint8Array): Decoded => {
-  let value: unknown;
-  try {
-    value = JSON.parse(decoder.decode(bytes));
-  } catch {
-    return malformed('not JSON', () => 'not JSON');
-  }
+  const value = parseJson(bytes);
+  if (value === undefined) return malformed('not JSON', () => 'not JSON');
   const unsafe = findUnsafeStructure(value, DEPTH_MAX);
   if (unsafe) return malformed(unsafe, () => UNSAFE_STRUCTURES[unsafe]);
   if (!headerValidator.isValid(value)) {

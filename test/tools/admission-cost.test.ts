@@ -14,7 +14,7 @@ const ROUNDS = 300;
 
 // Retrying cannot hide a regression, because machine load or JIT deoptimisation can only increase
 // the measured cost ratio.
-test('rejecting a message costs less than twice as much as accepting one, or six times if unparsable', {
+test('rejecting a message costs less than twice as much as accepting one, or four times if nested too deeply', {
   retry: 2,
 }, () => {
   const costs = measureAdmissionCosts(ROUNDS).map(({ values, ...kind }) => ({

@@ -26,11 +26,8 @@ const WARM_UP_ROUNDS = 150;
 
 /** Maximum time to reject a datagram, as a multiple of the time to accept one. */
 const RATIO_MAX = 2;
-/**
- * Maximum time to reject invalid or deeply nested JSON, as a multiple of the time to accept a
- * datagram.
- */
-const UNPARSABLE_RATIO_MAX = 6;
+/** The same limit for deeply nested JSON, which is parsed completely before it is rejected. */
+const NESTED_RATIO_MAX = 4;
 
 export interface AdmissionCost {
   readonly description: string;
@@ -92,7 +89,7 @@ const corruptByte = (offset: number, replacement: number) => {
 };
 const replayed = keyring.seal(encodeAck(), 'node');
 
-const unparsable = { isRejected: true, hasKeys: false, ratioMax: UNPARSABLE_RATIO_MAX };
+const unparsable = { isRejected: true, hasKeys: false };
 
 interface DatagramKind extends Omit<AdmissionCost, 'values' | 'ratioMax'> {
   readonly ratioMax?: number;
@@ -111,7 +108,9 @@ const kinds: readonly DatagramKind[] = [
   { description: 'invalid UTF-8', ...unparsable, generate: () => corruptByte(12, 0xff) },
   {
     description: 'nested too deeply',
-    ...unparsable,
+    isRejected: true,
+    hasKeys: false,
+    ratioMax: NESTED_RATIO_MAX,
     generate: () => replaceText('"index":0', `"index":${'['.repeat(40)}${']'.repeat(40)}`),
   },
   {

@@ -147,6 +147,18 @@ describe('the decoder', () => {
     expect(decode(Uint8Array.of(0x22, 0xff, 0x22))).toMatchObject({ refused: 'not JSON' });
   });
 
+  test('accepts whitespace around a message', () => {
+    const text = ` \t\r\n${JSON.stringify(envelope)}\n`;
+    expect(decode(utf8.encode(text))).toHaveProperty('message');
+  });
+
+  test('restores the stack trace limit after a syntax error', () => {
+    const { stackTraceLimit } = Error;
+    expect(decode(utf8.encode('{x'))).toMatchObject({ fault: 'not JSON' });
+    expect(stackTraceLimit).toBeGreaterThan(0);
+    expect(Error.stackTraceLimit).toBe(stackTraceLimit);
+  });
+
   test('accepts an escaped lone surrogate', () => {
     const lone = utf8.encode(JSON.stringify({ ...envelope, payload: { for: '\ud800' } }));
     expect(decode(lone)).toMatchObject({ message: { for: '\ud800' } });
