@@ -9,6 +9,7 @@ import {
   createSafetyChecker,
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { createWaitingLimitChecker } from '../../protocol/cabinet/waiting-limit-checker.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -21,6 +22,9 @@ import {
   extractStreets,
   type NodeView,
 } from '../../visualizer/model/district-view.ts';
+
+/** Maximum number of exceeded waiting limits that the summary lists. */
+const LONG_WAITS_MAX = 1000;
 
 export interface Summary {
   readonly seconds: number;
@@ -60,6 +64,8 @@ export class TerminalState {
   traffic: TrafficRecord | undefined;
   readonly #view: DistrictView;
   readonly #safetyChecker;
+  readonly #waitChecker;
+  readonly #longWaits: SafetyViolation[] = [];
   readonly #startedMs = performance.now();
   readonly #elections = new Set<string>();
   #lastElection: { readonly leader: string; readonly term: number } | undefined;
@@ -71,6 +77,7 @@ export class TerminalState {
   constructor(district: District) {
     this.district = district;
     this.#safetyChecker = createSafetyChecker(district.intersections);
+    this.#waitChecker = createWaitingLimitChecker(district.intersections);
     this.#view = createEmptyView(district.name, extractStreets(district));
   }
 
@@ -94,9 +101,11 @@ export class TerminalState {
       case 'lamps':
         this.#lampLines += 1;
         this.#safetyChecker.see(line);
+        this.#recordWaits(this.#waitChecker.seeLamps(line));
         return;
       case 'fact':
         this.#count(line.node, line.event);
+        this.#recordWaits(this.#waitChecker.seeEvent(line.node, line.event, line.t));
         return;
       case 'refused':
         this.#refused += 1;
@@ -138,8 +147,12 @@ export class TerminalState {
       lampLines: this.#lampLines,
       refused: this.#refused,
       errors: this.#errors,
-      unsafe: this.#safetyChecker.verdict().unsafe,
+      unsafe: [...this.#safetyChecker.verdict().unsafe, ...this.#longWaits],
     };
+  }
+
+  #recordWaits(waits: readonly SafetyViolation[]): void {
+    if (this.#longWaits.length < LONG_WAITS_MAX) this.#longWaits.push(...waits);
   }
 
   #count(node: string, event: Fact): void {

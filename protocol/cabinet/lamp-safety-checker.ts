@@ -11,19 +11,20 @@
  * driver makes this transition deliberately when it latches after a fault, but the fault itself was
  * unsafe.
  */
-import type { Group, Intersection } from '../district/district.ts';
+import type { Intersection } from '../district/district.ts';
 import type { Lamp, Lamps } from './lamp.ts';
+import {
+  admitsTraffic,
+  GREEN_TOLERANCE_MS,
+  type GroupHistory,
+  isFlashingOrDark,
+  isGreenLamp,
+  mustYield,
+  recordTransition,
+  TIMESTAMP_TOLERANCE_MS,
+} from './lamp-history.ts';
+import { createTurnChecks, type TurnCheck } from './turn-checks.ts';
 
-/**
- * Tolerance for timestamp errors. A timestamp is recorded slightly before or after the actual lamp
- * change.
- */
-export const TIMESTAMP_TOLERANCE_MS = 50;
-/**
- * Tolerance for checking the minimum green. If a timer fires late, the green starts late but still
- * ends on schedule, so it is slightly shorter than planned.
- */
-export const GREEN_TOLERANCE_MS = 300;
 /** Maximum number of violations that are listed. Further violations are only counted. */
 const VIOLATIONS_MAX = 1000;
 
@@ -75,7 +76,9 @@ export interface SafetyChecker {
 
 /**
  * Creates a safety checker, which detects conflicting greens, illegal lamp transitions, and
- * violations of the minimum green, amber and red clearance times.
+ * violations of the minimum green, amber and red clearance times. Where an intersection states
+ * them, it also checks the intergreen matrix, minimum red, flashing green, yellow traps and leading
+ * pedestrian intervals.
  *
  * @param intersections - The intersections to check. An observation of any other intersection is
  * reported as a violation.
@@ -111,33 +114,10 @@ export const createSafetyChecker = (intersections: readonly Intersection[]): Saf
   };
 };
 
-/** The observed history of one signal group. */
-interface GroupHistory {
-  readonly group: Group;
-  lamp: Lamp | undefined;
-  /**
-   * Time at which the current lamp state began. Undefined if the lamp state has not changed since
-   * the first observation.
-   */
-  sinceMs: number | undefined;
-  greenSinceMs: number | undefined;
-  /**
-   * True if the last green was permissive. Traffic must then also yield during the following amber.
-   */
-  wasPermissive: boolean;
-  /** Time at which the current green changed from protected to permissive, if it did. */
-  permissiveSinceMs: number | undefined;
-  /**
-   * Time at which the signal group last stopped letting traffic enter the intersection. Undefined
-   * if that has not happened yet.
-   */
-  endedMs: number | undefined;
-  endedPermissive: boolean;
-}
-
 interface IntersectionState {
   readonly histories: ReadonlyMap<string, GroupHistory>;
   readonly conflictPairs: readonly ConflictPair[];
+  readonly turnChecks: readonly TurnCheck[];
   readonly clock: ObservationClock;
 }
 
@@ -165,19 +145,34 @@ class ObservationClock {
 interface ConflictPair {
   readonly pair: readonly [GroupHistory, GroupHistory];
   readonly mayYield: readonly [boolean, boolean];
+  /** The stated intergreen from each signal group to the other. It replaces the red clearance. */
+  readonly intergreensS: readonly [number | undefined, number | undefined];
+  /** False at a shared intersection, where one lamp driver may restart while the others run. */
+  readonly hasOneDriver: boolean;
 }
 
-const createIntersectionState = ({
-  groups,
-  conflicts,
-  yields,
-}: Intersection): IntersectionState => {
-  const histories = new Map(groups.map((group) => [group.id, createGroupHistory(group)]));
+const createIntersectionState = (intersection: Intersection): IntersectionState => {
+  const { groups, conflicts, yields, intergreensS = {}, nodes } = intersection;
+  const histories = new Map<string, GroupHistory>(
+    groups.map((group) => [group.id, { group, wasPermissive: false, endedPermissive: false }]),
+  );
+  const matrix = new Map(
+    Object.entries(intergreensS).flatMap(([from, row]) =>
+      Object.entries(row).map(([to, seconds]) => [`${from} ${to}`, seconds] as const),
+    ),
+  );
   const conflictPairs = [...yields, ...conflicts].flatMap(([first, second]): ConflictPair[] => {
     const [a, b] = [histories.get(first), histories.get(second)];
     if (!a || !b) return [];
     const yieldsTo = (from: string, to: string) => yields.some(([x, y]) => x === from && y === to);
-    return [{ pair: [a, b], mayYield: [yieldsTo(first, second), yieldsTo(second, first)] }];
+    return [
+      {
+        pair: [a, b],
+        mayYield: [yieldsTo(first, second), yieldsTo(second, first)],
+        intergreensS: [matrix.get(`${first} ${second}`), matrix.get(`${second} ${first}`)],
+        hasOneDriver: nodes === undefined,
+      },
+    ];
   });
   // If the configuration lists a pair of conflicting signal groups twice, each violation must still
   // be reported only once.
@@ -190,23 +185,13 @@ const createIntersectionState = ({
   return {
     histories,
     conflictPairs: conflictPairs.filter((_, k) => names.indexOf(names[k] ?? '') === k),
+    turnChecks: createTurnChecks(intersection, histories),
     clock: new ObservationClock(),
   };
 };
 
-const createGroupHistory = (group: Group): GroupHistory => ({
-  group,
-  lamp: undefined,
-  sinceMs: undefined,
-  greenSinceMs: undefined,
-  wasPermissive: false,
-  permissiveSinceMs: undefined,
-  endedMs: undefined,
-  endedPermissive: false,
-});
-
 const checkObservation = (
-  { histories, conflictPairs, clock }: IntersectionState,
+  { histories, conflictPairs, turnChecks, clock }: IntersectionState,
   observation: LampObservation,
 ): string[] => {
   const { lamps } = observation;
@@ -223,9 +208,9 @@ const checkObservation = (
     if (lamp === history.lamp) continue;
     const violation = checkTransition(history, lamp, atMs);
     if (violation) messages.push(`${id}: ${violation}`);
-    // A change from green to amber cannot create a new conflict.
-    if (admitsTraffic(lamp) && (lamp !== 'amber' || !admitsTraffic(history.lamp)))
-      started.add(history);
+    // The end of a green cannot create a new conflict.
+    const isEnding = (lamp === 'amber' || lamp === 'flashingGreen') && admitsTraffic(history.lamp);
+    if (admitsTraffic(lamp) && !isEnding) started.add(history);
     recordTransition(history, lamp, atMs);
   }
   const isSteady = ({ lamp }: GroupHistory) => admitsTraffic(lamp) && lamp !== 'flashingAmber';
@@ -236,85 +221,96 @@ const checkObservation = (
     const conflict = doSignsApply ? undefined : checkConflict(conflictPair);
     const violation =
       conflict ??
+      checkIntergreen(conflictPair, started, atMs) ??
       checkProtectionLoss(conflictPair, started, atMs) ??
       checkRedClearance(conflictPair, started, atMs);
+    if (violation) messages.push(violation);
+  }
+  for (const check of turnChecks) {
+    const violation = check(atMs);
     if (violation) messages.push(violation);
   }
   return messages;
 };
 
-/** Returns true if traffic moves, or is about to move, in this lamp state. */
-const admitsTraffic = (lamp: Lamp | undefined): boolean => {
-  switch (lamp) {
-    case 'green':
-    case 'greenPermissive':
-    case 'amber':
-    case 'redAmber':
-    case 'flashingAmber':
-      return true;
-    default:
-      return false;
-  }
-};
-
-const isGreenLamp = (lamp: Lamp | undefined) => lamp === 'green' || lamp === 'greenPermissive';
-
-/**
- * Returns true if traffic of this signal group must yield to conflicting traffic. Red-amber counts
- * as yielding, because traffic may not move yet.
- */
-const mustYield = ({ lamp, wasPermissive }: GroupHistory): boolean =>
-  lamp === 'greenPermissive' || lamp === 'redAmber' || (lamp === 'amber' && wasPermissive);
-
 const checkTransition = (history: GroupHistory, lamp: Lamp, atMs: number): string | undefined => {
-  const { group, lamp: before, sinceMs, greenSinceMs } = history;
-  if (isGreenLamp(before) && !isGreenLamp(lamp)) {
-    if (lamp !== 'amber') return `changed from ${before} to ${lamp} without amber`;
-    const greenMs = greenSinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - greenSinceMs;
-    return checkMinDuration(greenMs, group.minGreenS, GREEN_TOLERANCE_MS, 'green');
-  }
+  const { group, lamp: before, sinceMs, amberEndedMs } = history;
+  if (before === undefined) return undefined;
+  if (isGreenLamp(before)) return checkGreenEnd(history, lamp, atMs);
   if (before === 'amber') {
     if (admitsTraffic(lamp)) return `changed from amber to ${lamp} without red`;
-    const amberMs = sinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - sinceMs;
+    const amberMs = elapsedMs(sinceMs, atMs);
     return checkMinDuration(amberMs, group.amberS, TIMESTAMP_TOLERANCE_MS, 'amber');
   }
-  if (lamp === 'amber' && before !== undefined) return `changed from ${before} to amber`;
-  if (
-    isGreenLamp(lamp) &&
-    (before === 'flashingAmber' || before === 'flashingRed' || before === 'dark')
-  ) {
+  if (lamp === 'amber' || lamp === 'flashingGreen') return `changed from ${before} to ${lamp}`;
+  if (isGreenLamp(lamp) && isFlashingOrDark(before)) {
     return `changed from ${before} to ${lamp} without steady red`;
   }
-  return undefined;
+  if (before !== 'red' || (!isGreenLamp(lamp) && lamp !== 'redAmber')) return undefined;
+  const redMs = elapsedMs(amberEndedMs, atMs);
+  return checkMinDuration(redMs, group.minRedS ?? 0, TIMESTAMP_TOLERANCE_MS, 'red');
 };
+
+/** Checks a change from a protected, permissive or flashing green. */
+const checkGreenEnd = (history: GroupHistory, lamp: Lamp, atMs: number): string | undefined => {
+  const { group, lamp: before, sinceMs, greenSinceMs } = history;
+  const wasFlashing = before === 'flashingGreen';
+  if (isGreenLamp(lamp) && !wasFlashing) return undefined;
+  if (lamp !== 'amber') return `changed from ${before} to ${lamp} without amber`;
+  const flashingMs = wasFlashing ? elapsedMs(sinceMs, atMs) : 0;
+  return (
+    checkMinDuration(elapsedMs(greenSinceMs, atMs), group.minGreenS, GREEN_TOLERANCE_MS, 'green') ??
+    checkMinDuration(flashingMs, group.flashingGreenS ?? 0, GREEN_TOLERANCE_MS, 'flashing green')
+  );
+};
+
+/** An interval whose start was not observed counts as long enough. */
+const elapsedMs = (sinceMs: number | undefined, atMs: number): number =>
+  sinceMs === undefined ? Number.POSITIVE_INFINITY : atMs - sinceMs;
 
 const checkMinDuration = (ms: number, requiredS: number, toleranceMs: number, interval: string) =>
   ms < requiredS * 1000 - toleranceMs
     ? `${interval} lasted ${Math.round(ms)} ms, less than the minimum of ${requiredS} s`
     : undefined;
 
-const recordTransition = (history: GroupHistory, lamp: Lamp, atMs: number): void => {
-  const isFirst = history.lamp === undefined;
-  if (admitsTraffic(history.lamp) && !admitsTraffic(lamp)) {
-    history.endedMs = atMs;
-    history.endedPermissive = mustYield(history);
-  }
-  if (isGreenLamp(lamp) && !isGreenLamp(history.lamp))
-    history.greenSinceMs = isFirst ? undefined : atMs;
-  if (history.lamp === 'green' && lamp === 'greenPermissive') history.permissiveSinceMs = atMs;
-  else if (isGreenLamp(lamp)) history.permissiveSinceMs = undefined;
-  if (isGreenLamp(lamp)) history.wasPermissive = lamp === 'greenPermissive';
-  history.sinceMs = isFirst ? undefined : atMs;
-  history.lamp = lamp;
+const checkConflict = ({ pair, mayYield, intergreensS }: ConflictPair): string | undefined => {
+  const [a, b] = pair;
+  if (!admitsTraffic(a.lamp) || !admitsTraffic(b.lamp)) return undefined;
+  const isAllowed = pair.some(
+    (history, k) =>
+      (mayYield[k] && mustYield(history)) ||
+      // A matrix entry may be so short that red-amber overlaps the conflicting amber.
+      (intergreensS[k] !== undefined &&
+        history.lamp === 'amber' &&
+        pair[1 - k]?.lamp === 'redAmber'),
+  );
+  return isAllowed
+    ? undefined
+    : `${a.group.id} shows ${a.lamp} while ${b.group.id} shows ${b.lamp}`;
 };
 
-const checkConflict = ({
-  pair: [a, b],
-  mayYield: [aMayYield, bMayYield],
-}: ConflictPair): string | undefined => {
-  if (!admitsTraffic(a.lamp) || !admitsTraffic(b.lamp)) return undefined;
-  if ((aMayYield && mustYield(a)) || (bMayYield && mustYield(b))) return undefined;
-  return `${a.group.id} shows ${a.lamp} while ${b.group.id} shows ${b.lamp}`;
+/**
+ * Detects a green that starts before its entry in the intergreen matrix has elapsed since the last
+ * conflicting green, or since the end of flashing or dark operation.
+ */
+const checkIntergreen = (
+  { pair, mayYield, intergreensS, hasOneDriver }: ConflictPair,
+  started: Set<GroupHistory>,
+  atMs: number,
+): string | undefined => {
+  for (const [k, ending] of pair.entries()) {
+    const [starter, requiredS] = [pair[1 - k], intergreensS[k]];
+    if (requiredS === undefined || !starter || !started.has(starter)) continue;
+    if (!isGreenLamp(starter.lamp) || (mayYield[1 - k] && mustYield(starter))) continue;
+    const sinceMs = Math.min(
+      elapsedMs(mayYield[k] ? ending.protectionEndedMs : ending.greenEndedMs, atMs),
+      elapsedMs(hasOneDriver ? ending.flashEndedMs : undefined, atMs),
+    );
+    if (sinceMs < requiredS * 1000 - TIMESTAMP_TOLERANCE_MS) {
+      return `${starter.group.id} shows ${starter.lamp} ${Math.round(sinceMs)} ms after ${ending.group.id} ended, less than the intergreen of ${requiredS} s`;
+    }
+  }
+  return undefined;
 };
 
 /**
@@ -323,7 +319,7 @@ const checkConflict = ({
  * traffic, so they need the full amber and red clearance time to leave the intersection.
  */
 const checkProtectionLoss = (
-  { pair, mayYield }: ConflictPair,
+  { pair, mayYield, intergreensS }: ConflictPair,
   started: Set<GroupHistory>,
   atMs: number,
 ) => {
@@ -337,6 +333,7 @@ const checkProtectionLoss = (
       !admitsTraffic(yielding.lamp)
     )
       continue;
+    if (intergreensS[k] !== undefined) continue;
     if (!started.has(starter) || !admitsTraffic(starter.lamp)) continue;
     if (mayYield[1 - k] && mustYield(starter)) continue;
     const sinceMs = atMs - permissiveSinceMs;
@@ -352,7 +349,7 @@ const checkProtectionLoss = (
  * Detects a signal group that starts before the red clearance of a conflicting group has elapsed.
  */
 const checkRedClearance = (
-  { pair, mayYield }: ConflictPair,
+  { pair, mayYield, intergreensS }: ConflictPair,
   started: Set<GroupHistory>,
   atMs: number,
 ): string | undefined => {
@@ -360,7 +357,7 @@ const checkRedClearance = (
     const other = pair[1 - k];
     if (!other || !started.has(starter) || admitsTraffic(other.lamp)) continue;
     const { endedMs, endedPermissive, group } = other;
-    if (endedMs === undefined) continue;
+    if (endedMs === undefined || intergreensS[1 - k] !== undefined) continue;
     if ((mayYield[k] && mustYield(starter)) || (mayYield[1 - k] && endedPermissive)) continue;
     const clearMs = atMs - endedMs;
     if (clearMs < group.redClearanceS * 1000 - TIMESTAMP_TOLERANCE_MS) {

@@ -12,7 +12,12 @@ import type { Replica } from '../../machines/consensus/replica-state.ts';
 import {
   createSafetyChecker,
   type LampObservation,
+  type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import {
+  createWaitingLimitChecker,
+  type WaitingLimitChecker,
+} from '../../protocol/cabinet/waiting-limit-checker.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -43,7 +48,7 @@ export const invariants = {
     'a lease-based read never returns an older state than an earlier read, on any node',
   ...rightOfWayInvariants,
   'lamps are safe':
-    'conflicting signal groups are never lit together, and all minimum times are observed',
+    'conflicting signal groups are never lit together, and all minimum times and stated waiting limits are observed',
   'nodes do not fail': 'no actor of a node throws an exception',
   'nodes come to rest': 'a node never enters a busy loop of timers',
   'it settles':
@@ -71,6 +76,7 @@ export class Invariants {
   readonly streets: RightOfWayChecker;
   readonly #now: () => number;
   readonly #safetyChecker: ReturnType<typeof createSafetyChecker>;
+  readonly #waitChecker: WaitingLimitChecker;
   readonly #clusterOf = new Map<string, ClusterRecord>();
   /** A copy of each node's log from the last time it was checked. */
   readonly #logs = new Map<string, Replica['log']>();
@@ -78,6 +84,7 @@ export class Invariants {
 
   constructor(intersections: readonly Intersection[], now: () => number) {
     this.#safetyChecker = createSafetyChecker(intersections);
+    this.#waitChecker = createWaitingLimitChecker(intersections);
     this.#now = now;
     this.streets = new RightOfWayChecker(intersections, now, (...violation) =>
       this.violate(...violation),
@@ -96,6 +103,7 @@ export class Invariants {
 
   /** Checks the next event on a node's bus. */
   heard(node: ObservedNode, event: Emitted): void {
+    this.#reportWaits(node.id, this.#waitChecker.seeEvent(node.id, event, this.#now()));
     if (event.type === 'genesis.formed')
       this.#clusterOf.set(node.id, this.#getOrCreateRecord(event.group));
     const cluster = this.#clusterOf.get(node.id);
@@ -131,6 +139,7 @@ export class Invariants {
   lamps(observation: LampObservation, node: string, byHardware = false): void {
     if (byHardware) this.streets.slept(node);
     this.streets.lamps(observation.intersection, observation.lamps, node);
+    this.#reportWaits(node, this.#waitChecker.seeLamps({ ...observation, t: this.#now() }));
     this.#safetyChecker.see(observation);
     const { unsafe } = this.#safetyChecker.verdict();
     const last = unsafe.at(-1);
@@ -145,6 +154,12 @@ export class Invariants {
   /** Records a violation at the current virtual time. */
   violate(invariant: InvariantName, node: string, message: string): void {
     this.violations.push({ invariant, t: this.#now(), node, message });
+  }
+
+  #reportWaits(node: string, waits: readonly SafetyViolation[]): void {
+    for (const { intersection, message } of waits) {
+      this.violate('lamps are safe', node, `${intersection}: ${message}`);
+    }
   }
 
   #getOrCreateRecord(name: string): ClusterRecord {

@@ -272,6 +272,18 @@ test('lamps are safe: detects conflicting greens', () => {
   expect(watched.violations).toMatchObject([{ invariant: 'lamps are safe', node: 'n2', t: 1_000 }]);
 });
 
+test('lamps are safe: detects a red that exceeds a stated waiting limit', () => {
+  let nowMs = 0;
+  const limited = createDistrict(2).intersections.map((one) => ({ ...one, maxWaitS: 60 }));
+  const watched = new Invariants(limited, () => nowMs);
+  const stage: Emitted = { type: 'phases.changed', stage: 'ns', mode: 'actuated', greenS: 5 };
+  watched.lamps({ t: 0, intersection: 'x2', lamps: { NS: 'green', EW: 'red' } }, 'n2');
+  watched.heard(node('n2'), stage);
+  nowMs = 62_000;
+  watched.heard(node('n2'), stage);
+  expect(watched.violations).toMatchObject([{ invariant: 'lamps are safe', node: 'n2' }]);
+});
+
 test('nodes do not fail: detects an exception in a node and stops the simulation', async () => {
   const city = createSimulation({ seed: 1, district: 1 });
   const { disk } = city.place('n1');

@@ -1,0 +1,67 @@
+/**
+ * The safety checker's rules for permissive turns: no yellow trap, and the leading pedestrian
+ * interval. Each rule applies only where the intersection states it.
+ */
+import type { Intersection } from '../district/district.ts';
+import { GREEN_TOLERANCE_MS, type GroupHistory, isGreenLamp } from './lamp-history.ts';
+
+/** Checks the histories after an observation at `atMs`, and returns the new violations. */
+export type TurnCheck = (atMs: number) => string | undefined;
+
+export const createTurnChecks = (
+  { yields, opposing = [], yellowTraps = [] }: Intersection,
+  histories: ReadonlyMap<string, GroupHistory>,
+): TurnCheck[] => {
+  const resolve = (pairs: readonly (readonly [string, string])[]) =>
+    pairs.flatMap(([first, second]) => {
+      const [turn, other] = [histories.get(first), histories.get(second)];
+      return turn && other ? [{ turn, other }] : [];
+    });
+  const enforced = opposing.filter(([a, b]) => !yellowTraps.some(([x, y]) => x === a && y === b));
+  return [
+    ...resolve(enforced).map(({ turn, other }) => createTrapCheck(turn, other)),
+    ...resolve(yields)
+      .filter(({ other }) => other.group.leadingIntervalS !== undefined)
+      .map(({ turn, other }) => createLeadCheck(turn, other)),
+  ];
+};
+
+/**
+ * Detects an oncoming green that continues after the permissive green of a turn has ended. Two
+ * greens that end together may be observed a moment apart, so a trap is reported at the first
+ * observation that proves it lasted longer than the tolerance.
+ */
+const createTrapCheck = (turn: GroupHistory, oncoming: GroupHistory): TurnCheck => {
+  let wasPermissive = false;
+  let wasOncomingGreen = false;
+  let trapSinceMs: number | undefined;
+  return (atMs) => {
+    const isOncomingGreen = isGreenLamp(oncoming.lamp);
+    if (wasPermissive && turn.lamp === 'amber' && wasOncomingGreen) trapSinceMs = atMs;
+    wasPermissive = isGreenLamp(turn.lamp) && turn.wasPermissive;
+    wasOncomingGreen = isOncomingGreen;
+    const trapMs = atMs - (trapSinceMs ?? atMs);
+    const isTrap = trapMs > GREEN_TOLERANCE_MS;
+    if (isTrap || !isOncomingGreen) trapSinceMs = undefined;
+    return isTrap
+      ? `${oncoming.group.id} was still green ${Math.round(trapMs)} ms after the permissive green of ${turn.group.id} ended (yellow trap)`
+      : undefined;
+  };
+};
+
+/** Detects a walk that starts during the green of a turn, or too shortly before it. */
+const createLeadCheck = (turn: GroupHistory, crossing: GroupHistory): TurnCheck => {
+  const { id, leadingIntervalS = 0 } = crossing.group;
+  let checked: readonly (number | undefined)[] = [];
+  return () => {
+    const [turnMs, walkMs] = [turn.greenSinceMs, crossing.greenSinceMs];
+    const hasStarted = turnMs !== checked[0] || walkMs !== checked[1];
+    checked = [turnMs, walkMs];
+    if (!hasStarted || walkMs === undefined || !isGreenLamp(turn.lamp)) return undefined;
+    const leadMs = (turnMs ?? Number.NEGATIVE_INFINITY) - walkMs;
+    if (leadMs >= leadingIntervalS * 1000 - GREEN_TOLERANCE_MS) return undefined;
+    return leadMs < 0
+      ? `${id} shows walk although ${turn.group.id}, which yields to it, is already green`
+      : `${turn.group.id} shows ${turn.lamp} ${Math.round(leadMs)} ms after the walk of ${id} started, less than the leading interval of ${leadingIntervalS} s`;
+  };
+};
