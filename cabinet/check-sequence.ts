@@ -7,23 +7,17 @@
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Timeline } from '../protocol/cabinet/lamp-driver-lines.ts';
-import type { Group } from '../protocol/district/district.ts';
+import { findLateWalk, findShortIntergreen, findYellowTrap } from './check-timing.ts';
+import { type ConflictTable, isGreen, isSteadyGreen } from './conflict-table.ts';
 import {
-  type Claim,
-  type ConflictTable,
-  claimOf,
-  durationsOf,
-  type HeadState,
-  isGreen,
-} from './conflict-table.ts';
-import {
-  computeEffectiveStartMs,
-  computeRemainingGreenMs,
-  isTimelineFinished,
-  type StartTiming,
-  TOLERANCE_MS,
-  targetStateAt,
-} from './timeline.ts';
+  buildIntervals,
+  type ExpandedSchedule,
+  formatInterval,
+  formatMs,
+  type GroupSchedule,
+} from './lamp-intervals.ts';
+import { isTimelineFinished, type StartTiming, TOLERANCE_MS } from './timeline.ts';
+import { durationsOf, type TimingRules } from './timing-rules.ts';
 
 /**
  * Limits how far into the future a lamp sequence may extend. This guarantees that the last sequence
@@ -31,27 +25,17 @@ import {
  */
 export const MAX_HORIZON_MS = 300_000;
 
-/** A signal group with its current lamp state and its scheduled lamp states. */
-export interface GroupSchedule {
-  readonly group: Group;
-  readonly shown: HeadState;
-  readonly timeline: Timeline | undefined;
-  /** True if the lamp sequence being validated includes this signal group. */
-  readonly isCommanded: boolean;
-}
-
-interface LampInterval {
-  readonly lamp: Lamp;
-  readonly claim: Claim;
-  readonly fromMs: number;
-  readonly untilMs: number;
+interface Tables {
+  readonly table: ConflictTable;
+  readonly rules: TimingRules;
 }
 
 const ALLOWED_TRANSITIONS: Partial<Record<Lamp, readonly Lamp[]>> = {
   red: ['redAmber', 'green', 'greenPermissive'],
   redAmber: ['green', 'greenPermissive'],
-  green: ['greenPermissive', 'amber'],
-  greenPermissive: ['green', 'amber'],
+  green: ['greenPermissive', 'flashingGreen', 'amber'],
+  greenPermissive: ['green', 'flashingGreen', 'amber'],
+  flashingGreen: ['amber'],
   amber: ['red'],
 };
 
@@ -59,7 +43,7 @@ const ALLOWED_TRANSITIONS: Partial<Record<Lamp, readonly Lamp[]>> = {
  * Returns the reason for rejecting the commanded lamp schedules, or undefined if they are valid.
  */
 export const validateSchedules = (
-  table: ConflictTable,
+  tables: Tables,
   schedules: readonly GroupSchedule[],
   timing: StartTiming,
 ): string | undefined => {
@@ -76,25 +60,28 @@ export const validateSchedules = (
     ...schedule,
     intervals: buildIntervals(schedule, timing),
   }));
-  for (const { group, intervals, isCommanded } of expanded) {
-    const problem = isCommanded ? validateIntervals(group, intervals) : undefined;
-    if (problem) return `${group.id}: ${problem}`;
+  for (const schedule of expanded) {
+    if (!schedule.isCommanded) continue;
+    const problem =
+      validateIntervals(schedule) ??
+      validateFlashingGreen(schedule) ??
+      validateMinRed(schedule, nowMs);
+    if (problem) return `${schedule.group.id}: ${problem}`;
   }
   for (const [k, a] of expanded.entries()) {
     for (const b of expanded.slice(0, k)) {
       if (!a.isCommanded && !b.isCommanded) continue;
-      const problem = findConflict(table, [b, a], nowMs) ?? findConflict(table, [a, b], nowMs);
+      const problem =
+        findConflict(tables, [b, a], nowMs) ??
+        findConflict(tables, [a, b], nowMs) ??
+        findShortIntergreen(tables, [b, a], nowMs) ??
+        findShortIntergreen(tables, [a, b], nowMs);
       if (problem) return problem;
     }
   }
-  return undefined;
+  const byGroup = new Map(expanded.map((schedule) => [schedule.group.id, schedule]));
+  return findYellowTrap(tables.rules, byGroup) ?? findLateWalk(tables.rules, byGroup, nowMs);
 };
-
-const formatMs = (instant: number): string => `${Math.round(instant)} ms`;
-const formatInterval = ({ fromMs, untilMs }: LampInterval): string =>
-  Number.isFinite(fromMs)
-    ? `from ${formatMs(fromMs)} to ${formatMs(untilMs)}`
-    : `until ${formatMs(untilMs)}`;
 
 const validateTimeline = (timeline: Timeline, nowMs: number): string | undefined => {
   let fromMs = Number.NEGATIVE_INFINITY;
@@ -112,76 +99,7 @@ const validateTimeline = (timeline: Timeline, nowMs: number): string | undefined
   return undefined;
 };
 
-/** Returns the past and future lamp states of a signal group as contiguous intervals. */
-const buildIntervals = (
-  { group, shown, timeline }: GroupSchedule,
-  timing: StartTiming,
-): LampInterval[] => {
-  const { nowMs } = timing;
-  const intervals = buildPastIntervals(shown, nowMs);
-  const add = (lamp: Lamp, fromMs: number, untilMs: number) => {
-    const last = intervals.at(-1);
-    if (last?.lamp === lamp) intervals[intervals.length - 1] = { ...last, untilMs };
-    else if (untilMs > fromMs) {
-      intervals.push({ lamp, claim: claimOf(lamp, last?.claim), fromMs, untilMs });
-    }
-  };
-  const skippedUntilMs =
-    shown.claim === 'none' ? computeSkippedGreenEndMs(group, timeline, timing) : nowMs;
-  const target = targetStateAt(timeline, nowMs);
-  let fromMs = nowMs;
-  for (const { lamp, untilMs } of timeline ?? []) {
-    if (untilMs <= nowMs) continue;
-    const isInProgress = fromMs === nowMs && lamp === target.lamp && shown.claim === 'none';
-    const startMs = isInProgress ? computeEffectiveStartMs(target.fromMs, timing) : fromMs;
-    if (untilMs <= skippedUntilMs) add('red', fromMs, untilMs);
-    else add(lamp, startMs, untilMs);
-    fromMs = untilMs;
-  }
-  return intervals;
-};
-
-const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => {
-  const { lamp, claim, dueMs, greenSinceMs, previousClaim } = shown;
-  if (ALLOWED_TRANSITIONS[lamp] && claim !== 'none') {
-    return [{ lamp, claim, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
-  }
-  // Flashing needs no clearance check here, because the driver always enforces the start-up all-red
-  // interval after flashing.
-  const redFromMs = lamp === 'red' ? dueMs : nowMs;
-  const previous: LampInterval = {
-    lamp: 'amber',
-    claim: lamp === 'red' ? previousClaim : 'none',
-    fromMs: Number.NEGATIVE_INFINITY,
-    untilMs: redFromMs,
-  };
-  return [previous, { lamp: 'red', claim: 'none', fromMs: redFromMs, untilMs: nowMs }];
-};
-
-/**
- * Returns the time at which a signal group's current red ends. A scheduled green is skipped if its
- * remaining time is shorter than the minimum green.
- */
-const computeSkippedGreenEndMs = (
-  group: Group,
-  timeline: Timeline | undefined,
-  timing: StartTiming,
-): number => {
-  const { nowMs } = timing;
-  const target = targetStateAt(timeline, nowMs);
-  if (target.lamp === 'red') return nowMs;
-  const requiredGreenMs = durationsOf(group).minGreenMs - TOLERANCE_MS;
-  if (target.lamp !== 'amber' && computeRemainingGreenMs(target, timing) >= requiredGreenMs)
-    return nowMs;
-  const isNext = ({ lamp, untilMs }: Timeline[number]) => untilMs > nowMs && lamp === 'red';
-  const next = timeline?.findIndex(isNext) ?? 0;
-  return timeline?.[next - 1]?.untilMs ?? nowMs;
-};
-
-const validateIntervals = (
-  group: Group,
-  intervals: readonly LampInterval[],
-): string | undefined => {
+const validateIntervals = ({ group, intervals }: ExpandedSchedule): string | undefined => {
   const { minGreenMs, amberMs } = durationsOf(group);
   let greenFromMs = intervals[0]?.fromMs ?? 0;
   for (const [k, interval] of intervals.entries()) {
@@ -204,30 +122,61 @@ const validateIntervals = (
   return undefined;
 };
 
-type ExpandedSchedule = GroupSchedule & { readonly intervals: readonly LampInterval[] };
+const validateFlashingGreen = ({ group, intervals }: ExpandedSchedule): string | undefined => {
+  const { flashingGreenMs } = durationsOf(group);
+  for (const [k, interval] of intervals.entries()) {
+    const { lamp, fromMs, untilMs } = interval;
+    if (flashingGreenMs > 0 && isSteadyGreen(lamp) && intervals[k + 1]?.lamp === 'amber')
+      return `${lamp} ${formatInterval(interval)} ends without flashing green`;
+    if (lamp !== 'flashingGreen') continue;
+    if (flashingGreenMs === 0) return 'flashingGreen is not allowed without flashingGreenS';
+    if (untilMs - fromMs < flashingGreenMs - TOLERANCE_MS)
+      return `flashingGreen ${formatInterval(interval)} is shorter than the required ${formatMs(flashingGreenMs)}`;
+  }
+  return undefined;
+};
+
+/** The minimum red applies between two greens, but not after start-up or flashing. */
+const validateMinRed = (
+  { group, shown, intervals }: ExpandedSchedule,
+  nowMs: number,
+): string | undefined => {
+  const { minRedMs } = durationsOf(group);
+  const short = intervals.find(({ lamp, fromMs }, k) => {
+    const [before, next] = [intervals[k - 1], intervals[k + 1]];
+    if (minRedMs === 0 || lamp !== 'red' || !before || !next) return false;
+    const hasEnded = Number.isFinite(before.fromMs) || shown.isAfterAmber;
+    return hasEnded && Math.max(next.fromMs, nowMs) - fromMs < minRedMs - TOLERANCE_MS;
+  });
+  return (
+    short && `red ${formatInterval(short)} is shorter than the minimum of ${formatMs(minRedMs)}`
+  );
+};
 
 /**
  * Finds the first time at which signal group `b` lets traffic proceed before the conflicting signal
  * group `a` has turned red and completed its red clearance. Returns a description of that conflict,
- * or undefined if there is none.
+ * or undefined if there is none. A stated intergreen replaces the red clearance.
  */
 const findConflict = (
-  table: ConflictTable,
+  { table, rules }: Tables,
   [a, b]: readonly [ExpandedSchedule, ExpandedSchedule],
   nowMs: number,
 ): string | undefined => {
   const [first, second] = [a.group.id, b.group.id];
+  const isStated = rules.intergreenMs(first, second) !== undefined;
+  const redClearanceMs = isStated ? 0 : durationsOf(a.group).redClearanceMs;
   for (const [k, own] of a.intervals.entries()) {
     if (own.claim === 'none') continue;
     const hasEnded = a.intervals[k + 1]?.claim === 'none';
-    const clearMs = own.untilMs + (hasEnded ? durationsOf(a.group).redClearanceMs : 0);
+    const clearMs = own.untilMs + (hasEnded ? redClearanceMs : 0);
     for (const other of b.intervals) {
       const fromMs = Math.max(own.fromMs, other.fromMs, nowMs);
       const untilMs = Math.min(clearMs, other.untilMs);
       if (untilMs - fromMs <= TOLERANCE_MS) continue;
       const pair = [
-        { group: first, claim: own.claim },
-        { group: second, claim: other.claim },
+        { group: first, claim: own.claim, lamp: own.lamp },
+        { group: second, claim: other.claim, lamp: other.lamp },
       ] as const;
       if (!table.hasConflict(...pair)) continue;
       return fromMs >= own.untilMs

@@ -6,7 +6,8 @@
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
-import type { Group, Intersection } from '../protocol/district/district.ts';
+import type { Intersection } from '../protocol/district/district.ts';
+import { createTimingRules } from './timing-rules.ts';
 
 /**
  * The traffic priority that a lamp state gives to road users: `none` (stop), `protected` (exclusive
@@ -17,9 +18,9 @@ import type { Group, Intersection } from '../protocol/district/district.ts';
 export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
 
 /**
- * Maps each lamp state to the priority that it gives to road users. Amber is a special case: after
- * a permissive green, traffic must still yield, so the priority also depends on the previous lamp
- * state.
+ * Maps each lamp state to the priority that it gives to road users. Flashing green and amber are
+ * special cases: after a permissive green, traffic must still yield, so the priority also depends
+ * on the previous lamp state.
  */
 const CLAIMS: Record<Lamp, Claim> = {
   red: 'none',
@@ -40,46 +41,14 @@ const CLAIMS: Record<Lamp, Claim> = {
  * can depend on the priority of the preceding lamp state.
  */
 export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
-  lamp === 'amber' && previous === 'yielding' ? 'yielding' : CLAIMS[lamp];
+  (lamp === 'amber' || lamp === 'flashingGreen') && previous === 'yielding'
+    ? 'yielding'
+    : CLAIMS[lamp];
 
-export const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
+export const isSteadyGreen = (lamp: Lamp): boolean =>
+  lamp === 'green' || lamp === 'greenPermissive';
 
-/**
- * The current lamp state of a signal group, and the timestamps of its earlier changes. The
- * timestamps determine when the next change is allowed.
- */
-export interface HeadState {
-  readonly lamp: Lamp;
-  readonly claim: Claim;
-  /**
-   * The time at which the lamp actually changed. Amber and red clearance intervals are measured
-   * from this time.
-   */
-  readonly sinceMs: number;
-  /**
-   * The time for which the lamp change was scheduled. New lamp sequences are validated against this
-   * time.
-   */
-  readonly dueMs: number;
-  /**
-   * The scheduled start time of the current green. When a new lamp sequence is validated, the
-   * minimum green is measured from this time.
-   */
-  readonly greenSinceMs: number;
-  /** The time at which the green actually came on. The minimum green is enforced from this time. */
-  readonly greenLitMs: number;
-  /**
-   * The traffic priority (protected or yielding, for example) that the signal group had before it
-   * turned red. This priority determines whether a red clearance is required.
-   */
-  readonly previousClaim: Claim;
-  /**
-   * The time until which conflict checks still treat a green as protected after it has turned
-   * permissive. Until then, vehicles that entered on the protected green may still be in the
-   * junction.
-   */
-  readonly insideUntilMs?: number;
-}
+export const isGreen = (lamp: Lamp): boolean => isSteadyGreen(lamp) || lamp === 'flashingGreen';
 
 /**
  * A signal group and the traffic priority (stop, yield or protected) that its lamps give to road
@@ -88,34 +57,9 @@ export interface HeadState {
 export interface GroupClaim {
   readonly group: string;
   readonly claim: Claim;
+  /** The lamp state, if known. Red-amber may overlap an amber if their intergreen is stated. */
+  readonly lamp?: Lamp;
 }
-
-/**
- * Returns the minimum green, amber and red clearance durations of a signal group in milliseconds.
- */
-export const durationsOf = (group: Group) => ({
-  minGreenMs: group.minGreenS * 1000,
-  amberMs: group.amberS * 1000,
-  redClearanceMs: group.redClearanceS * 1000,
-});
-
-/**
- * Returns how long a driver shows all-red when the previous lamp states are unknown: long enough
- * for every vehicle to clear the junction.
- */
-export const computeStartUpRedMs = ({ groups }: Intersection): number =>
-  Math.max(...groups.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
-
-/**
- * Returns the maximum time that a lamp driver needs to shut down: the sum of the minimum green,
- * amber and red clearance times.
- */
-export const computeMaxShutdownMs = ({ groups }: Intersection): number =>
-  Math.max(
-    ...groups.map(({ minGreenS, amberS, redClearanceS }) => {
-      return (minGreenS + amberS + redClearanceS) * 1000;
-    }),
-  );
 
 export interface ConflictTable {
   /**
@@ -129,15 +73,22 @@ export interface ConflictTable {
  * Builds the conflict table of an intersection. If a pair of signal groups is listed both as
  * conflicting (`conflicts`) and as yielding (`yields`), it is treated as yielding.
  */
-export const createConflictTable = ({ conflicts, yields }: Intersection): ConflictTable => {
+export const createConflictTable = (intersection: Intersection): ConflictTable => {
+  const { conflicts, yields } = intersection;
+  const { intergreenMs } = createTimingRules(intersection);
   const conflicting = indexPairs(conflicts);
   const yieldTargets = indexPairs(yields);
   const yieldsTo = (a: GroupClaim, b: GroupClaim) =>
     yieldTargets.get(a.group)?.has(b.group) === true;
+  const mayOverlap = (ending: GroupClaim, starting: GroupClaim) =>
+    ending.lamp === 'amber' &&
+    starting.lamp === 'redAmber' &&
+    intergreenMs(ending.group, starting.group) !== undefined;
   return {
     hasConflict(a, b) {
       if (a.group === b.group || a.claim === 'none' || b.claim === 'none') return false;
       if (a.claim === 'cautious' && b.claim === 'cautious') return false;
+      if (mayOverlap(a, b) || mayOverlap(b, a)) return false;
       const aYields = yieldsTo(a, b);
       const bYields = yieldsTo(b, a);
       if (aYields || bYields) {

@@ -32,11 +32,11 @@ import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
 import { MAX_HORIZON_MS, validateSchedules } from './check-sequence.ts';
 import { CommandFence, commanderOf } from './command-fence.ts';
-import { computeStartUpRedMs } from './conflict-table.ts';
 import { type DriverClock, DriverTimer, readClock } from './driver-timer.ts';
 import { type OverrideDisplay, SignalHeads, type TargetLookup } from './heads.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { isTimelineFinished, nextChangeMs, targetStateAt } from './timeline.ts';
+import { computeStartUpRedMs } from './timing-rules.ts';
 
 /**
  * A timer that is late by more than this indicates that the host was suspended or the process was
@@ -231,7 +231,7 @@ class LampDriver implements Driver {
     this.#fence.advance(node, override);
     const isNew = this.#override?.lamps !== override.lamps;
     this.#override = override;
-    if (this.#mode === 'steady') this.#endGreensOf(node);
+    if (this.#mode === 'steady') this.#endGreensOf(node, nowMs);
     else if (isNew) this.#flash(nowMs);
     this.#step(nowMs);
     this.#scheduleTimer(nowMs);
@@ -253,8 +253,8 @@ class LampDriver implements Driver {
    * Ends the greens of the signal groups that `node` controls. Greens commanded by other nodes
    * continue, because `node` may not know about them.
    */
-  #endGreensOf(node: string): void {
-    const ending = this.#heads.endGreens();
+  #endGreensOf(node: string, nowMs: number): void {
+    const ending = this.#heads.endGreens(nowMs);
     for (const { id } of this.intersection.groups) {
       if (commanderOf(this.intersection, id) !== node) continue;
       const end = ending.get(id);
@@ -350,7 +350,7 @@ class LampDriver implements Driver {
     }
     this.#mode = 'ending';
     this.#greenFromMs = Number.POSITIVE_INFINITY;
-    this.#timelines = this.#heads.endGreens();
+    this.#timelines = this.#heads.endGreens(nowMs);
     this.#step(nowMs);
   }
 
@@ -376,7 +376,7 @@ class LampDriver implements Driver {
     const fenceError = this.#fence.validate(command);
     if (fenceError) return fenceError;
     const schedules = this.#heads.buildSchedules(command.timelines, this.#timelines, nowMs);
-    return validateSchedules(this.#heads.table, schedules, this.#heads.startTiming(nowMs));
+    return validateSchedules(this.#heads, schedules, this.#heads.startTiming(nowMs));
   }
 
   /** Applies all lamp changes that are due at `nowMs`. */
@@ -482,7 +482,7 @@ class LampDriver implements Driver {
       this.#flash(nowMs);
     }
     if (this.#mode !== 'steady') return;
-    this.#timelines = this.#heads.endGreens();
+    this.#timelines = this.#heads.endGreens(nowMs);
     this.#greenFromMs = nowMs + computeStartUpRedMs(this.intersection);
   }
 

@@ -1,26 +1,36 @@
 /**
  * The signal heads of one intersection: the actual lamp state of each signal group, when it began,
- * and which transitions are currently allowed. A green ends without waiting for other groups. A new
- * green waits until the conflict table and all clearance intervals allow it, measured from the
- * actual lamp changes rather than the planned ones.
+ * and which transitions are currently allowed. A green ends when `green-end.ts` allows it, and starts
+ * when `green-start.ts` does. Both measure from the actual lamp changes, not the planned ones.
  */
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import type { GroupSchedule } from './check-sequence.ts';
 import {
-  type Claim,
   type ConflictTable,
   claimOf,
   createConflictTable,
-  durationsOf,
   findFirstConflict,
-  type GroupClaim,
-  type HeadState,
   isGreen,
+  isSteadyGreen,
 } from './conflict-table.ts';
+import {
+  avoidYellowTraps,
+  computeEarliestGreenEndMs,
+  computeLeasedGreenEndMs,
+  scheduleGreenEnds,
+} from './green-end.ts';
+import { computeEarliestStartMs, type StartContext } from './green-start.ts';
+import {
+  addGreenEnd,
+  clearanceEndMs,
+  createRedState,
+  type HeadState,
+  withSwitchTime,
+} from './head-state.ts';
+import type { GroupSchedule } from './lamp-intervals.ts';
 import {
   computeClearanceMs,
   computePlannedState,
@@ -36,6 +46,7 @@ import {
   type TargetState,
   TOLERANCE_MS,
 } from './timeline.ts';
+import { createTimingRules, durationsOf, type TimingRules } from './timing-rules.ts';
 
 /**
  * The mode that an operator can select with an override instead of normal signal operation:
@@ -54,6 +65,8 @@ interface Head {
    * minimum green duration.
    */
   heldUntilMs?: number;
+  /** The time until which a start that is due has to wait. */
+  delayedUntilMs?: number;
   /**
    * When a green changes from protected to permissive, the driver interrupts it with amber and red.
    * This field holds the scheduled start time of that green, and is undefined when there is no
@@ -62,19 +75,20 @@ interface Head {
   interruptedGreenSinceMs?: number | undefined;
 }
 
-const createRedState = (nowMs: number, before?: HeadState): HeadState => ({
-  lamp: 'red',
-  claim: 'none',
-  sinceMs: nowMs,
-  dueMs: nowMs,
-  greenSinceMs: nowMs,
-  greenLitMs: nowMs,
-  previousClaim: before?.claim ?? 'none',
-});
+interface GreenEnding {
+  readonly nowMs: number;
+  /** The earliest time at which the green may turn amber. */
+  readonly endMs: number;
+  /** True if the driver has to end a green that is scheduled to continue. */
+  readonly isInterrupted: boolean;
+}
 
 export class SignalHeads {
   readonly table: ConflictTable;
+  readonly rules: TimingRules;
   readonly #heads: ReadonlyMap<string, Head>;
+  /** Crossings come first, so that a walk and a turn that waits for it can start together. */
+  readonly #startOrder: readonly Head[];
   /**
    * The flash pattern for fail-safe mode. The configured pattern is used, unless it contains a
    * conflict or several nodes control the intersection. In those cases all signal groups flash red.
@@ -88,9 +102,12 @@ export class SignalHeads {
     this.#isShared = isShared(intersection);
     this.#startToleranceMs = this.#defaultStartToleranceMs;
     this.table = createConflictTable(intersection);
+    this.rules = createTimingRules(intersection);
     this.#heads = new Map(
       intersection.groups.map((group) => [group.id, { group, shown: createRedState(nowMs) }]),
     );
+    const rank = ({ group }: Head) => (group.leadingIntervalS === undefined ? 1 : 0);
+    this.#startOrder = [...this.#heads.values()].sort((a, b) => rank(a) - rank(b));
     this.#failSafeLamps = buildFailSafeFlash(intersection, this.table);
     const all = (lamp: Lamp) => Object.fromEntries(intersection.groups.map(({ id }) => [id, lamp]));
     this.#overrideLamps = {
@@ -143,22 +160,16 @@ export class SignalHeads {
   describeConflict(lamps: Lamps): string | undefined {
     const claims = Object.entries(lamps).map(([group, lamp]) => {
       const shown = this.#heads.get(group)?.shown;
-      return { group, claim: shown?.lamp === lamp ? shown.claim : claimOf(lamp) };
+      return { group, lamp, claim: shown?.lamp === lamp ? shown.claim : claimOf(lamp) };
     });
     return findFirstConflict(this.table, claims)
       ?.map(({ group }) => `${group} ${lamps[group]}`)
       .join(' with ');
   }
 
-  /** Returns lamp schedules that end every green as soon as its minimum green has elapsed. */
-  endGreens(): Map<string, Timeline> {
-    const lit = [...this.#heads.values()].filter(({ shown }) => isGreen(shown.lamp));
-    return new Map(
-      lit.map(({ group, shown }) => {
-        const untilMs = shown.greenSinceMs + durationsOf(group).minGreenMs;
-        return [group.id, [{ lamp: shown.lamp, untilMs }]];
-      }),
-    );
+  /** Returns lamp schedules that end every green as early as the rules allow. */
+  endGreens(nowMs: number): Map<string, Timeline> {
+    return scheduleGreenEnds(this.rules, this.#heads, nowMs);
   }
 
   /**
@@ -166,11 +177,21 @@ export class SignalHeads {
    * lamp changed.
    */
   applyTransitions(nowMs: number, getTarget: TargetLookup, greenFromMs: number): boolean {
-    const before = [...this.#heads.values()].map((head) => ({ head, shown: head.shown }));
-    for (const { head } of before) this.#tryEnd(head, getTarget, nowMs);
+    const before = this.#startOrder.map((head) => ({ head, shown: head.shown }));
+    const interrupted = this.#startOrder.filter((head) =>
+      this.#mustInterrupt(head, getTarget, nowMs),
+    );
+    const ends = this.#computeGreenEnds(interrupted, getTarget, nowMs);
+    for (const { head } of before) {
+      const target = getTarget(head.group.id);
+      const endMs = ends.get(head.group.id);
+      if (endMs === undefined) this.#tryRed(head, target, nowMs);
+      else this.#tryEnd(head, target, { nowMs, endMs, isInterrupted: interrupted.includes(head) });
+    }
+    const context = this.#createStartContext(getTarget, nowMs);
     for (const { head, shown } of before) {
       if (head.shown === shown && nowMs >= greenFromMs) {
-        this.#tryStart(head, getTarget(head.group.id), nowMs);
+        this.#tryStart(head, getTarget(head.group.id), nowMs, context);
       }
     }
     if (this.#startToleranceMs > this.#defaultStartToleranceMs)
@@ -198,12 +219,7 @@ export class SignalHeads {
    * time.
    */
   recordSwitchTime(nowMs: number, litMs: number): void {
-    for (const head of this.#heads.values()) {
-      const { sinceMs, greenLitMs } = head.shown;
-      if (sinceMs !== nowMs) continue;
-      const greenMs = greenLitMs === nowMs ? litMs : greenLitMs;
-      head.shown = { ...head.shown, sinceMs: litMs, greenLitMs: greenMs };
-    }
+    for (const head of this.#heads.values()) head.shown = withSwitchTime(head.shown, nowMs, litMs);
   }
 
   /**
@@ -223,25 +239,28 @@ export class SignalHeads {
       .map(({ group }) => group.id);
   }
 
-  /** Returns true if all signal groups are red and all red clearance intervals have elapsed. */
+  /** Returns true if all signal groups are red and all clearances and intergreens have elapsed. */
   isSettled(nowMs: number): boolean {
     return [...this.#heads.values()].every(
-      (head) => head.shown.lamp === 'red' && nowMs >= clearanceEndMs(head),
+      (head) => head.shown.lamp === 'red' && nowMs >= this.#computeSettledMs(head),
     );
   }
 
-  /**
-   * Returns the next time at which a red clearance, an amber or a green that was extended to its
-   * minimum duration ends.
-   */
+  #computeSettledMs(head: Head): number {
+    const intergreenMs = this.rules.longestIntergreenMs(head.group.id);
+    const { greenEnds } = head.shown;
+    return Math.max(clearanceEndMs(head), ...greenEnds.map(({ atMs }) => atMs + intergreenMs));
+  }
+
+  /** Returns the next time at which an amber, a clearance, a held green or a delay ends. */
   nextDeadlineMs(nowMs: number): number | undefined {
     const instants = [...this.#heads.values()].flatMap((head) => [
-      head.shown.lamp === 'amber' ? amberEndMs(head) : clearanceEndMs(head),
+      head.shown.lamp === 'amber' ? amberEndMs(head) : this.#computeSettledMs(head),
       head.heldUntilMs ?? nowMs,
-      head.shown.insideUntilMs ?? nowMs,
+      head.delayedUntilMs ?? nowMs,
       head.interruptedGreenSinceMs === undefined ? nowMs : computeResumeMs(head),
     ]);
-    const upcoming = instants.filter((instant) => instant > nowMs);
+    const upcoming = instants.filter((instant) => instant > nowMs && Number.isFinite(instant));
     return upcoming.length > 0 ? Math.min(...upcoming) : undefined;
   }
 
@@ -271,54 +290,78 @@ export class SignalHeads {
     for (const head of this.#heads.values()) head.shown = createRedState(nowMs, head.shown);
   }
 
-  #tryEnd(head: Head, getTarget: TargetLookup, nowMs: number): void {
-    const { lamp, dueMs } = head.shown;
-    const target = getTarget(head.group.id);
-    const due = Math.max(dueMs, Math.min(nowMs, target.fromMs));
-    if (lamp === 'red' && !isGreenOrRedAmber(target.lamp)) head.interruptedGreenSinceMs = undefined;
-    const isTurningPermissive = lamp === 'green' && target.lamp === 'greenPermissive';
-    const isInterrupted = isTurningPermissive && this.#hasConflictingStart(head, getTarget);
-    if (isGreen(lamp) && (isInterrupted || !isGreen(target.lamp))) {
-      const isOnTime = this.#isShared && !isInterrupted;
-      head.heldUntilMs = isOnTime
-        ? nowMs
-        : computeEarliestGreenEndMs(head, isInterrupted ? undefined : target);
-      if (nowMs < head.heldUntilMs) return;
+  /** Returns when each lit green may turn amber: at infinity if it is not due to end. */
+  #computeGreenEnds(
+    interrupted: readonly Head[],
+    getTarget: TargetLookup,
+    nowMs: number,
+  ): Map<string, number> {
+    const computeEndMs = (head: Head): number => {
+      const { lamp } = head.shown;
+      const target = getTarget(head.group.id);
+      const isInterrupted =
+        interrupted.includes(head) || head.interruptedGreenSinceMs !== undefined;
+      // A flashing green never returns to steady green.
+      const isContinuing = lamp === 'flashingGreen' ? target.lamp === lamp : isGreen(target.lamp);
+      if ((isContinuing && !isInterrupted) || mustFlashFirst(head)) return Number.POSITIVE_INFINITY;
+      if (this.#isShared && !isInterrupted) return Math.max(nowMs, computeLeasedGreenEndMs(head));
+      return Math.max(nowMs, computeEarliestGreenEndMs(head, isInterrupted ? undefined : target));
+    };
+    const lit = this.#startOrder.filter(({ shown }) => isGreen(shown.lamp));
+    const ends = new Map(lit.map((head) => [head.group.id, computeEndMs(head)]));
+    return avoidYellowTraps(this.rules, this.#heads, ends);
+  }
+
+  /** Advances a green to flashing green or amber, or from protected to permissive. */
+  #tryEnd(head: Head, target: TargetState, { nowMs, endMs, isInterrupted }: GreenEnding): void {
+    const { group, shown } = head;
+    const isFlashingDue = mustFlashFirst(head) && (isInterrupted || !isSteadyGreen(target.lamp));
+    head.heldUntilMs = endMs;
+    if (isFlashingDue || nowMs >= endMs) {
       if (isInterrupted) this.#interruptGreen(head);
-      const amber = claimOf('amber', claimAt(head.shown, nowMs));
-      // If the lamp sequence does not contain this amber, use the current time in place of a
-      // scheduled start time.
-      const amberDueMs = target.lamp === 'amber' ? due : nowMs;
+      const lamp = isFlashingDue ? 'flashingGreen' : 'amber';
+      const dueMs = computeDueMs(shown, lamp, target, nowMs);
+      const greenEnds = isFlashingDue
+        ? shown.greenEnds
+        : addGreenEnd(shown, { atMs: nowMs, dueMs });
+      head.shown = { ...shown, lamp, sinceMs: nowMs, dueMs, greenEnds };
+    } else if (shown.lamp === 'green' && target.lamp === 'greenPermissive' && !isInterrupted) {
+      const dueMs = computeDueMs(shown, target.lamp, target, nowMs);
       head.shown = {
-        ...head.shown,
-        lamp: 'amber',
-        claim: amber,
+        ...shown,
+        lamp: target.lamp,
+        claim: 'yielding',
         sinceMs: nowMs,
-        dueMs: amberDueMs,
+        insideUntilMs: nowMs + computeClearanceMs(group),
+        greenEnds: addGreenEnd(shown, { atMs: nowMs, dueMs }),
       };
-    } else if (isTurningPermissive) {
-      const insideUntilMs = nowMs + computeClearanceMs(head.group);
-      const permissive = { lamp: target.lamp, claim: 'yielding', insideUntilMs } as const;
-      head.shown = { ...head.shown, ...permissive, sinceMs: nowMs };
-    } else if (lamp === 'amber' && target.lamp !== 'amber' && nowMs >= amberEndMs(head)) {
-      head.shown = {
-        ...createRedState(nowMs, head.shown),
-        dueMs: target.lamp === 'red' ? due : nowMs,
-      };
-    } else if (lamp === 'redAmber' && !this.#hasTimeForMinGreen(head.group, target, nowMs)) {
-      head.shown = createRedState(nowMs, head.shown);
     }
   }
 
-  #hasConflictingStart({ group }: Head, getTarget: TargetLookup): boolean {
-    const others = [...this.#heads].map(([id, { shown }]) => {
-      return { group: id, claim: shown.claim, target: getTarget(id) };
+  /** Ends an amber that has run its time, or a red-amber whose green can no longer start. */
+  #tryRed(head: Head, target: TargetState, nowMs: number): void {
+    const { shown } = head;
+    if (shown.lamp === 'red' && !isGreenOrRedAmber(target.lamp)) {
+      head.interruptedGreenSinceMs = undefined;
+    } else if (shown.lamp === 'amber' && target.lamp !== 'amber' && nowMs >= amberEndMs(head)) {
+      const dueMs = computeDueMs(shown, 'red', target, nowMs);
+      head.shown = { ...createRedState(nowMs, shown), dueMs };
+    } else if (shown.lamp === 'redAmber' && !this.#hasTimeForMinGreen(head.group, target, nowMs)) {
+      head.shown = createRedState(nowMs, shown);
+    }
+  }
+
+  /** Returns true if a protected green is to turn permissive too soon before a conflicting start. */
+  #mustInterrupt({ group, shown }: Head, getTarget: TargetLookup, nowMs: number): boolean {
+    if (shown.lamp !== 'green') return false;
+    const target = getTarget(group.id);
+    if (target.lamp !== 'greenPermissive') return false;
+    const others = [...this.#heads].map(([id, other]) => {
+      const clearanceMs = this.rules.intergreenMs(group.id, id) ?? computeClearanceMs(group);
+      const clearMs = Math.min(nowMs, target.fromMs) + clearanceMs;
+      return { group: id, claim: other.shown.claim, target: getTarget(id), clearMs };
     });
-    return hasConflictingStart(
-      this.table,
-      { group: group.id, target: getTarget(group.id) },
-      others,
-    );
+    return hasConflictingStart(this.table, { group: group.id, target }, others);
   }
 
   /**
@@ -327,60 +370,75 @@ export class SignalHeads {
    */
   #interruptGreen(head: Head): void {
     head.interruptedGreenSinceMs = head.shown.greenSinceMs;
-    const lateMs = computeClearanceMs(head.group) + MIN_RED_BEFORE_RESUME_MS;
+    const { flashingGreenMs } = durationsOf(head.group);
+    const lateMs = flashingGreenMs + computeClearanceMs(head.group) + MIN_RED_BEFORE_RESUME_MS;
     if (!this.#isShared) this.#startToleranceMs = this.#defaultStartToleranceMs + lateMs;
   }
 
-  #tryStart(head: Head, target: TargetState, nowMs: number): void {
-    const { lamp, greenSinceMs, greenLitMs } = head.shown;
-    if (!isGreenOrRedAmber(target.lamp) || lamp === target.lamp) return;
+  #createStartContext(getTarget: TargetLookup, nowMs: number): StartContext {
+    const heads = this.#heads;
+    return {
+      table: this.table,
+      rules: this.rules,
+      heads,
+      isStartPending: (id) => {
+        const head = heads.get(id);
+        if (!head || isGreen(head.shown.lamp)) return false;
+        const target = getTarget(id);
+        return isSteadyGreen(target.lamp) && this.#hasTimeForMinGreen(head.group, target, nowMs);
+      },
+      isEndPending: (id) =>
+        isGreen(heads.get(id)?.shown.lamp ?? 'red') && !isGreen(getTarget(id).lamp),
+    };
+  }
+
+  #tryStart(head: Head, target: TargetState, nowMs: number, context: StartContext): void {
+    const { shown } = head;
+    const { lamp } = shown;
+    if (!isStartLamp(target.lamp) || lamp === target.lamp) return;
+    if (isGreen(lamp) && target.lamp === 'redAmber') return;
     if (lamp !== 'red' && lamp !== 'redAmber' && lamp !== 'greenPermissive') return;
     if (!isGreen(lamp) && !this.#hasTimeForMinGreen(head.group, target, nowMs)) return;
     if (head.interruptedGreenSinceMs !== undefined && nowMs < computeResumeMs(head)) return;
-    const claim = claimOf(target.lamp);
-    if (!this.#isClear({ group: head.group.id, claim }, nowMs)) return;
+    head.delayedUntilMs = computeEarliestStartMs(head, target.lamp, context);
+    if (nowMs < head.delayedUntilMs) return;
     const dueMs = computeEffectiveStartMs(target.fromMs, this.startTiming(nowMs));
     head.interruptedGreenSinceMs = undefined;
     head.shown = {
       lamp: target.lamp,
-      claim,
+      claim: claimOf(target.lamp),
       sinceMs: nowMs,
       dueMs,
-      greenSinceMs: isGreen(lamp) ? greenSinceMs : dueMs,
-      greenLitMs: isGreen(lamp) ? greenLitMs : nowMs,
+      greenSinceMs: isGreen(lamp) ? shown.greenSinceMs : dueMs,
+      greenLitMs: isGreen(target.lamp) && !isGreen(lamp) ? nowMs : shown.greenLitMs,
       previousClaim: 'none',
+      isAfterAmber: false,
+      insideUntilMs:
+        shown.previousClaim === 'protected' ? clearanceEndMs(head) : shown.insideUntilMs,
+      greenEnds: shown.greenEnds,
     };
   }
 
   #hasTimeForMinGreen(group: Group, target: TargetState, nowMs: number): boolean {
     const requiredMs = durationsOf(group).minGreenMs - TOLERANCE_MS;
     return (
-      isGreenOrRedAmber(target.lamp) &&
+      isStartLamp(target.lamp) &&
       computeRemainingGreenMs(target, this.startTiming(nowMs)) >= requiredMs
     );
-  }
-
-  #isClear(candidate: GroupClaim, nowMs: number): boolean {
-    return [...this.#heads.values()].every((other) => {
-      const group = other.group.id;
-      const { previousClaim } = other.shown;
-      const claim = claimAt(other.shown, nowMs);
-      if (this.table.hasConflict(candidate, { group, claim })) return false;
-      return (
-        nowMs >= clearanceEndMs(other) ||
-        !this.table.hasConflict(candidate, { group, claim: previousClaim })
-      );
-    });
   }
 }
 
 /**
- * Returns the priority (stop, yield or protected) that conflict checks use for a signal group. The
- * signal group counts as protected while vehicles that entered on a protected green may still be in
- * the junction.
+ * Returns the scheduled time of a change to `lamp`, or the current time if the schedule does not
+ * contain this change.
  */
-const claimAt = ({ claim, insideUntilMs = 0 }: HeadState, nowMs: number): Claim =>
-  claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;
+const computeDueMs = (shown: HeadState, lamp: Lamp, target: TargetState, nowMs: number): number =>
+  target.lamp === lamp ? Math.max(shown.dueMs, Math.min(nowMs, target.fromMs)) : nowMs;
+
+const mustFlashFirst = ({ group, shown }: Head): boolean =>
+  isSteadyGreen(shown.lamp) && group.flashingGreenS !== undefined;
+
+const isStartLamp = (lamp: Lamp): boolean => lamp === 'redAmber' || isSteadyGreen(lamp);
 
 /**
  * Returns the earliest time at which a green may resume after the driver has interrupted it with
@@ -391,26 +449,7 @@ const computeResumeMs = (head: Head): number =>
 
 const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
-/**
- * Returns the earliest time at which a green may end. The minimum green is measured from when the
- * lamp was actually lit, which may be slightly later than scheduled. At a shared intersection the
- * green ends on schedule instead, because the right-of-way lease that allows it expires then.
- */
-const computeEarliestGreenEndMs = (
-  { group, shown }: Head,
-  target: TargetState | undefined,
-): number => {
-  const { greenLitMs, greenSinceMs } = shown;
-  const minGreenEndMs = greenLitMs + durationsOf(group).minGreenMs;
-  // If a host suspension forces a green to end early, the minimum green time is not enforced.
-  return Math.min(minGreenEndMs, (target?.fromMs ?? minGreenEndMs) + greenLitMs - greenSinceMs);
-};
-
 const amberEndMs = ({ group, shown }: Head): number => shown.sinceMs + durationsOf(group).amberMs;
-
-/** Returns the time at which the red clearance of a red signal group ends. */
-const clearanceEndMs = ({ group, shown }: Head): number =>
-  shown.sinceMs + (shown.previousClaim === 'none' ? 0 : durationsOf(group).redClearanceMs);
 
 const FLASHES = { red: 'flashingRed', amber: 'flashingAmber', dark: 'dark' } as const;
 

@@ -14,11 +14,12 @@ import {
   type Claim,
   type ConflictTable,
   claimOf,
-  durationsOf,
-  type HeadState,
   isGreen,
+  isSteadyGreen,
 } from './conflict-table.ts';
-import { type TargetState, targetStateAt } from './timeline.ts';
+import type { HeadState } from './head-state.ts';
+import { type TargetState, TOLERANCE_MS, targetStateAt } from './timeline.ts';
+import { durationsOf } from './timing-rules.ts';
 
 /**
  * Minimum red time when the driver interrupts a green that changes from protected to permissive. It
@@ -34,6 +35,8 @@ export interface OtherGroup {
   readonly group: string;
   readonly claim: Claim;
   readonly target: TargetState;
+  /** The time from which this group could start without endangering the protected traffic. */
+  readonly clearMs: number;
 }
 
 /**
@@ -51,9 +54,10 @@ export const hasConflictingStart = (
   return others.some((other) => {
     const { nextGreen, lamp } = other.target;
     if (conflictsWith(other, other.claim)) return false;
-    if (isGreen(lamp) && conflictsWith(other, claimOf(lamp))) return true;
-    const startsDuringGreen = nextGreen !== undefined && nextGreen.fromMs < target.greenUntilMs;
-    return startsDuringGreen && conflictsWith(other, claimOf(nextGreen.lamp));
+    if (isSteadyGreen(lamp) && conflictsWith(other, claimOf(lamp))) return true;
+    const untilMs = Math.min(target.greenUntilMs, other.clearMs - TOLERANCE_MS);
+    const startsTooSoon = nextGreen !== undefined && nextGreen.fromMs < untilMs;
+    return startsTooSoon && conflictsWith(other, claimOf(nextGreen.lamp));
   });
 };
 
@@ -81,7 +85,7 @@ export const computePlannedState = (
   return {
     ...shown,
     lamp,
-    claim: claimOf(lamp),
+    claim: claimOf(lamp, 'yielding'),
     sinceMs: fromMs,
     dueMs: fromMs,
     greenSinceMs,

@@ -7,7 +7,7 @@
 
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { computeMaxShutdownMs } from '../../cabinet/conflict-table.ts';
+import { computeMaxShutdownMs } from '../../cabinet/timing-rules.ts';
 import {
   eventLogFolder,
   recordLamps,

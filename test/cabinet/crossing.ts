@@ -153,7 +153,7 @@ export const setUpDriver = ({
         incarnation: 1,
         counter: ++counter,
         notAfterMs: Number.MAX_VALUE,
-        timelines: timelines(shorts, groups),
+        timelines: timelines(shorts, groups ?? intersection.groups.map(({ id }) => id)),
       }).refused,
     /** Sends an operator override that makes the lamps flash or go dark until `untilS`. */
     order: (lamps: 'amber' | 'dark', untilS: number, node = 'n1') =>

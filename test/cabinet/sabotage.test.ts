@@ -106,8 +106,8 @@ describe('mutations of the lamp driver', () => {
       'the exhaustive test finds a violation if a green that was lit late is not extended',
       {
         file: 'cabinet/heads.ts',
-        replace: 'if (nowMs < head.heldUntilMs) return;',
-        by: '',
+        replace: 'if (isFlashingDue || nowMs >= endMs) {',
+        by: 'if (isFlashingDue || Number.isFinite(endMs)) {',
       },
       /green was lit for/,
     ],
@@ -115,8 +115,8 @@ describe('mutations of the lamp driver', () => {
       'the exhaustive test finds a violation if a protected green counts as yielding as soon as it becomes permissive',
       {
         file: 'cabinet/heads.ts',
-        replace: "claim === 'yielding' && nowMs < insideUntilMs ? 'protected' : claim;",
-        by: 'nowMs < 0 * insideUntilMs ? claim : claim;',
+        replace: 'insideUntilMs: nowMs + computeClearanceMs(group),',
+        by: 'insideUntilMs: nowMs,',
       },
       /became permissive without amber/,
     ],

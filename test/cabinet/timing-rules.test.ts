@@ -1,0 +1,33 @@
+/**
+ * Tests the lamp driver's optional timing rules: intergreens, minimum red, flashing green, yellow
+ * traps and leading pedestrian intervals.
+ */
+import { describe, expect, test } from 'vitest';
+import { computeMaxShutdownMs } from '../../cabinet/timing-rules.ts';
+import { setUpDriver } from './crossing.ts';
+import { findDeviations, TIMING_CASES, timedCrossing } from './timing-cases.ts';
+
+describe('the lamp driver', () => {
+  test.each(Object.entries(TIMING_CASES))('%s', (_, timingCase) => {
+    expect(findDeviations(timingCase)).toEqual([]);
+  });
+});
+
+test('the shutdown time covers a turn that waits for oncoming traffic, and its intergreen', () => {
+  const intersection = timedCrossing(
+    { opposing: [['left', 'south']], intergreensS: { left: { east: 8 } } },
+    { south: { minGreenS: 12 } },
+  );
+  const { clock, driver, send } = setUpDriver({ intersection });
+  send({
+    left: ['red', 10, 'greenPermissive', 40, 'amber', 43, 'red', 60],
+    south: ['red', 20, 'green', 40, 'amber', 43, 'red', 60],
+  });
+  clock.run(20_000);
+  let endedMs = 0;
+  driver.stop(() => {
+    endedMs = clock.now();
+  });
+  clock.run(60_000);
+  expect([endedMs, computeMaxShutdownMs(intersection)]).toEqual([40_000, 20_000]);
+});
