@@ -190,9 +190,9 @@ class LampDriver implements Driver {
     this.#show = show;
     this.#report = report;
     this.#readFault = fault;
-    this.#safetyChecker = createSafetyChecker([intersection]);
     const nowMs = clock.now();
     this.#heads = new SignalHeads(intersection, nowMs);
+    this.#safetyChecker = this.#createSafetyChecker();
     this.#fence = new CommandFence(intersection);
     this.#timer = new DriverTimer(clock, (atMs) => this.#step(atMs));
     this.#greenFromMs = Number.POSITIVE_INFINITY;
@@ -334,7 +334,7 @@ class LampDriver implements Driver {
     this.#report(`an operator cleared the latch: ${this.#latchReason}`);
     const nowMs = this.#clock.now();
     this.#timelines.clear();
-    this.#safetyChecker = createSafetyChecker([this.intersection]);
+    this.#safetyChecker = this.#createSafetyChecker();
     this.#startUp(nowMs);
     this.#step(nowMs);
   }
@@ -455,6 +455,13 @@ class LampDriver implements Driver {
     this.#heads.recordSwitchTime(nowMs, readClock(this.#clock));
   }
 
+  /** A yellow trap between the groups of two nodes is beyond the driver's control: no latch. */
+  #createSafetyChecker(): SafetyChecker {
+    const { opposing } = this.#heads.rules;
+    const pairs = opposing.map(({ turn, oncoming }): [string, string] => [turn, oncoming]);
+    return createSafetyChecker([{ ...this.intersection, opposing: pairs }]);
+  }
+
   #isOverridden(): boolean {
     return this.#mode === 'flashing' && this.#override !== undefined;
   }
@@ -494,7 +501,7 @@ class LampDriver implements Driver {
   #flashRedImmediately(nowMs: number): void {
     this.#timelines.clear();
     this.#override = undefined;
-    this.#safetyChecker = createSafetyChecker([this.intersection]);
+    this.#safetyChecker = this.#createSafetyChecker();
     this.#mode = 'flashing';
     this.#heads.flash(nowMs, 'red');
     this.#checkAndSwitch(nowMs);
