@@ -15,8 +15,10 @@ import {
   isUtdfFile,
   notUtdfError,
 } from '../../integrations/synchro/import-synchro.ts';
+import type { Problem } from '../../protocol/assert.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
-import { formatDistrictChunks } from '../../runtime/files/district-text.ts';
+import { parseBytes } from '../../runtime/files/district-file.ts';
+import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import {
   relativeSchemaPath,
   withWriteErrors,
@@ -28,14 +30,16 @@ import { type ImportResult, isCity } from '../../runtime/import/import-result.ts
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { reachOption } from '../options/options.ts';
+import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
+import { formatTimingWarnings } from '../output/timing-warning-text.ts';
 
 /**
  * Raw command-line options. Numbers are still strings, so that a parse error can include the option
  * name.
  */
-export interface ImportArguments {
+export interface ImportArguments extends TimingWarningOptions {
   readonly output?: string;
   readonly name?: string;
   readonly amber?: string;
@@ -80,6 +84,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
       'plus all compatible ones as additional plans)',
   )
   .option('--json', 'print the summary as JSON')
+  .addOption(timingWarningsOption())
   .document({
     notes: ['The summary and all warnings are written to standard error.'],
     examples: [
@@ -118,6 +123,13 @@ export const runImport = async (
   const district = needsSplit ? result.district : { $schema, ...result.district };
   if (output === '-') for (const chunk of formatDistrictChunks(district)) writer.writeResult(chunk);
   else writeDistrict(output, district);
+  const list = (problems: readonly Problem[]) =>
+    parseBytes(output, Buffer.from(formatDistrict(district)), 'district').list(problems);
+  const warnings = formatTimingWarnings(result.district, {
+    detail: json ? 'none' : options.timingWarnings,
+    ...(output !== '-' && !needsSplit && { list }),
+  });
+  for (const warning of warnings) writer.writeMessage(`${warning}\n`);
   if (json) writer.writeResult(`${JSON.stringify(summariseImport(result))}\n`);
   else writer.writeMessage(formatImport(result, output));
   if (needsSplit && !json) writer.writeMessage(formatSplitHint(output));

@@ -13,7 +13,6 @@ import {
   recordLamps,
 } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
@@ -35,13 +34,15 @@ import {
   parseLampsKind,
   parseSeconds,
 } from '../options/options.ts';
+import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { createJsonWriter, createTextWriter, writeToBoth } from '../output/lamp-lines.ts';
+import { readDistrictWithWarnings } from '../output/timing-warning-text.ts';
 
 /** Maximum time to wait for the output to be flushed when the lamp driver exits. */
 const FLUSH_TIMEOUT_MS = 200;
 const flushOutput = () => closeLog(FLUSH_TIMEOUT_MS);
 
-interface Options {
+interface Options extends TimingWarningOptions {
   readonly driver: LampsKind;
   readonly socket?: string;
   readonly linger?: number;
@@ -74,6 +75,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
   .option('--json', 'print the journal as JSON lines')
   .addOption(eventLogOption())
   .addOption(crashesOption())
+  .addOption(timingWarningsOption())
   .document({
     notes: [
       'With `--driver files:DIR`, each lamp output is a GPIO-style file: ' +
@@ -115,7 +117,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     },
   })
   .action(async (file: string, ids: string[], options: Options) => {
-    const district = readDistrict(file);
+    const isSelected = ({ id }: { id: string }) => ids.length === 0 || ids.includes(id);
+    const { district, warnings } = readDistrictWithWarnings(file, options, isSelected);
     const intersections = selectIntersections(file, district, ids);
     const { json, driver, socket, latch, keyFile } = options;
     if (socket !== undefined && intersections.length !== 1) {
@@ -127,6 +130,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     // Switch to non-blocking output before any lamp is lit, so that printing cannot stall this
     // process.
     openLog();
+    for (const warning of warnings) printError(warning);
     const print = createLivePrinter();
     const outputWriter = json
       ? createJsonWriter(liveJsonPrinter())

@@ -9,12 +9,11 @@ import {
 } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
 import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
+import { intersectionOf, isShared, nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
 import { openFaultChannel } from '../../runtime/fault-injection.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   closeLog,
@@ -42,14 +41,20 @@ import {
   keyFileOption,
   ttlOption,
 } from '../options/options.ts';
+import {
+  NO_TIMING_WARNINGS,
+  type TimingWarningOptions,
+  timingWarningsOption,
+} from '../options/timing-warnings.ts';
 import { createJournalPrinter } from '../output/node-printer.ts';
+import { readDistrictWithWarnings } from '../output/timing-warning-text.ts';
 
 /** Maximum time to wait for the output to be flushed after a node crashes. */
 const CRASH_FLUSH_TIMEOUT_MS = 200;
 
 const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
-interface Options extends KeyOptions {
+interface Options extends KeyOptions, TimingWarningOptions {
   readonly interface: string;
   readonly ttl: number;
   readonly port?: number;
@@ -87,6 +92,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .addOption(contentsOption())
   .addOption(eventLogOption())
   .addOption(crashesOption())
+  .addOption(timingWarningsOption())
   .document({
     examples: [
       {
@@ -104,13 +110,15 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     },
   })
   .action(async (file: string, id: string, options: Options) => {
-    const district = readDistrict(file);
+    const { district, warnings } = readDistrictWithWarnings(file, options, (one) =>
+      nodesOf(one).includes(id),
+    );
     const intersection = intersectionOf(district, id);
     if (!intersection) {
       const known = district.intersections.map(({ node }) => node).join(', ');
       throw new OperatorError(`${file} has no node ${id}; available nodes: ${known}`);
     }
-    await runUntilStopped({ file, id, district, intersection }, options);
+    await runUntilStopped({ file, id, district, intersection, warnings }, options);
   });
 
 interface NodeToRun {
@@ -118,10 +126,11 @@ interface NodeToRun {
   readonly id: string;
   readonly district: District;
   readonly intersection: Intersection;
+  readonly warnings: readonly string[];
 }
 
 const runUntilStopped = async (
-  { file, id, district, intersection }: NodeToRun,
+  { file, id, district, intersection, warnings }: NodeToRun,
   options: Options,
 ) => {
   // Open the log output before spawning a lamp driver, because the driver inherits this process's
@@ -132,6 +141,7 @@ const runUntilStopped = async (
   const print = options.json
     ? liveJsonPrinter()
     : createJournalPrinter(printText, () => hasStartedDriver);
+  for (const warning of warnings) printError(warning);
   const logError = (message: string) => print({ t: Date.now(), node: id, kind: 'error', message });
   // The crash handler does not touch the lamps: the lamp driver is a separate process and ends
   // every green safely.
@@ -157,7 +167,11 @@ const runUntilStopped = async (
     district,
     intersection,
     socket: options.lamps,
-    driverArguments: [...keyFileArguments(options), ...eventLogArguments(options)],
+    driverArguments: [
+      ...keyFileArguments(options),
+      ...eventLogArguments(options),
+      ...NO_TIMING_WARNINGS,
+    ],
     sharesJournal: options.json === true,
     onStart: () => printText(pc.dim(`starting a lamp driver for ${intersection.id}`)),
   });

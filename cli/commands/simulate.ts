@@ -31,8 +31,10 @@ import {
   toSimulateOptions,
   workerArguments,
 } from '../options/simulate-arguments.ts';
+import { timingWarningsOption } from '../options/timing-warnings.ts';
 import { createProgressReporter } from '../output/progress.ts';
 import { formatCityTotals, formatHours, formatRunTotals } from '../output/simulation-text.ts';
+import { readDistrictWithWarnings } from '../output/timing-warning-text.ts';
 
 const NODES_MAX = 1000;
 const DISTRICTS_MAX = 1000;
@@ -104,6 +106,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   )
   .addOption(jobsOption())
   .addOption(referenceOption())
+  .addOption(timingWarningsOption())
   .option('--shrink', 'after a failure, search for a smaller fault schedule that also fails')
   .option('--json', 'print the journal (for a single seed) and the summary as JSON lines')
   .document({
@@ -137,6 +140,10 @@ no violations; converged within 0.1 s of the last fault`,
   });
 
 const run = (options: SimulateArguments): Promise<boolean> => {
+  if (options.district !== undefined) {
+    for (const warning of readDistrictWithWarnings(options.district, options).warnings)
+      log(warning);
+  }
   if (options.city !== undefined) return runCity(options.city, options);
   return options.seeds ? runMany(options.seeds, options) : runOne(options.seed, options);
 };

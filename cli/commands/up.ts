@@ -25,11 +25,13 @@ import {
   ttlOption,
 } from '../options/options.ts';
 import { parseSupervisorAddress } from '../options/rsmp-options.ts';
+import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
+import { readDistrictWithWarnings } from '../output/timing-warning-text.ts';
 import { QueueModelTraffic } from '../up/queue-model-traffic.ts';
 import { restartOptions } from '../up/restart-policy.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from '../up/supervisor.ts';
 
-interface Options extends UpOptions {
+interface Options extends UpOptions, TimingWarningOptions {
   readonly demand?: number;
   readonly traffic: boolean;
   readonly seed: number;
@@ -94,6 +96,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .addOption(inspectOption())
   .option('--json', 'print the journal as JSON lines')
   .addOption(contentsOption())
+  .addOption(timingWarningsOption())
   .document({
     notes: [
       'Each node runs in its own process, and a separate lamp driver process controls all ' +
@@ -131,6 +134,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     const interfaceError = validateLocalAddress(options.interface);
     if (interfaceError !== undefined) throw new OperatorError(interfaceError);
     warnIfInsecure(options.interface, options);
+    const { warnings } = readDistrictWithWarnings(setup.file, options);
+    for (const warning of warnings) process.stderr.write(`${warning}\n`);
     process.exitCode = await new Supervisor(setup, options).run();
   });
 

@@ -7,8 +7,9 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
 import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
+import { NO_TIMING_WARNINGS, type TimingWarningOptions } from './timing-warnings.ts';
 
-export interface SimulateArguments {
+export interface SimulateArguments extends TimingWarningOptions {
   readonly seed: number;
   readonly seeds?: readonly number[];
   readonly nodes: number;
@@ -75,5 +76,6 @@ export const replayCommand = (
 export const workerArguments = (seeds: readonly number[], options: SimulateArguments): string[] => {
   const range = ['--seeds', `${seeds[0]}..${seeds.at(-1)}`, ...districtArgs(options)];
   const faults = ['--faults', options.faults, ...modeArgs(options)];
-  return ['simulate', ...range, ...durationArgs(options), ...faults, '--jobs', '1', '--json'];
+  const worker = [...NO_TIMING_WARNINGS, '--jobs', '1', '--json'];
+  return ['simulate', ...range, ...durationArgs(options), ...faults, ...worker];
 };

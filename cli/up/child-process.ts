@@ -12,6 +12,7 @@ import { supervisedEnvironment } from '../../runtime/io/supervision.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { isWebUiEnabled } from '../../visualizer/server/page-server.ts';
 import { keyFileArguments } from '../options/options.ts';
+import { NO_TIMING_WARNINGS } from '../options/timing-warnings.ts';
 
 /** Options of `greenwave up` that are passed through to its nodes. */
 export interface NodeOptions extends KeyOptions {
@@ -60,6 +61,7 @@ export const nodeArguments = (
     ...keyFileArguments(options),
     ...(insecure ? ['--insecure'] : []),
     ...crashArguments(options),
+    ...NO_TIMING_WARNINGS,
   ];
 };
 
@@ -76,6 +78,7 @@ export const lampsArguments = ({ file, data }: DistrictFiles, options: NodeOptio
   '--json',
   ...keyFileArguments(options),
   ...crashArguments(options),
+  ...NO_TIMING_WARNINGS,
 ];
 
 /**

@@ -9,12 +9,12 @@ import {
   createSafetyChecker,
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { createWaitingLimitChecker } from '../../protocol/cabinet/waiting-limit-checker.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
+import { createWaitingLimitChecker } from '../../protocol/journal/waiting-limit-checker.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import {
   createEmptyView,

@@ -225,10 +225,15 @@ export const problemsError = (file: string, list: readonly string[], consequence
  * console.log(district.intersections.map(({ id }) => id));
  * ```
  */
-export const readDistrict = (file: string): District => {
+export const readDistrict = (file: string): District => readDistrictFile(file).district;
+
+/** Like `readDistrict`, but also returns the function that finds positions in the file. */
+export const readDistrictFile = (
+  file: string,
+): Pick<ParsedFile, 'list'> & { district: District } => {
   const { value, list } = parseFile(file, 'district');
   const result = checkDistrict(value);
-  if ('district' in result) return result.district;
+  if ('district' in result) return { district: result.district, list };
   throw problemsError(file, list(result.problems), 'nothing was done');
 };
 

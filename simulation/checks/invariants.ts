@@ -14,13 +14,13 @@ import {
   type LampObservation,
   type SafetyViolation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import {
-  createWaitingLimitChecker,
-  type WaitingLimitChecker,
-} from '../../protocol/cabinet/waiting-limit-checker.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import {
+  createWaitingLimitChecker,
+  type WaitingLimitChecker,
+} from '../../protocol/journal/waiting-limit-checker.ts';
 import {
   type ClusterRecord,
   createClusterRecord,

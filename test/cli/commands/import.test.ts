@@ -170,6 +170,7 @@ describe('greenwave import', () => {
       '--reach',
       '--plan',
       '--json',
+      '--timing-warnings',
     ]);
   });
 });

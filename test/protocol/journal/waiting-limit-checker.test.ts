@@ -1,9 +1,9 @@
 /** Tests that an exceeded waiting limit is reported, unless something has suspended the limit. */
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { createWaitingLimitChecker } from '../../../protocol/cabinet/waiting-limit-checker.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { createWaitingLimitChecker } from '../../../protocol/journal/waiting-limit-checker.ts';
 import { junction } from '../district/junction.ts';
 
 const stage = (mode: string): Fact => ({ type: 'phases.changed', stage: 'A', mode, greenS: 5 });

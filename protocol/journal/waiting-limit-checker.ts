@@ -7,10 +7,11 @@
  * groups that must be served without one. Shared intersections are not checked, because their
  * greens also depend on a quorum.
  */
+
+import { isFlashingOrDark } from '../cabinet/lamp-history.ts';
+import type { LampObservation, SafetyViolation } from '../cabinet/lamp-safety-checker.ts';
 import type { Emitted } from '../cluster/event.ts';
 import type { Intersection } from '../district/district.ts';
-import { isFlashingOrDark } from './lamp-history.ts';
-import type { LampObservation, SafetyViolation } from './lamp-safety-checker.ts';
 
 /** Covers late greens, and the delay between a lamp change and its journal line. */
 const WAIT_TOLERANCE_MS = 1000;

@@ -1,0 +1,64 @@
+/** Formats the timing warnings of a district file for standard error. */
+import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
+import type { TimingWarning } from '../../protocol/district/timing-warning.ts';
+import { findTimingWarnings } from '../../protocol/district/timing-warnings.ts';
+import { type ParsedFile, readDistrictFile } from '../../runtime/files/district-file.ts';
+import type { TimingWarningOptions, WarningDetail } from '../options/timing-warnings.ts';
+import { pluralise } from './pluralise.ts';
+
+/** A summary lists all warnings up to this number. Above it, it lists the first of each kind. */
+const LISTED_MAX = 3;
+
+export interface WarningTextOptions {
+  readonly detail?: WarningDetail | undefined;
+  /** Selects the intersections to report on. Default: all. */
+  readonly isSelected?: (intersection: Intersection) => boolean;
+  /** Adds the positions in the file. Default: only paths are shown. */
+  readonly list?: ParsedFile['list'];
+}
+
+const listPaths = (problems: readonly Problem[]) =>
+  problems.map(({ path, message }) => `${formatProblemPath(path)}: ${message}`);
+
+/** Returns the lines to print, which are none if the district has no timing warnings. */
+export const formatTimingWarnings = (
+  district: { readonly intersections: readonly Intersection[]; readonly plans?: readonly Plan[] },
+  { detail = 'summary', isSelected = () => true, list = listPaths }: WarningTextOptions,
+): string[] => {
+  if (detail === 'none') return [];
+  const warnings = district.intersections.flatMap((intersection, k) =>
+    (isSelected(intersection) ? findTimingWarnings(intersection, district.plans) : []).map(
+      ({ code, path, message }): TimingWarning => ({
+        code,
+        path: path[0] === 'plans' ? path : ['intersections', k, ...path],
+        message: `at ${intersection.id}, ${message}`,
+      }),
+    ),
+  );
+  if (warnings.length === 0) return [];
+  const shown = detail === 'all' || warnings.length <= LISTED_MAX ? warnings : summarise(warnings);
+  const lines = list(shown).map((line) => `timing warning: ${line.trimStart()}`);
+  if (shown.length === warnings.length) return lines;
+  const count = pluralise(warnings.length, 'timing warning');
+  return [...lines, `${count}; list them with --timing-warnings all`];
+};
+
+/** Like `readDistrict`, but also returns the warning lines for the selected intersections. */
+export const readDistrictWithWarnings = (
+  file: string,
+  { timingWarnings: detail }: TimingWarningOptions,
+  isSelected: (intersection: Intersection) => boolean = () => true,
+) => {
+  const { district, list } = readDistrictFile(file);
+  return { district, warnings: formatTimingWarnings(district, { detail, isSelected, list }) };
+};
+
+const summarise = (warnings: readonly TimingWarning[]): TimingWarning[] =>
+  [...new Set(warnings.map(({ code }) => code))].flatMap((code) => {
+    const [first, ...more] = warnings.filter((warning) => warning.code === code);
+    if (!first) return [];
+    const count = more.length > 0 ? ` (and ${more.length} similar)` : '';
+    return [{ ...first, message: `${first.message}${count}` }];
+  });

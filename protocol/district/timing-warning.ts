@@ -1,0 +1,27 @@
+/** The type of a timing warning, shared by the modules that find them. */
+import type { Problem } from '../assert.ts';
+
+export type TimingWarningCode =
+  | 'shortBuffer'
+  | 'shortPedestrianClearance'
+  | 'shortAmber'
+  | 'shortSplit'
+  | 'yellowTrap'
+  | 'avoidedYellowTrap'
+  | 'turnBesideRed'
+  | 'lateWalk'
+  | 'unstatedOpposing'
+  | 'unstatedLeadingInterval'
+  | 'waitingLimit';
+
+/**
+ * Timing that is valid but that a traffic engineer should review. The path is relative to the
+ * intersection, unless it starts with `plans`.
+ */
+export interface TimingWarning extends Problem {
+  /** Identifies the kind of warning. The wording of the message may change between releases. */
+  readonly code: TimingWarningCode;
+}
+
+/** Formats a duration to a tenth of a second. */
+export const formatSeconds = (seconds: number): string => `${+seconds.toFixed(1)} s`;

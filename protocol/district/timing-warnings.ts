@@ -1,0 +1,123 @@
+/**
+ * Finds signal timing that is valid but doubtful. Warnings never prevent a file from running,
+ * because the right values depend on national rules, and files of earlier releases must still run.
+ */
+import type { Group, Intersection } from './district.ts';
+import type { Plan } from './plan.ts';
+import { describeShortWindow, findShortWindows, resolvePlanStages } from './plan-windows.ts';
+import { intergreenS, statedIntergreenS } from './signal-rules.ts';
+import { formatSeconds, type TimingWarning } from './timing-warning.ts';
+import { findTurnWarnings, type StageOrder } from './turn-warnings.ts';
+import { findPlanWaitWarnings, findWaitWarnings } from './wait-warnings.ts';
+
+/** Minimum buffer after the pedestrian clearance (MUTCD 2009, figure 4E-2). */
+const BUFFER_S_MIN = 3;
+/** A brisk design walking speed, so that only a clearance that is clearly too short is reported. */
+const WALKING_SPEED_MPS = 1.2;
+/**
+ * Parameters of the ITE formula for amber, t + v / 2a. The deceleration is higher than the 3 m/s²
+ * that is usual in North America, so that the European 3 s at 50 km/h passes.
+ */
+const REACTION_S = 1;
+const DECELERATION_MPS2 = 3.5;
+/** Durations are compared to the tenth of a second to which messages round them. */
+const ROUNDING_S = 0.05;
+
+/**
+ * Returns the timing warnings of a valid intersection.
+ *
+ * @param plans - The plans of the district. Those that omit the intersection are ignored.
+ */
+export const findTimingWarnings = (
+  intersection: Intersection,
+  plans: readonly Plan[] = [],
+): TimingWarning[] => {
+  const entries = plans.flatMap(({ id, intersections }, p) => {
+    const k = intersections.findIndex((one) => one.id === intersection.id);
+    const planned = intersections[k];
+    return planned ? [{ id, planned, path: ['plans', p, 'intersections', k, 'splits'] }] : [];
+  });
+  const orders = entries.map(
+    ({ id, planned, path }): StageOrder => ({
+      name: `plan ${id}`,
+      path,
+      stages: resolvePlanStages(intersection, planned) ?? [],
+    }),
+  );
+  return [
+    ...findTurnWarnings(intersection, orders),
+    ...intersection.groups.flatMap((group, g) =>
+      group.kind === 'pedestrian'
+        ? findCrossingWarnings(intersection, group, g)
+        : findAmberWarnings(intersection, group, g),
+    ),
+    ...findWaitWarnings(intersection),
+    ...entries.flatMap(({ planned, path }) => [
+      ...findPlanWaitWarnings(intersection, planned, path),
+      ...findShortWindows(intersection, planned).map(
+        (window): TimingWarning => ({
+          code: 'shortSplit',
+          path: [...path, window.splits[0] ?? 0, 'splitS'],
+          message: `${describeShortWindow(window, planned)}; lengthen the split`,
+        }),
+      ),
+    ]),
+  ];
+};
+
+const findCrossingWarnings = (
+  intersection: Intersection,
+  crossing: Group,
+  g: number,
+): TimingWarning[] => {
+  const { groups, conflicts, yields } = intersection;
+  const { id, amberS, crossingLengthM = 0 } = crossing;
+  const opponents = new Set([...conflicts, ...yields].filter((pair) => pair.includes(id)).flat());
+  const [first] = groups
+    .filter((group) => group.kind !== 'pedestrian' && opponents.has(group.id))
+    .map((group) => ({ starting: group.id, seconds: intergreenS(intersection, crossing, group) }))
+    .sort((a, b) => a.seconds - b.seconds);
+  if (!first) return [];
+  const warnings: TimingWarning[] = [];
+  const bufferS = first.seconds - amberS;
+  if (bufferS < BUFFER_S_MIN - ROUNDING_S) {
+    const isStated = statedIntergreenS(intersection, id, first.starting) !== undefined;
+    warnings.push({
+      code: 'shortBuffer',
+      path: isStated ? ['intergreensS', id, first.starting] : ['groups', g, 'redClearanceS'],
+      message: `${first.starting} may start ${formatSeconds(bufferS)} after the pedestrian clearance of ${id}; allow at least ${BUFFER_S_MIN} s`,
+    });
+  }
+  const walkingS = crossingLengthM / WALKING_SPEED_MPS;
+  if (first.seconds < walkingS - ROUNDING_S) {
+    warnings.push({
+      code: 'shortPedestrianClearance',
+      path: ['groups', g, 'amberS'],
+      message: `${id} has ${formatSeconds(first.seconds)} of clearance and buffer, but ${crossingLengthM} m take ${formatSeconds(walkingS)} at ${WALKING_SPEED_MPS} m/s; lengthen the clearance`,
+    });
+  }
+  return warnings;
+};
+
+const findAmberWarnings = (
+  intersection: Intersection,
+  group: Group,
+  g: number,
+): TimingWarning[] => {
+  const speedMps = group.speedMps ?? computeLaneSpeedMps(intersection, group);
+  const requiredS = REACTION_S + speedMps / (2 * DECELERATION_MPS2);
+  if (speedMps === 0 || group.amberS >= requiredS - ROUNDING_S) return [];
+  const message = `${group.id} has ${group.amberS} s of amber, but stopping from ${Math.round(speedMps * 3.6)} km/h needs ${formatSeconds(requiredS)}; lengthen the amber, or set speedMps to the approach speed`;
+  return [{ code: 'shortAmber', path: ['groups', g, 'amberS'], message }];
+};
+
+/**
+ * Returns the highest speed limit of a vehicle group's through lanes, or 0 if none is known.
+ * Turning vehicles approach more slowly than their lane allows.
+ */
+const computeLaneSpeedMps = ({ lanes = [] }: Intersection, { kind, movements = [] }: Group) => {
+  if (kind !== 'vehicle') return 0;
+  const through = movements.filter(({ direction = 's' }) => direction === 's');
+  const used = lanes.filter(({ id }) => through.some(({ from }) => from === id));
+  return Math.max(0, ...used.map(({ speedMps }) => speedMps));
+};

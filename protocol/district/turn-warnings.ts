@@ -1,0 +1,128 @@
+/** Timing warnings about permissive turns: yellow traps, signal heads and late walks. */
+import type { Problem } from '../assert.ts';
+import type { Intersection, Stage } from './district.ts';
+import { greenGroupsOf } from './queries.ts';
+import {
+  acceptedTrapsOf,
+  adjacentPairsOf,
+  findStageTraps,
+  findTimetableTraps,
+  type GroupPair,
+  hasPair,
+  opposingPairsOf,
+} from './signal-rules.ts';
+import { findLateWalks } from './timetable.ts';
+import type { TimingWarning } from './timing-warning.ts';
+
+/** A cyclic order of stages, and where the file states it. */
+export interface StageOrder {
+  readonly name: string;
+  readonly path: Problem['path'];
+  readonly stages: readonly Stage[];
+}
+
+const TIMETABLE_PATH = ['programs', 0, 'timetable'];
+
+export const findTurnWarnings = (
+  intersection: Intersection,
+  planOrders: readonly StageOrder[],
+): TimingWarning[] => {
+  const { stages } = intersection;
+  const orders = [{ name: 'the stage order', path: ['stages'], stages }, ...planOrders];
+  return [
+    ...findTrapWarnings(intersection, orders),
+    ...findHeadWarnings(intersection),
+    ...findLateWalkWarnings(intersection, orders),
+    ...findUnstatedRules(intersection),
+  ];
+};
+
+/** Reports each pair once, at the first sequence that contains its trap. */
+const findTrapWarnings = (
+  intersection: Intersection,
+  orders: readonly StageOrder[],
+): TimingWarning[] => {
+  const timetable = intersection.programs?.[0]?.timetable;
+  const accepted = acceptedTrapsOf(intersection);
+  return opposingPairsOf(intersection).flatMap((pair): TimingWarning[] => {
+    const [turn, oncoming] = pair;
+    const source =
+      timetable && findTimetableTraps([pair], timetable).length > 0
+        ? { name: 'the timetable', path: [...TIMETABLE_PATH, 'greens', turn] }
+        : orders.find(({ stages }) => findStageTraps([pair], stages).length > 0);
+    if (hasPair(accepted, turn, oncoming)) {
+      const { name, path } = source ?? { name: 'the file', path: ['yellowTraps'] };
+      const message = `${name} lets the permissive green of ${turn} end while ${oncoming} stays green (yellow trap); end both together, or keep a flashingYellowArrow on`;
+      return [{ code: 'yellowTrap', path, message }];
+    }
+    const { head } = intersection.groups.find(({ id }) => id === turn) ?? {};
+    if (!source || head === 'flashingYellowArrow') return [];
+    const message = `${source.name} has a yellow trap, which the controller avoids by interrupting ${oncoming} when ${turn} ends; reorder the stages, or use a flashingYellowArrow head`;
+    return [{ code: 'avoidedYellowTrap', path: source.path, message }];
+  });
+};
+
+const findHeadWarnings = (intersection: Intersection): TimingWarning[] => {
+  const adjacent = adjacentPairsOf(intersection);
+  const stages = [...intersection.stages, ...(intersection.adaptiveStages ?? [])];
+  return intersection.groups.flatMap(({ id }, g): TimingWarning[] => {
+    const throughs = adjacent.flatMap(([turn, through]) => (turn === id ? [through] : []));
+    const stage = stages.find(
+      (one) =>
+        one.permissive?.includes(id) && !greenGroupsOf(one).some((lit) => throughs.includes(lit)),
+    );
+    if (!stage || throughs.length === 0) return [];
+    const message = `stage ${stage.id} gives ${id} a permissive green beside the red of ${throughs.join(', ')}; use a flashingYellowArrow head, or remove ${id} from the stage`;
+    return [{ code: 'turnBesideRed', path: ['groups', g], message }];
+  });
+};
+
+/** Returns the pairs [turn, crossing] in which a turn yields to pedestrians. */
+const listCrossingPairs = ({ groups, yields }: Intersection): GroupPair[] =>
+  yields.filter(([, other]) =>
+    groups.some(({ id, kind }) => id === other && kind === 'pedestrian'),
+  );
+
+const findLateWalkWarnings = (
+  intersection: Intersection,
+  orders: readonly StageOrder[],
+): TimingWarning[] => {
+  const timetable = intersection.programs?.[0]?.timetable;
+  const lateWalks = timetable ? findLateWalks(intersection, timetable) : [];
+  return listCrossingPairs(intersection).flatMap(([turn, crossing]): TimingWarning[] => {
+    if (hasPair(lateWalks, turn, crossing)) {
+      const message = `the timetable starts the walk of ${crossing} after the green of ${turn}, which yields to it; start the walk first`;
+      return [{ code: 'lateWalk', path: [...TIMETABLE_PATH, 'greens', crossing], message }];
+    }
+    const order = orders.find(({ stages }) =>
+      stages.some((stage, k) => {
+        const [before, after] = [greenGroupsOf(stages.at(k - 1) ?? stage), greenGroupsOf(stage)];
+        const isContinuing = stages.at(k - 1)?.permissive?.includes(turn) && after.includes(turn);
+        return isContinuing && after.includes(crossing) && !before.includes(crossing);
+      }),
+    );
+    if (!order) return [];
+    const message = `${order.name} starts the walk of ${crossing} during the green of ${turn}, so the controller interrupts ${turn}; start both in the same stage`;
+    return [{ code: 'lateWalk', path: order.path, message }];
+  });
+};
+
+const findUnstatedRules = (intersection: Intersection): TimingWarning[] => {
+  const { groups, opposing, stages, adaptiveStages = [] } = intersection;
+  const permissive = new Set([...stages, ...adaptiveStages].flatMap((one) => one.permissive ?? []));
+  const warnings: TimingWarning[] = [];
+  const derived = opposing ? [] : opposingPairsOf(intersection);
+  const example = derived.find(([turn]) => permissive.has(turn));
+  if (example) {
+    const message = `the lamp driver does not prevent yellow traps; list pairs such as [${example.join(', ')}] in opposing`;
+    warnings.push({ code: 'unstatedOpposing', path: ['yields'], message });
+  }
+  const crossingPairs = listCrossingPairs(intersection).filter(([turn]) => permissive.has(turn));
+  groups.forEach(({ id, leadingIntervalS }, g) => {
+    const [turn] = crossingPairs.find(([, crossing]) => crossing === id) ?? [];
+    if (turn === undefined || leadingIntervalS !== undefined) return;
+    const message = `the lamp driver does not hold ${turn} for the walk of ${id}; set leadingIntervalS (0 or more)`;
+    warnings.push({ code: 'unstatedLeadingInterval', path: ['groups', g], message });
+  });
+  return warnings;
+};
