@@ -1,16 +1,27 @@
 /**
- * Converts stages into timed sequences for the lamp driver, with one timeline of signal states per
- * signal group. Every sequence ends in red, so the lamps reach a safe state on their own if the
- * node crashes. Timestamps are in milliseconds on the node's clock.
+ * A stage as the controller runs it, and the timed sequence that the lamp driver receives for it.
+ * Every sequence ends in red, so the lamps reach a safe state on their own if the node crashes.
+ * Timestamps are in milliseconds on the node's clock.
  *
- * Rejected alternative: a list of states for the whole intersection. It does not work when several
- * nodes share one intersection.
+ * Rejected alternative: a list of states for the whole intersection instead of one timeline per
+ * signal group. It does not work when several nodes share one intersection.
  */
-
-import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
-import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { findGroupsLosingProtection, greenGroupsOf } from '../../protocol/district/queries.ts';
+import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { DEFAULT_MIN_RED_S } from '../../protocol/district/signal-rules.ts';
+import { findEndingGroups } from './ending-groups.ts';
+import {
+  createGreenTimes,
+  type GreenTimes,
+  lampIn,
+  lastGreenOf,
+  mapGreenTimes,
+  withLast,
+} from './green-times.ts';
+import { buildTimelines } from './timelines.ts';
+import { type GroupTiming, timingTableOf } from './timing-table.ts';
+import { ALL_RED, transition } from './transition.ts';
 
 /**
  * Duration of the red interval after the last stage of a lamp sequence. If no new sequence arrives
@@ -18,108 +29,124 @@ import { findGroupsLosingProtection, greenGroupsOf } from '../../protocol/distri
  */
 export const TAIL_RED_MS = 3000;
 
-/**
- * Red revert: the minimum red of a signal group that returns to green in the next stage, regardless
- * of its red clearance.
- */
-export const RED_REVERT_MS = 1000;
+/** Red revert: the default minimum red of a signal group that returns to green. */
+export const RED_REVERT_MS = DEFAULT_MIN_RED_S * 1000;
 
-type Timelines = ShowLampsRequest['timelines'];
-type Step = Timelines[string][number];
+/** A start of green so long ago that every minimum green has elapsed. */
+const LONG_AGO_MS = -3_600_000;
 
-const greenOf = (stage: Stage, group: string): Lamp | undefined =>
-  stage.green.includes(group)
-    ? 'green'
-    : stage.permissive?.includes(group)
-      ? 'greenPermissive'
-      : undefined;
+const timingsOf = (intersection: Intersection, stage: Stage): GroupTiming[] =>
+  [...timingTableOf(intersection).groups.values()].filter(({ id }) => lampIn(stage, id));
 
-const groupsOf = (intersection: Intersection, stage: Stage): Group[] => {
-  const lit = new Set(greenGroupsOf(stage));
-  return intersection.groups.filter(({ id }) => lit.has(id));
+const longestMs = (groups: readonly GroupTiming[], msOf: (group: GroupTiming) => number) =>
+  Math.max(0, ...groups.map(msOf));
+
+/** True if `to` directly follows `from` in the intersection's list of stages. */
+export const isFiledChange = ({ stages }: Intersection, from: Stage, to: Stage): boolean => {
+  const index = stages.findIndex(({ id }) => id === from.id);
+  return index >= 0 && stages[(index + 1) % stages.length]?.id === to.id;
 };
 
-const longestMs = (groups: readonly Group[], secondsOf: (group: Group) => number) =>
-  Math.max(0, ...groups.map((group) => secondsOf(group) * 1000));
-
-/**
- * A change from one stage to the next, including the signal groups of the old stage that already
- * show amber.
- */
+/** A change from one stage to the next. */
 export interface Change {
   readonly from: Stage;
   readonly to: Stage;
-  readonly ended?: readonly string[];
+  /**
+   * True if the change keeps the accepted yellow traps, as a plan does. Default: true if `to`
+   * directly follows `from` in the intersection's list of stages.
+   */
+  readonly keepsFiledTraps?: boolean;
 }
 
-/**
- * Returns the signal groups that stay green through a stage change. Excludes those that already
- * show amber and those that change from protected to permissive green.
- */
-export const findContinuingGroups = (
-  intersection: Pick<Intersection, 'yields'>,
-  { from, to, ended = [] }: Change,
-): Set<string> => {
-  const previouslyGreen = new Set(greenGroupsOf(from));
-  const interrupted = new Set([...ended, ...findGroupsLosingProtection(intersection, from, to)]);
-  return new Set(greenGroupsOf(to).filter((id) => previouslyGreen.has(id) && !interrupted.has(id)));
+const optionsOf = (intersection: Intersection, { from, to, keepsFiledTraps }: Change) => ({
+  atMs: 0,
+  keepsFiledTraps: keepsFiledTraps ?? isFiledChange(intersection, from, to),
+});
+
+/** Returns the signal groups that stay green through a stage change without interruption. */
+export const findContinuingGroups = (intersection: Intersection, change: Change): Set<string> => {
+  const { from, to } = change;
+  const times = createGreenTimes(intersection, from, LONG_AGO_MS);
+  const ending = findEndingGroups(intersection, times, to, optionsOf(intersection, change));
+  return new Set(greenGroupsOf(to).filter((id) => lampIn(from, id) && !ending.has(id)));
 };
 
 /**
- * Returns the intergreen time from the end of green in `from` to the start of green in `to`: amber,
- * red clearance and red-amber.
+ * Returns the time from the end of the vehicle greens of a stage to the start of the next stage.
+ * Pedestrian clearances run during those greens, so they count only if no vehicle green ends.
  */
-export const changeMs = (intersection: Intersection, from: Stage, to: Stage): number =>
-  changeDurationMs(intersection, { from, to });
-
 export const changeDurationMs = (intersection: Intersection, change: Change): number => {
   const { from, to } = change;
-  const continuing = findContinuingGroups(intersection, change);
-  const ending = groupsOf(intersection, from).filter(({ id }) => !continuing.has(id));
-  const starting = groupsOf(intersection, to).filter(({ id }) => !continuing.has(id));
-  const reverting = new Set(findGroupsLosingProtection(intersection, from, to));
-  const redMs = ({ id, redClearanceS }: Group) =>
-    Math.max(redClearanceS * 1000, reverting.has(id) ? RED_REVERT_MS : 0);
-  return (
-    Math.max(0, ...ending.map((group) => group.amberS * 1000 + redMs(group))) +
-    longestMs(starting, ({ redAmberS = 0 }) => redAmberS)
-  );
+  const options = optionsOf(intersection, change);
+  const lit = createGreenTimes(intersection, from, LONG_AGO_MS);
+  const ending = findEndingGroups(intersection, lit, to, options);
+  const ended = timingsOf(intersection, from).filter(({ id }) => ending.has(id));
+  const cleared = ended.every(({ isCrossing }) => isCrossing)
+    ? []
+    : ended.flatMap(({ id, isCrossing }) => (isCrossing ? [id] : []));
+  const times = mapGreenTimes(lit, (greens, id) => (cleared.includes(id) ? [] : greens));
+  return transition(intersection, times, to, options).startMs;
 };
 
-/** Returns the duration of the amber interval of a stage change. */
-export const amberMs = (intersection: Intersection, change: Change): number => {
-  const continuing = findContinuingGroups(intersection, change);
-  const ending = groupsOf(intersection, change.from).filter(({ id }) => !continuing.has(id));
-  return longestMs(ending, ({ amberS }) => amberS);
+/** Caches `changeMs`, which the adaptive planner needs for every pair of stages. */
+const changeCache = new WeakMap<Intersection, WeakMap<Stage, WeakMap<Stage, number>>>();
+
+/** Returns `changeDurationMs` for two stages. */
+export const changeMs = (intersection: Intersection, from: Stage, to: Stage): number => {
+  const byFrom = changeCache.get(intersection) ?? new WeakMap<Stage, WeakMap<Stage, number>>();
+  const byTo = byFrom.get(from) ?? new WeakMap<Stage, number>();
+  const ms = byTo.get(to) ?? changeDurationMs(intersection, { from, to });
+  changeCache.set(intersection, byFrom.set(from, byTo.set(to, ms)));
+  return ms;
 };
 
-/** Returns the minimum green of a stage, measured from the start of the stage. */
+/** Returns the longest minimum green (for pedestrians, walk) of the signal groups of a stage. */
 export const minGreenMs = (intersection: Intersection, stage: Stage): number =>
-  longestMs(groupsOf(intersection, stage), ({ minGreenS }) => minGreenS);
+  longestMs(timingsOf(intersection, stage), ({ minGreenMs: ms }) => ms);
+
+/**
+ * Returns the shortest time from the start of `from` to the start of its change to `to`, if all
+ * signal groups of `from` start together. It includes leading intervals, and the pedestrian
+ * clearances that run during the green.
+ */
+export const shortestGreenMs = (intersection: Intersection, change: Change): number => {
+  const { from, to } = change;
+  const start = { atMs: LONG_AGO_MS, startMs: 0 };
+  const { times } = transition(intersection, createGreenTimes(intersection), from, start);
+  const { startMs } = transition(intersection, times, to, optionsOf(intersection, change));
+  return Math.max(minGreenMs(intersection, from), startMs - changeDurationMs(intersection, change));
+};
 
 export const maxGreenMs = (intersection: Intersection, stage: Stage): number =>
   Math.max(
     minGreenMs(intersection, stage),
-    Math.min(...groupsOf(intersection, stage).map(({ maxGreenS }) => maxGreenS * 1000)),
+    Math.min(...timingsOf(intersection, stage).map(({ group }) => group.maxGreenS * 1000)),
   );
 
 /** Returns an all-red time that is long enough to clear the intersection after any stage. */
-export const clearanceMs = ({ groups }: Intersection): number =>
-  longestMs(groups, ({ amberS, redClearanceS }) => amberS + redClearanceS);
+export const clearanceMs = (intersection: Intersection): number => {
+  const { groups, intergreensS = {} } = intersection;
+  const statedS = Object.values(intergreensS).flatMap((row) => Object.values(row));
+  const defaultsS = groups.map(({ amberS, redClearanceS }) => amberS + redClearanceS);
+  return Math.max(0, ...statedS, ...defaultsS) * 1000;
+};
 
+/** One run of a stage. */
 export interface Green {
   readonly stage: Stage;
-  /** Time at which the signal groups of the stage turn green. */
+  /** Time at which the last signal group of the stage turns green. */
   readonly fromMs: number;
-  /** Time at which the signal groups that do not stay green turn amber. */
+  /** Time at which the change to the following stage begins. */
   readonly untilMs: number;
+  /** The greens of each signal group, up to and including the change to this stage. */
+  readonly times: GreenTimes;
   /**
    * End of a transit priority extension. Actuated or adaptive control does not end the green before
    * this time.
    */
   readonly extendedUntilMs?: number;
-  /** Signal groups that already show amber and therefore cannot stay green into the next stage. */
-  readonly ended?: readonly string[];
+  /** Time by which the start was postponed for vehicles inside the intersection. */
+  readonly postponedMs?: number;
   /** Id of the plan that determined the end of this green. */
   readonly plan?: string;
   /** Reason why actuated or adaptive control terminated the previous green. */
@@ -127,8 +154,8 @@ export interface Green {
   /** Id of the call that this green serves. */
   readonly call?: string;
   /**
-   * Set only on a temporary stage that was created to serve a preemption call. Holds the id of the
-   * configured stage whose position in the cycle the temporary stage takes.
+   * Set only on a stage that runs out of sequence. Holds the id of the configured stage whose
+   * position in the cycle it takes.
    */
   readonly cyclePosition?: string;
   /**
@@ -138,25 +165,30 @@ export interface Green {
   readonly step?: number;
   /** True if cluster time was still unknown when the end of this green was decided. */
   readonly isUnsynchronised?: true;
-  /**
-   * The timed signal states of each signal group between the previous green and this one, if they
-   * differ from the usual amber and red clearance. Times are relative to the end of the previous
-   * green.
-   */
-  readonly change?: Timelines;
-  /**
-   * Additional time after `untilMs` for which the signal groups must stay green to complete their
-   * minimum green. Applies only if no stage follows.
-   */
-  readonly minGreenDeficitMs?: number;
 }
 
 /**
- * Returns the time at which a green interval ends if no further stage follows it in the lamp
- * sequence.
+ * Returns a green whose signal groups were lit late, at `litMs`. Their minimum greens then count
+ * from that time, as they do in the lamp driver.
  */
-const finalEndMs = ({ untilMs, minGreenDeficitMs = 0 }: Green): number =>
-  untilMs + minGreenDeficitMs;
+export const withLateStart = (green: Green, groups: readonly string[], litMs: number): Green => ({
+  ...green,
+  fromMs: Math.max(green.fromMs, litMs),
+  times: mapGreenTimes(green.times, (greens, id) => {
+    const sinceMs = lastGreenOf(green.times, id)?.sinceMs ?? litMs;
+    return groups.includes(id) && sinceMs < litMs ? withLast(greens, { sinceMs: litMs }) : greens;
+  }),
+});
+
+/** Returns the end of the last amber in the change to a green. */
+export const lastAmberEndMs = (intersection: Intersection, { times }: Green): number =>
+  Math.max(
+    ...[...timingTableOf(intersection).groups.values()].flatMap(({ id, amberMs }) =>
+      (times[id] ?? []).flatMap(({ untilMs }, k, greens) =>
+        untilMs === null || greens[k + 1]?.fromMs === untilMs ? [] : [untilMs + amberMs],
+      ),
+    ),
+  );
 
 /**
  * Builds a lamp sequence that completes the current green (if any), shows the next green, and ends
@@ -166,20 +198,25 @@ export const buildSequence = (
   intersection: Intersection,
   { current, next }: { current: Green | null; next: Green },
 ): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => {
-  const endMs = finalEndMs(next) + clearanceMs(intersection) + TAIL_RED_MS;
-  const timelines: Timelines = {};
-  const change = current && { from: current.stage, to: next.stage, ended: current.ended ?? [] };
-  const continuing = change ? findContinuingGroups(intersection, change) : new Set<string>();
-  for (const group of intersection.groups) {
-    timelines[group.id] = buildTimeline(group, {
-      current,
-      next,
-      endMs,
-      isContinuing: continuing.has(group.id),
-    });
-  }
+  const { times } = transition(intersection, next.times, ALL_RED, { atMs: next.untilMs });
+  // `transition` drops the greens that are over by the end of `next`, but the driver needs them.
+  const complete = mapGreenTimes(next.times, (greens, id) =>
+    withLast(greens, { untilMs: lastGreenOf(times, id)?.untilMs ?? null }),
+  );
+  const endsMs = Object.values(times).flatMap((greens) => greens.at(-1)?.untilMs ?? []);
+  const timelines = buildTimelines(intersection, complete, {
+    fromMs: current?.fromMs ?? Number.NEGATIVE_INFINITY,
+    untilMs: Math.max(next.untilMs, ...endsMs) + longestAmberMs(intersection, times) + TAIL_RED_MS,
+  });
   return { timelines, notAfterMs: current ? current.untilMs : next.fromMs };
 };
+
+/** Returns the clearance time of an intersection, or a longer amber of its timetable. */
+const longestAmberMs = (intersection: Intersection, times: GreenTimes): number =>
+  Math.max(
+    clearanceMs(intersection),
+    ...Object.values(times).map((greens) => greens.at(-1)?.amberMs ?? 0),
+  );
 
 /**
  * Builds a lamp sequence that continues the active green until its end time, including any
@@ -190,46 +227,6 @@ export const buildExtendedSequence = (
   green: Green,
   beforeMs: number,
 ): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => ({
-  ...buildSequence(intersection, { current: null, next: green }),
+  ...buildSequence(intersection, { current: green, next: green }),
   notAfterMs: beforeMs,
 });
-
-interface TimelineInput {
-  readonly current: Green | null;
-  readonly next: Green;
-  readonly endMs: number;
-  /** True if the signal group stays green from `current` into `next`. */
-  readonly isContinuing: boolean;
-}
-
-const buildTimeline = (
-  { id, amberS, redAmberS = 0 }: Group,
-  { current, next, endMs, isContinuing }: TimelineInput,
-): Step[] => {
-  const steps: Step[] = [];
-  const first = current && greenOf(current.stage, id);
-  const second = greenOf(next.stage, id);
-  if (current && next.change) {
-    const change = next.change[id] ?? [];
-    steps.push({ lamp: first ?? 'red', untilMs: current.untilMs });
-    steps.push(
-      ...change.map(({ lamp, untilMs }) => ({ lamp, untilMs: current.untilMs + untilMs })),
-    );
-  } else if (current && first) {
-    // If a signal group changes from protected to permissive green, its traffic must yield as soon
-    // as the old stage ends.
-    const keepsState = isContinuing && (second === 'green' || first !== 'green');
-    steps.push({ lamp: first, untilMs: keepsState ? next.fromMs : current.untilMs });
-    if (!isContinuing) steps.push({ lamp: 'amber', untilMs: current.untilMs + amberS * 1000 });
-  }
-  if (second) {
-    if (!isContinuing && !(current && next.change)) {
-      steps.push({ lamp: 'red', untilMs: next.fromMs - redAmberS * 1000 });
-      if (redAmberS > 0) steps.push({ lamp: 'redAmber', untilMs: next.fromMs });
-    }
-    steps.push({ lamp: second, untilMs: finalEndMs(next) });
-    steps.push({ lamp: 'amber', untilMs: finalEndMs(next) + amberS * 1000 });
-  }
-  steps.push({ lamp: 'red', untilMs: endMs });
-  return steps;
-};

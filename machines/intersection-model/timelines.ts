@@ -46,8 +46,9 @@ const buildSteps = (timing: GroupTiming, greens: readonly GreenTime[]): Step[] =
       add('red', hasRoom ? redAmberFromMs : fromMs);
       add('redAmber', fromMs);
     }
-    if (greens[k + 1]?.fromMs === untilMs) return add(lamp, untilMs);
-    add(lamp, untilMs - timing.flashingMs);
+    const isSwitch = greens[k + 1]?.fromMs === untilMs;
+    add(lamp, isSwitch ? untilMs : untilMs - timing.flashingMs);
+    if (isSwitch) return;
     add('flashingGreen', untilMs);
     add('amber', untilMs + amberMs);
   });

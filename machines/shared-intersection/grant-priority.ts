@@ -25,7 +25,8 @@ import {
   newestTimescaleOf,
 } from '../replicated-state/right-of-way.ts';
 import { type ControllerState, cycleSlack, findPlan, splitsOf } from '../signal-control/splits.ts';
-import { greenEndMs, halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/stage-choice.ts';
+import { greenEndMs } from '../signal-control/stage-choice.ts';
+import { halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/transit-priority.ts';
 import {
   COMMIT_ALLOWANCE_MS,
   chooseUniqueStartMs,
@@ -71,7 +72,7 @@ const separationMs = ({ state }: GrantInput['view']): number =>
  */
 export const adjustEndForPriority = (
   controller: ControllerState,
-  { stage, fromMs, untilMs }: Green,
+  { stage, fromMs, untilMs }: Pick<Green, 'stage' | 'fromMs' | 'untilMs'>,
   transit: TransitCall | undefined,
 ): number => {
   if (!transit) return untilMs;

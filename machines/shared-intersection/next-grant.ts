@@ -30,7 +30,8 @@ import {
   rightOf,
 } from '../replicated-state/right-of-way.ts';
 import { type ControllerState, findPlan } from '../signal-control/splits.ts';
-import { greenEndMs, stageOrderOf, withoutUncalled } from '../signal-control/stage-choice.ts';
+import { withoutUncalled } from '../signal-control/stage-change.ts';
+import { greenEndMs, stageOrderOf } from '../signal-control/stage-choice.ts';
 import {
   COMMIT_ALLOWANCE_MS,
   computeConflictClearMs,

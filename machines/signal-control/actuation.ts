@@ -1,31 +1,27 @@
 /**
- * Actuated control, in NEMA terms. A green is extended while vehicles keep arriving within the
- * passage time. It gaps out at the first gap, or maxes out at its maximum green if there is a
- * conflicting call. The next stage with a call is then served. Without a conflicting call, the
- * controller rests in green. A green on maximum recall does not gap out.
+ * Actuated control, in NEMA terms. The green of a signal group is extended while vehicles keep
+ * arriving within its passage time. It gaps out at the first gap, or maxes out at its maximum green
+ * if there is a conflicting call. The next stage with a call is served once all greens that it ends
+ * have gapped out or maxed out. Without a conflicting call, the controller rests in green. A green
+ * on maximum recall does not gap out.
  *
  * An overdue signal group is served next, regardless of the stage order. Otherwise, at an
  * intersection with six saturated approaches, greens that all max out would cause waits of five
  * minutes.
  */
-import type { Stage } from '../../protocol/district/district.ts';
+import type { Group, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
-import { hasMaximumRecall } from '../vehicle-detection/recall.ts';
+import { DEFAULT_PASSAGE_S } from '../../protocol/district/signal-rules.ts';
+import { findContinuingGroups } from '../intersection-model/stage-sequence.ts';
+import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { TrafficView } from './planner-input.ts';
 
-/**
- * Passage time in seconds. A vehicle that can reach the stop line within this time extends the
- * green.
- */
-const PASSAGE_S = 3;
+/** Returns the elapsed green time of a signal group, in milliseconds. */
+export type GreenMsOf = (group: string) => number;
 
-/**
- * Returns the stage to switch to now, or null to extend the current green. `greenMs` is the elapsed
- * green time.
- */
-export const chooseActuatedStage = (view: TrafficView, greenMs: number): Stage | null => {
-  const { intersection, stage, expected } = view;
+/** Returns the stage to switch to now, or null to extend the current green. */
+export const chooseActuatedStage = (view: TrafficView, greenMsOf: GreenMsOf): Stage | null => {
+  const { stage, expected } = view;
   const lit = new Set(greenGroupsOf(stage));
   const overdueGroup = expected.overdue.find((group) => !lit.has(group));
   const urgent =
@@ -33,35 +29,41 @@ export const chooseActuatedStage = (view: TrafficView, greenMs: number): Stage |
   if (urgent) return urgent;
   const next = findNextCalledStage(view);
   if (!next) return null;
-  if (greenMs >= maxGreenMs(intersection, stage)) return next;
-  if (hasMaximumRecall(intersection, stage)) return null;
-  return hasExtendingVehicle(view) ? null : next;
+  const isHolding = (group: Group) =>
+    !isMaxedOut(group, greenMsOf) && (group.recall === 'maximum' || isExtended(expected, group));
+  return findEndingGroups(view, next).some(isHolding) ? null : next;
 };
 
-/** True if a vehicle arrives within the passage time and extends the current green. */
-const hasExtendingVehicle = ({
-  stage,
-  expected,
-}: Pick<TrafficView, 'stage' | 'expected'>): boolean => {
-  const lit = new Set(greenGroupsOf(stage));
-  const blocked = new Set([...expected.stuck, ...expected.barred]);
-  return expected.lanes.some(({ vehicles }) => {
-    const [first] = vehicles;
-    const canDischarge = (group: string) => lit.has(group) && !blocked.has(group);
-    return first?.groups.some(canDischarge) && first.etaS <= PASSAGE_S;
-  });
+const isMaxedOut = ({ id, maxGreenS }: Group, greenMsOf: GreenMsOf): boolean =>
+  greenMsOf(id) >= maxGreenS * 1000;
+
+/** Returns the signal groups whose green ends in the change to `to`. */
+const findEndingGroups = ({ intersection, stage: from }: TrafficView, to: Stage): Group[] => {
+  const [lit, continuing] = [greenGroupsOf(from), findContinuingGroups(intersection, { from, to })];
+  return intersection.groups.filter(({ id }) => lit.includes(id) && !continuing.has(id));
 };
+
+/** True if a vehicle arrives within the passage time of a signal group and extends its green. */
+export const isExtended = (
+  { lanes, stuck, barred }: TrafficEstimate,
+  { id, passageS = DEFAULT_PASSAGE_S }: Group,
+): boolean =>
+  !stuck.includes(id) &&
+  !barred.includes(id) &&
+  lanes.some(({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS);
 
 /**
- * Classifies the termination of the current green as gap-out or max-out. Returns undefined for a
- * force-off.
+ * Classifies the termination of the current green by a change to `to` as gap-out or max-out.
+ * Returns undefined for a force-off.
  */
 export const classifyTermination = (
   view: TrafficView,
-  greenMs: number,
+  to: Stage,
+  greenMsOf: GreenMsOf,
 ): 'gapOut' | 'maxOut' | undefined => {
-  if (!hasExtendingVehicle(view)) return 'gapOut';
-  return greenMs >= maxGreenMs(view.intersection, view.stage) ? 'maxOut' : undefined;
+  const extended = findEndingGroups(view, to).filter((group) => isExtended(view.expected, group));
+  if (extended.length === 0) return 'gapOut';
+  return extended.some((group) => isMaxedOut(group, greenMsOf)) ? 'maxOut' : undefined;
 };
 
 /**

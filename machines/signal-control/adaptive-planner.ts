@@ -195,13 +195,13 @@ const simulatePlan = (
   costLimit: number,
   visit?: (stageIndex: number, fromS: number, untilS: number) => void,
 ): Discharge => {
-  const { choices, changeS, minGreenS } = table;
+  const { choices, changeS, shortestS } = table;
   const rollout = candidate.baseRollout.fork();
   let { from, endS, stageIndex } = candidate;
   for (let k = 0; k < STAGES_MAX && endS < HORIZON_S && stageIndex >= 0; k += 1) {
     const fromS = endS + (changeS[from]?.[stageIndex] ?? 0);
     const { untilS } = rollout.estimateDischarge(stageIndex, fromS);
-    const end = Math.max(untilS, fromS + (minGreenS[stageIndex] ?? 0));
+    const end = Math.max(untilS, fromS + (shortestS[from]?.[stageIndex] ?? 0));
     rollout.simulateGreen(stageIndex, {
       fromS,
       untilS: end,

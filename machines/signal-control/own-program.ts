@@ -12,14 +12,19 @@
  */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Program, Stage, Timetable } from '../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { computeGreenRuns, type GreenRun } from '../../protocol/district/timetable.ts';
 import {
-  buildSequence,
-  changeMs,
-  type Green,
-  minGreenMs,
-} from '../intersection-model/stage-sequence.ts';
+  type GreenTimes,
+  lastGreenOf,
+  openGreenOf,
+  pruneGreenTimes,
+  withLast,
+} from '../intersection-model/green-times.ts';
+import { type Green, minGreenMs } from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import {
+  type Edge,
   type GreenBounds,
   greenBounds,
   mod,
@@ -29,8 +34,7 @@ import {
   synchronisedLengthMs,
   TIMER_MARGIN_MS,
 } from './splits.ts';
-
-type Change = NonNullable<Green['change']>;
+import { changeStage, type StartedGreen, startStage } from './stage-change.ts';
 
 /**
  * Minimum duration of a program step (an interval with constant signal states). A shorter interval
@@ -99,15 +103,13 @@ const compileProgram = (
     const before = chosen.at(k - 1) as Interval;
     const startMs = k === 0 ? before.untilMs - cycleMs : before.untilMs;
     const changeMs = span.fromMs - startMs;
-    const change = extractChange(spans, startMs, span.fromMs, cycleMs);
-    const [from, to] = [stages.at(k - 1) as Stage, stages[k] as Stage];
+    const edges = extractEdges(intersection, runs, { fromMs: startMs, changeMs, cycleMs });
     return {
-      stage: to,
+      stage: stages[k] as Stage,
       fromMs: span.fromMs,
       untilMs: span.untilMs,
       changeMs,
-      minGreenDeficitMs: computeMinGreenDeficitMs(intersection, runs, { span, cycleMs }),
-      ...(!isStandardChange(intersection, [from, to], { changeMs, change }) && { change }),
+      edges,
     };
   });
   return { cycleMs, offsetMs: program.offsetS * 1000, steps };
@@ -123,6 +125,7 @@ const buildIntervals = (
   cycleMs: number,
 ): Interval[] => {
   const clearMs = new Map(groups.map(({ id, redClearanceS }) => [id, redClearanceS * 1000]));
+  const flashMs = new Map(groups.map(({ id, flashingGreenS = 0 }) => [id, flashingGreenS * 1000]));
   const changes = runs.flatMap((run) => {
     const parts = run.parts.map(({ permissive, fromS }) => ({
       lamp: permissive ? ('greenPermissive' as const) : ('green' as const),
@@ -145,6 +148,7 @@ const buildIntervals = (
       : [
           { lamp: 'redAmber', atMs: fromMs },
           ...parts,
+          { lamp: 'flashingGreen', atMs: endMs - (flashMs.get(run.group) ?? 0) },
           { lamp: 'amber', atMs: endMs },
           { lamp: 'clearing', atMs: redMs },
           { lamp: 'red', atMs: Math.min(redMs + (clearMs.get(run.group) ?? 0), nextMs) },
@@ -233,84 +237,72 @@ export const isSameStage = (a: Stage, b: Stage): boolean => {
   return isSameSet(a.green, b.green) && isSameSet(a.permissive, b.permissive);
 };
 
-/**
- * Returns the timed signal states of each signal group between two points in the cycle. Times are
- * relative to `fromMs`.
- */
-const extractChange = (
-  spans: readonly Interval[],
-  fromMs: number,
-  untilMs: number,
-  cycleMs: number,
-): Change => {
-  const change: Change = {};
-  const repeated = [-cycleMs, 0, cycleMs].flatMap((shiftMs) =>
-    spans.map((span) => ({
-      lamps: span.lamps,
-      fromMs: Math.max(span.fromMs + shiftMs, fromMs),
-      untilMs: Math.min(span.untilMs + shiftMs, untilMs),
-    })),
-  );
-  for (const span of repeated) {
-    if (span.untilMs <= span.fromMs) continue;
-    for (const [group, shown] of Object.entries(span.lamps)) {
-      const lamp = shown === 'clearing' ? 'red' : shown;
-      const steps = change[group] ?? [];
-      const last = steps.at(-1);
-      const step = { lamp, untilMs: span.untilMs - fromMs };
-      change[group] = last?.lamp === lamp ? [...steps.slice(0, -1), step] : [...steps, step];
-    }
-  }
-  return change;
-};
-
-/**
- * True if `change` equals the amber and red clearance sequence that the controller would generate
- * between the two stages by default.
- */
-const isStandardChange = (
-  intersection: Intersection,
-  [from, to]: readonly [Stage, Stage],
-  { changeMs, change }: { readonly changeMs: number; readonly change: Change },
-): boolean => {
-  const current: Green = { stage: from, fromMs: 0, untilMs: 1 };
-  const next: Green = { stage: to, fromMs: 1 + changeMs, untilMs: 2 + changeMs };
-  const serialiseSequence = (green: Green) => {
-    const { timelines } = buildSequence(intersection, { current, next: green });
-    return JSON.stringify(
-      Object.entries(timelines).map(([id, steps]) => [id, withoutEmpty(steps)]),
-    );
-  };
-  return serialiseSequence(next) === serialiseSequence({ ...next, change });
-};
-
-type Steps = Change[string];
-
-const withoutEmpty = (steps: Steps): Steps => {
-  const compacted: Steps = [];
-  for (const step of steps) {
-    const last = compacted.at(-1);
-    if (step.untilMs <= (last?.untilMs ?? 0)) continue;
-    if (last?.lamp === step.lamp) compacted.pop();
-    compacted.push(step);
-  }
-  return compacted;
-};
-
-const computeMinGreenDeficitMs = (
+/** Returns the starts and ends of green during the `changeMs` after `fromMs` in the cycle. */
+const extractEdges = (
   { groups }: Intersection,
   runs: readonly GreenRun[],
-  { span, cycleMs }: { readonly span: Interval; readonly cycleMs: number },
+  { fromMs, changeMs, cycleMs }: { fromMs: number; changeMs: number; cycleMs: number },
+): Edge[] =>
+  runs
+    .flatMap(({ group, parts, untilS, amberS, isEndless }): Edge[] => {
+      const starts = parts.map(({ permissive, fromS }): Edge => {
+        return { group, lamp: permissive ? 'greenPermissive' : 'green', atMs: fromS * 1000 };
+      });
+      const isLonger = groups.some((one) => one.id === group && one.amberS < amberS);
+      const amber = isLonger && { amberMs: Math.round(amberS * 1000) };
+      return isEndless ? starts : [...starts, { group, lamp: null, atMs: untilS * 1000, ...amber }];
+    })
+    .map((edge) => ({ ...edge, atMs: Math.round(mod(edge.atMs - fromMs + 0.5, cycleMs) - 0.5) }))
+    .filter(({ atMs }) => atMs <= changeMs + 0.5)
+    .sort((a, b) => a.atMs - b.atMs);
+
+/** Applies the changes of a program, which begin at `fromMs`. */
+const applyEdges = (before: GreenTimes, edges: readonly Edge[], fromMs: number): GreenTimes => {
+  const times = { ...before };
+  for (const { group, lamp, atMs, amberMs } of edges) {
+    const [greens, open] = [times[group] ?? [], openGreenOf(times, group)];
+    if (open ? open.lamp === lamp : lamp === null) continue;
+    const edgeMs = fromMs + atMs;
+    const end = { untilMs: edgeMs, ...(amberMs !== undefined && { amberMs }) };
+    const sinceMs = open?.sinceMs ?? edgeMs;
+    const started = lamp ? [{ lamp, fromMs: edgeMs, untilMs: null, sinceMs }] : [];
+    times[group] = [...(open ? withLast(greens, end) : greens), ...started];
+  }
+  return times;
+};
+
+/** Tolerance of the lamp driver for an intergreen time, which clock corrections may use up. */
+const INTERGREEN_TOLERANCE_MS = 40;
+
+/**
+ * Returns the time by which the changes of a program must be postponed. The timetable keeps all
+ * rules, but an interval that was shortened may have been part of a long intergreen or minimum red.
+ */
+const computeDelayMs = (
+  intersection: Intersection,
+  { times, untilMs }: Green,
+  edges: readonly Edge[],
 ): number => {
-  const minMs = new Map(groups.map(({ id, minGreenS }) => [id, minGreenS * 1000]));
-  return Math.max(
-    0,
-    ...runs.map(({ group, fromS, untilS, isEndless }) => {
-      const litMs = mod(span.untilMs - fromS * 1000, cycleMs);
-      const isLit = !isEndless && litMs <= (untilS - fromS) * 1000;
-      return isLit && litMs > 0 ? (minMs.get(group) ?? 0) - litMs : 0;
+  const { groups, conflicts } = timingTableOf(intersection);
+  const delaysMs = edges.flatMap(({ group, lamp, atMs }) =>
+    [...groups.values()].flatMap((other) => {
+      const last = lastGreenOf(times, other.id);
+      if (lamp === null || !last || last.untilMs === null) return [];
+      const [wasPermissive, isPermissive] = [last.lamp, lamp].map((one) => one !== 'green');
+      const isConflict = !conflicts.allows(other.id, !!wasPermissive, group, !!isPermissive);
+      const ownMs = other.amberMs + (other.group.minRedS ?? 0) * 1000;
+      const waitMs = other.id === group ? ownMs : isConflict && other.intergreensMs.get(group);
+      return waitMs ? [last.untilMs + waitMs - untilMs - atMs] : [];
     }),
   );
+  const delayMs = Math.max(0, ...delaysMs);
+  return delayMs > INTERGREEN_TOLERANCE_MS ? delayMs : 0;
+};
+
+/** True if exactly the signal groups of the stage are green, none of them with a scheduled end. */
+const isShowing = ({ times }: Green, stage: Stage): boolean => {
+  const lit = greenGroupsOf(stage);
+  return Object.keys(times).every((id) => lit.includes(id) === !!openGreenOf(times, id));
 };
 
 /**
@@ -345,42 +337,46 @@ export const nextProgramGreen = (run: ProgramRun): Green => {
   const index = (last + 1) % steps.length;
   const step = steps[index] as Step;
   const followsProgram =
-    current !== null && last >= 0 && isSameStage((steps[last] as Step).stage, current.stage);
+    current !== null &&
+    last >= 0 &&
+    isSameStage((steps[last] as Step).stage, current.stage) &&
+    isShowing(current, current.stage);
   const syncFlag = offsetMs === null && ({ isUnsynchronised: true } as const);
   if (!followsProgram) {
-    const fromMs = stepStartMs(run, step);
+    const green = enterStep(run, step);
+    const { fromMs } = green;
     const untilMs = fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: true });
-    return { stage: step.stage, fromMs, untilMs, step: index, ...syncFlag };
+    return { ...green, untilMs, step: index, ...syncFlag };
   }
-  const fromMs = current.untilMs + step.changeMs;
+  const beginMs = current.untilMs + computeDelayMs(run.intersection, current, step.edges);
+  const fromMs = beginMs + step.changeMs;
+  const times = pruneGreenTimes(run.intersection, current.times, current.untilMs);
   return {
     stage: step.stage,
     fromMs,
+    untilMs: fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: false }),
+    times: applyEdges(times, step.edges, beginMs),
     step: index,
     ...syncFlag,
-    untilMs: fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: false }),
-    ...(step.change && { change: step.change }),
-    ...(step.minGreenDeficitMs > 0 && { minGreenDeficitMs: step.minGreenDeficitMs }),
   };
 };
 
-/**
- * If the node has just synchronised its clock and is about to jump to another position in the
- * cycle, extends the current green so that the minimum green time is met. Otherwise returns the
- * green unchanged.
- */
-export const extendBeforeJump = (current: Green, offsetMs: number | null): Green => {
-  const { minGreenDeficitMs = 0, ...rest } = current;
-  const isJump = current.isUnsynchronised && offsetMs !== null && minGreenDeficitMs > 0;
-  return isJump ? { ...rest, untilMs: current.untilMs + minGreenDeficitMs } : current;
+/** Times the change to a program interval from a green that is not the preceding interval. */
+const enterStep = (
+  { intersection, current, fromMs }: ProgramRun,
+  { stage }: Step,
+): StartedGreen => {
+  const change = (from: Green) =>
+    changeStage(intersection, from, stage, {
+      atMs: from.untilMs,
+      calls: greenGroupsOf(stage),
+      keepsFiledTraps: false,
+    }).next;
+  const green = current ? change(current) : startStage(intersection, stage, fromMs);
+  // The program's next change assumes that every signal group is green, also a turn that was held.
+  const startsMs = Object.values(green.times).flatMap((greens) => greens.at(-1)?.fromMs ?? []);
+  return { ...green, fromMs: Math.max(green.fromMs, ...startsMs) };
 };
-
-/**
- * Returns the start time of a program interval that follows the current green after the usual amber
- * and red clearance.
- */
-const stepStartMs = ({ intersection, current, fromMs }: ProgramRun, { stage }: Step): number =>
-  current ? current.untilMs + changeMs(intersection, current.stage, stage) : fromMs;
 
 /**
  * Chooses the interval at which the controller joins the fixed-time cycle. Of the intervals that
@@ -389,13 +385,14 @@ const stepStartMs = ({ intersection, current, fromMs }: ProgramRun, { stage }: S
 const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green => {
   const { intersection, program } = run;
   const greens = program.steps.map((step, index): Green => {
-    const fromMs = stepStartMs(run, step);
+    const green = enterStep(run, step);
+    const { fromMs } = green;
     const minMs = minGreenMs(intersection, step.stage) + TIMER_MARGIN_MS;
     const remainingMs = mod(
       program.offsetMs + step.untilMs - offsetMs - fromMs - minMs,
       program.cycleMs,
     );
-    return { stage: step.stage, fromMs, untilMs: fromMs + minMs + remainingMs, step: index };
+    return { ...green, untilMs: fromMs + minMs + remainingMs, step: index };
   });
   return greens.reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
 };

@@ -1,6 +1,7 @@
 /**
- * The stage controller of one intersection. It runs the stages in plan order, each for at least its
- * minimum green, with amber and red clearance between them.
+ * The stage controller of one intersection. It chooses which stage is wanted and when;
+ * `transition.ts` then times each signal group. The states `amber` and `redClearance` cover a whole
+ * stage change, during which the signal groups change at different times.
  *
  * It never commands a colour directly, only timed sequences that end in red. Because timers can
  * fire late, it decides the next stage and sends it to the lamp driver `sequenceLeadMs` before the
@@ -51,12 +52,14 @@ import {
   isCallActive,
   nextBoundaryMs,
 } from '../intersection-model/active-calls.ts';
+import { hasGreenAfter, openGreenOf } from '../intersection-model/green-times.ts';
 import {
-  amberMs,
   buildExtendedSequence,
   buildSequence,
   clearanceMs,
   type Green,
+  lastAmberEndMs,
+  withLateStart,
 } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import {
@@ -73,7 +76,14 @@ import {
   type Call,
   type CallEvent,
 } from './preemption-calls.ts';
-import { adaptGreen, delayForClearance, sensorControlMode } from './sensor-control.ts';
+import { canServe, redirectChange } from './preemption-stage.ts';
+import {
+  adaptGreen,
+  advanceChange,
+  delayForClearance,
+  isSensorDriven,
+  sensorControlMode,
+} from './sensor-control.ts';
 import {
   type ControllerState,
   findPlan,
@@ -82,14 +92,8 @@ import {
   plannedMinGreenMs,
   TIMER_MARGIN_MS,
 } from './splits.ts';
-import {
-  applyPriority,
-  COMMAND_LEAD_MS,
-  decideNext,
-  firstGreen,
-  isServedBy,
-  redirectChange,
-} from './stage-choice.ts';
+import { COMMAND_LEAD_MS } from './stage-change.ts';
+import { applyPriority, decideNext, firstGreen } from './stage-choice.ts';
 import {
   acknowledgementOf,
   createSubscriber,
@@ -145,6 +149,10 @@ export interface Context extends PhasesInput {
   readonly priority: Call | null;
   /** Signal groups with a pedestrian call. */
   readonly walks: readonly string[];
+  /** Time of each call in `walks`. */
+  readonly walkCallsMs: Readonly<Record<string, number>>;
+  /** Time of the first green after the last start-up. */
+  readonly startedMs: number;
   /** The latest traffic estimate, or null without sensors. */
   readonly expected: TrafficEstimate | null;
   /** Tracks the prediction accuracy of the adaptive planner. */
@@ -160,9 +168,17 @@ export type Events =
   | FactOf<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'clock.due'>
   | FactOf<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
 
+/** Returns the signal groups that should be green, but that the lamp driver has not reported. */
+const findUnconfirmedGroups = ({ shown }: Context, { stage, times, fromMs }: Green): string[] =>
+  greenGroupsOf(stage).filter(
+    (group) =>
+      (openGreenOf(times, group)?.fromMs ?? Number.POSITIVE_INFINITY) <= fromMs &&
+      !isLit(shown?.[group] ?? 'red'),
+  );
+
 /** True if the lamp driver reports that all signal groups of the stage have turned green. */
-const isConfirmedLit = ({ shown }: Context, { stage }: Green): boolean =>
-  greenGroupsOf(stage).every((group) => isLit(shown?.[group] ?? 'red'));
+const isConfirmedLit = (context: Context, green: Green): boolean =>
+  findUnconfirmedGroups(context, green).length === 0;
 
 /**
  * Returns the current green interval. If the lamp driver has not yet confirmed that all signal
@@ -173,7 +189,7 @@ const isConfirmedLit = ({ shown }: Context, { stage }: Green): boolean =>
 const confirmedGreen = (context: Context, at: number): Green | null => {
   const { current } = context;
   if (!current || isConfirmedLit(context, current)) return current;
-  return { ...current, fromMs: Math.max(current.fromMs, at) };
+  return withLateStart(current, findUnconfirmedGroups(context, current), at);
 };
 
 export const controllerStateOf = (context: Context, at: number): ControllerState | null => {
@@ -195,7 +211,7 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
 
 /** True if the current stage serves the call. */
 const isServing = ({ current }: Context, call: Call | null | undefined): boolean =>
-  !!call && current !== null && isServedBy(current.stage, call);
+  !!call && current !== null && canServe(current, call);
 
 /**
  * True if the last lamp sequence sent can still be replaced, because the current green has not
@@ -309,18 +325,17 @@ export const phasesMachine = setup({
     canStillSwitch: ({ context, event }) => {
       const { preemption, next } = context;
       if (!preemption || !next || isServing(context, preemption)) return false;
-      return !isServedBy(next.stage, preemption) && isReplaceable(context, event.at);
+      return !canServe(next, preemption) && isReplaceable(context, event.at);
     },
     hasPriority: ({ context }) => context.priority !== null,
     /**
-     * True if the intersection is under actuated or adaptive control. Preemption and transit
-     * priority take precedence over both modes.
+     * True if sensors decide when the green ends. Preemption and transit priority take precedence.
      */
     isSensorControlled: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
       const state = controllerStateOf({ ...context, expected: event }, event.at);
       if (!state || activePreemption(context.calls, event.at)) return false;
-      return sensorControlMode(state) !== null && !activePriority(context.calls, event.at);
+      return isSensorDriven(state) && !activePriority(context.calls, event.at);
     },
     hasNext: ({ context }) => context.next !== null,
   },
@@ -374,11 +389,15 @@ export const phasesMachine = setup({
     storePedestrianCall: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.input');
       if (event.input !== 'call' || !event.active) return;
-      const { intersection, walks, shown } = context;
+      const { intersection, walks, walkCallsMs, shown } = context;
       const isLocalGroup = intersection?.groups.some(({ id }) => id === event.group);
-      const isWalking = shown?.[event.group] === 'green';
+      const isWalking =
+        shown?.[event.group] === 'green' || shown?.[event.group] === 'flashingGreen';
       if (!isLocalGroup || isWalking || walks.includes(event.group)) return;
-      enqueue.assign({ walks: [...walks, event.group].sort() });
+      enqueue.assign({
+        walks: [...walks, event.group].sort(),
+        walkCallsMs: { ...walkCallsMs, [event.group]: event.at },
+      });
     }),
     /**
      * Removes expired calls, selects the calls to serve, and schedules a timer for the next call
@@ -436,7 +455,9 @@ export const phasesMachine = setup({
         isLate &&
         !isConfirmedLit(context, current) &&
         isConfirmedLit({ ...context, shown }, current);
-      return isNew ? { shown, current: { ...current, fromMs: event.at } } : { shown };
+      if (!isNew) return { shown };
+      const late = findUnconfirmedGroups(context, current);
+      return { shown, current: withLateStart(current, late, event.at) };
     }),
     scheduleStart: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
@@ -452,8 +473,8 @@ export const phasesMachine = setup({
       // clear the intersection. The lamp driver verifies this independently.
       const redMs = Math.max(timing.startUpRedMs, clearanceMs(intersection)) + TIMER_MARGIN_MS;
       const fromMs = event.at + redMs;
-      const next = firstGreen(state, fromMs);
-      enqueue.assign({ current: null, next });
+      const next = firstGreen({ ...state, startedMs: fromMs }, fromMs);
+      enqueue.assign({ current: null, next, startedMs: fromMs });
       enqueue.emit({ type: 'lamps.show', ...buildSequence(intersection, { current: null, next }) });
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: fromMs });
     }),
@@ -464,7 +485,10 @@ export const phasesMachine = setup({
     sendNextStage: enqueueActions(({ context, event, enqueue }) => {
       const state = controllerStateOf(context, event.at);
       if (!state?.current) return;
-      const { current, next } = decideNext(state, context.preemption, event.at);
+      // A planned change does not wait for the lamp driver's confirmation, because the driver itself
+      // completes the minimum green of a lamp that it lit late.
+      const from = context.preemption ? state : { ...state, current: context.current };
+      const { current, next } = decideNext(from, context.preemption, event.at);
       enqueue.assign({ current, next });
       enqueue.emit({
         type: 'lamps.show',
@@ -518,7 +542,7 @@ export const phasesMachine = setup({
     adaptGreen: enqueueActions(({ context, event, enqueue }) => {
       const { timing } = context;
       const state = controllerStateOf(context, event.at);
-      if (!state || sensorControlMode(state) === null) return;
+      if (!state || !isSensorDriven(state)) return;
       const adapted = adaptGreen(state, event.at, timing.sequenceLeadMs);
       if (!adapted) return;
       const { intersection } = state;
@@ -532,21 +556,29 @@ export const phasesMachine = setup({
       const atMs = next ? current.untilMs : current.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id, atMs });
     }),
-    /** Delays the next green while a vehicle is still inside the intersection. */
-    delayGreen: enqueueActions(({ context, event, enqueue }) => {
+    /**
+     * Adjusts a stage change in progress to a sensor update. Actuated coordination may add further
+     * changes. Other modes delay the next green while a vehicle is still inside the intersection.
+     */
+    adjustChange: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'arrivals.expected');
-      const { intersection, current, next } = context;
-      if (!intersection || !current || !next) return;
+      const { current, next, timing, calls } = context;
+      const state = controllerStateOf(context, event.at);
+      if (!state || !current || !next) return;
       // A fixed-time program that runs with its exact timings uses its configured clearance times
       // without extension.
       if (next.step !== undefined && next.call === undefined) return;
-      const delayedGreen = delayForClearance(context, event, event.at);
-      if (!delayedGreen) return;
-      enqueue.assign({ next: delayedGreen });
+      const isCalled = next.call !== undefined || activePreemption(calls, event.at) !== undefined;
+      const isCoordinated = !isCalled && isSensorDriven(state) && !sensorControlMode(state);
+      const adjusted = isCoordinated
+        ? advanceChange(state, next, { at: event.at, leadMs: timing.sequenceLeadMs })
+        : delayForClearance(state, next, event);
+      if (!adjusted) return;
+      enqueue.assign({ next: adjusted });
       enqueue.emit({
         type: 'lamps.show',
-        ...buildSequence(intersection, { current, next: delayedGreen }),
-        notAfterMs: next.fromMs,
+        ...buildSequence(state.intersection, { current, next: adjusted }),
+        notAfterMs: isCoordinated ? event.at + COMMAND_LEAD_MS : next.fromMs,
       });
     }),
     /** Notifies subscribers that the stage that is already green serves a new call. */
@@ -591,20 +623,19 @@ export const phasesMachine = setup({
       const redirected =
         state && sent && call && redirectChange(state, { next: sent, call }, event.at);
       if (!redirected) return;
-      const { current, next, beforeMs } = redirected;
-      enqueue.assign({ current, next });
+      const { next, beforeMs } = redirected;
+      enqueue.assign({ next });
       enqueue.emit({
         type: 'lamps.show',
-        ...buildSequence(state.intersection, { current, next }),
+        ...buildSequence(state.intersection, { current: context.current, next }),
         notAfterMs: beforeMs,
       });
     }),
     scheduleAmberEnd: enqueueActions(({ context, enqueue }) => {
       const { intersection, current, next } = context;
       if (!intersection || !current || !next) return;
-      const { ended = [] } = current;
-      const change = { from: current.stage, to: next.stage, ended };
-      const atMs = Math.min(current.untilMs + amberMs(intersection, change), next.fromMs);
+      const amberEndMs = Math.max(current.untilMs, lastAmberEndMs(intersection, next));
+      const atMs = Math.min(amberEndMs, next.fromMs);
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs });
     }),
     scheduleGreenStart: enqueueActions(({ context, enqueue }) => {
@@ -612,15 +643,19 @@ export const phasesMachine = setup({
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: context.next.fromMs });
     }),
     beginGreen: enqueueActions(({ context, event, enqueue }) => {
-      const { intersection, next, timing, walks, calls } = context;
+      const { intersection, next, timing, calls } = context;
       if (!intersection || !next) return;
       const lit = new Set(greenGroupsOf(next.stage));
       const isServed = ({ kind, group }: Call) => kind === 'transit' && lit.has(group);
       const remaining = calls.filter((call) => !isServed(call));
+      const waiting = Object.entries(context.walkCallsMs).filter(
+        ([group, callMs]) => !hasGreenAfter(next.times, group, callMs),
+      );
       enqueue.assign({
         current: next,
         next: null,
-        walks: walks.filter((group) => !lit.has(group)),
+        walks: waiting.map(([group]) => group).sort(),
+        walkCallsMs: Object.fromEntries(waiting),
         calls: remaining,
         ...callsToServe(remaining, next, event.at),
       });
@@ -655,6 +690,8 @@ export const phasesMachine = setup({
     preemption: null,
     priority: null,
     walks: [],
+    walkCallsMs: {},
+    startedMs: 0,
     expected: null,
     forecasts: initialForecastCheck,
     subscribers: [],
@@ -830,7 +867,7 @@ export const phasesMachine = setup({
           { guard: 'isChangeTimer', target: 'redClearance' },
           { guard: 'isCallTimer', target: 'amber', reenter: true, actions: 'selectCalls' },
         ],
-        'arrivals.expected': { actions: ['storeEstimate', 'delayGreen'] },
+        'arrivals.expected': { actions: ['storeEstimate', 'adjustChange'] },
       },
     },
     redClearance: {
@@ -840,7 +877,7 @@ export const phasesMachine = setup({
           { guard: 'isChangeTimer', target: 'green' },
           { guard: 'isCallTimer', target: 'redClearance', reenter: true, actions: 'selectCalls' },
         ],
-        'arrivals.expected': { actions: ['storeEstimate', 'delayGreen', 'scheduleGreenStart'] },
+        'arrivals.expected': { actions: ['storeEstimate', 'adjustChange', 'scheduleGreenStart'] },
       },
     },
     stopped: {

@@ -5,9 +5,14 @@
  */
 
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { findGroupsLosingProtection, greenGroupsOf } from '../../protocol/district/queries.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { changeMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
+import {
+  changeMs,
+  findContinuingGroups,
+  minGreenMs,
+} from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 
 /** The traffic situation from which a plan is computed. */
@@ -44,11 +49,16 @@ export interface StageTable {
   readonly serves: readonly Uint8Array[];
   readonly changeS: readonly (readonly number[])[];
   /**
-   * True if a signal group changes from protected to permissive green between two stages. Indexed
-   * by the old stage and then the new stage.
+   * 1 for each signal group that stays green without interruption, indexed by the old stage, the
+   * new stage and the signal group.
    */
-  readonly cuts: readonly (readonly boolean[])[];
+  readonly stays: readonly (readonly Uint8Array[])[];
   readonly minGreenS: readonly number[];
+  /**
+   * Shortest green of a stage, indexed by the stage before it and then by the stage itself. Signal
+   * groups that stay green have served their minimum already.
+   */
+  readonly shortestS: readonly (readonly number[])[];
   /**
    * Indices of the non-dominated stages. A stage is dominated if another stage serves at least the
    * same signal groups without a longer minimum green or stage change.
@@ -86,13 +96,19 @@ export const buildStageTable = (
     for (const id of green) row[groups.get(id) ?? 0] = PROTECTED;
     return row;
   });
+  const continuing = stages.map((from) =>
+    stages.map((to) => continuingGroupsOf(intersection, from, to)),
+  );
   return {
     stages,
     groups,
     serves,
     changeS: stages.map((from) => stages.map((to) => changeMs(intersection, from, to) / 1000)),
-    cuts: stages.map((from) =>
-      stages.map((to) => findGroupsLosingProtection(intersection, from, to).length > 0),
+    stays: continuing.map((row) =>
+      row.map((ids) => Uint8Array.from(intersection.groups, ({ id }) => (ids.has(id) ? 1 : 0))),
+    ),
+    shortestS: continuing.map((row) =>
+      row.map((ids, to) => computeShortestS(intersection, stages[to] as Stage, ids)),
     ),
     minGreenS: stages.map((stage) => minGreenMs(intersection, stage) / 1000),
     choices: findNonDominatedStages(
@@ -103,6 +119,41 @@ export const buildStageTable = (
       ]),
     ),
   };
+};
+
+const continuingCache = new WeakMap<Intersection, WeakMap<Stage, WeakMap<Stage, Set<string>>>>();
+
+/** Caches `findContinuingGroups`, because the table is rebuilt for every temporary stage. */
+const continuingGroupsOf = (intersection: Intersection, from: Stage, to: Stage): Set<string> => {
+  const byFrom = continuingCache.get(intersection) ?? new WeakMap();
+  const byTo: WeakMap<Stage, Set<string>> = byFrom.get(from) ?? new WeakMap();
+  const groups = byTo.get(to) ?? findContinuingGroups(intersection, { from, to });
+  continuingCache.set(intersection, byFrom.set(from, byTo.set(to, groups)));
+  return groups;
+};
+
+/**
+ * Returns the shortest green of a stage in which the `continuing` groups are green already. It
+ * includes the pedestrian clearances that run during the green, except for crossings on call.
+ */
+const computeShortestS = (
+  intersection: Intersection,
+  stage: Stage,
+  continuing: ReadonlySet<string>,
+): number => {
+  const timings = greenGroupsOf(stage).flatMap(
+    (id) => timingTableOf(intersection).groups.get(id) ?? [],
+  );
+  const changesMs = timings.flatMap(({ isCrossing, clearanceMs }) =>
+    isCrossing ? [] : clearanceMs,
+  );
+  const greensMs = timings
+    .filter(({ id }) => !continuing.has(id))
+    .map(({ group, isCrossing, minGreenMs: ms, flashingMs, clearanceMs }) => {
+      if (!isCrossing || changesMs.length === 0) return ms - flashingMs;
+      return group.onCall ? 0 : ms + clearanceMs - Math.max(...changesMs);
+    });
+  return Math.max(0, ...greensMs) / 1000;
 };
 
 /** Returns the duration of the longest stage change that can follow a stage. */
@@ -235,7 +286,7 @@ class Queues {
 }
 
 /** The data shared by all candidate plans in one planner run. */
-export interface QueueSnapshot extends Pick<StageTable, 'cuts'> {
+export interface QueueSnapshot extends Pick<StageTable, 'stays'> {
   readonly queues: Queues;
   readonly serves: readonly Uint8Array[];
 }
@@ -244,5 +295,5 @@ export interface QueueSnapshot extends Pick<StageTable, 'cuts'> {
 export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueSnapshot => {
   const queues = new Queues(table, view);
   const serves = buildServiceLevels(table, view.expected, queues.sets);
-  return { queues, serves, cuts: table.cuts };
+  return { queues, serves, stays: table.stays };
 };

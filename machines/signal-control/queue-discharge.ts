@@ -4,7 +4,7 @@
  * helper class for `adaptive-planner.ts`.
  */
 import { START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
-import { NOT_SERVED, PERMISSIVE, PROTECTED, type QueueSnapshot } from './planner-input.ts';
+import { NOT_SERVED, PERMISSIVE, type QueueSnapshot } from './planner-input.ts';
 
 /** Discharge headway during a permissive green, in seconds. */
 const PERMISSIVE_HEADWAY_S = 2.5;
@@ -50,10 +50,10 @@ export class Discharge {
     span: { fromS: number; untilS: number; previousStage: number; previousEndS: number },
   ): void {
     const { fromS, untilS, previousStage, previousEndS } = span;
-    const { queues, serves, cuts } = this.#snapshot;
+    const { queues, serves, stays } = this.#snapshot;
     const { etaS, weight, group, starts, headwayS } = queues;
     const row = serves[stage] as Uint8Array;
-    const isInterrupted = cuts[previousStage]?.[stage] === true;
+    const staying = stays[previousStage]?.[stage];
     const previousRow = previousStage < 0 ? undefined : serves[previousStage];
     for (let lane = 0; lane < queues.lanes; lane += 1) {
       const end = starts[lane + 1] as number;
@@ -64,9 +64,7 @@ export class Discharge {
         const served = row[group[k] as number] as number;
         if (served === NOT_SERVED) break;
         const previousLevel = previousRow?.[group[k] as number] ?? NOT_SERVED;
-        const staysGreen =
-          previousLevel !== NOT_SERVED &&
-          !(isInterrupted && previousLevel === PROTECTED && served === PERMISSIVE);
+        const staysGreen = previousLevel !== NOT_SERVED && staying?.[group[k] as number] !== 0;
         const sinceS = staysGreen ? previousEndS : fromS;
         const eta = etaS[k] as number;
         const gap = served === PERMISSIVE ? Math.max(headway, PERMISSIVE_HEADWAY_S) : headway;

@@ -16,18 +16,37 @@
  * ends a few seconds ahead and is extended repeatedly, so a node or sensor failure cannot leave a
  * signal green for long.
  */
-import type { Control, Intersection } from '../../protocol/district/district.ts';
+
+import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Control, Intersection, Stage } from '../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
-  changeDurationMs,
-  changeMs,
-  type Green,
-  minGreenMs,
-} from '../intersection-model/stage-sequence.ts';
+  hasGreenAfter,
+  lastGreenOf,
+  openGreenOf,
+  postponeStarts,
+} from '../intersection-model/green-times.ts';
+import type { Green } from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
+import { endWalksAtMinimum } from '../intersection-model/walks.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import {
+  advance,
+  findCycle,
+  isActuatedCoordination,
+  planFieldOf,
+} from './actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
+import type { TrafficView } from './planner-input.ts';
 import { type ControllerState, findPlan, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
-import { COMMAND_LEAD_MS, redAmberMs, withoutUncalled } from './stage-choice.ts';
+import {
+  COMMAND_LEAD_MS,
+  changeStage,
+  type StartedGreen,
+  withoutUncalled,
+} from './stage-change.ts';
+import { computeLatenessMs, findDeadlines, findMostUrgentStage } from './waiting-limit.ts';
 
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
 const EXTENSION_LEADS = 5;
@@ -73,9 +92,14 @@ export const sensorControlMode = (state: ControllerState): 'adaptive' | 'actuate
   return highestControl === 'coordinated' && isCoordinated ? null : 'actuated';
 };
 
+/** True if every sensor update decides whether the green is extended or ends. */
+export const isSensorDriven = (state: ControllerState): boolean =>
+  sensorControlMode(state) !== null ||
+  (state.intersection.control === 'coordinated' && isActuatedCoordination(state));
+
 /**
- * A decision by actuated or adaptive control to extend or end the current green. The lamp driver
- * must receive it before `beforeMs`.
+ * A decision by sensor-based control to extend or end the current green. The lamp driver must
+ * receive it before `beforeMs`.
  */
 export interface SensorDecision {
   readonly current: Green;
@@ -83,6 +107,31 @@ export interface SensorDecision {
   readonly next: Green | null;
   readonly beforeMs: number;
 }
+
+/** The state of the controller at a sensor update. */
+interface Update {
+  readonly state: ControllerState;
+  readonly view: TrafficView;
+  readonly current: Green;
+  /** The earliest time at which a lamp can change. */
+  readonly atMs: number;
+  /** The same time at the next sensor update. */
+  readonly nextAtMs: number;
+}
+
+/** A stage change that must be sent now. */
+interface DueChange {
+  readonly next: StartedGreen;
+  readonly beginMs: number;
+}
+
+const createUpdate = (state: ControllerState, current: Green, at: number): Update | null => {
+  const { intersection, expected, walks } = state;
+  if (!expected) return null;
+  const view = { intersection, stage: current.stage, expected, walks };
+  const atMs = at + COMMAND_LEAD_MS;
+  return { state, view, current, atMs, nextAtMs: atMs + expected.stepS * 1000 };
+};
 
 /**
  * Decides whether to extend or end the current green. Returns null if no new sequence is needed
@@ -93,74 +142,178 @@ export const adaptGreen = (
   at: number,
   leadMs: number,
 ): SensorDecision | null => {
-  const { intersection, current, expected, walks } = state;
-  if (!current || !expected) return null;
-  const endMs = Math.max(
-    current.fromMs + minGreenMs(intersection, current.stage) + TIMER_SLACK_MS,
-    at + COMMAND_LEAD_MS,
-    current.extendedUntilMs ?? 0,
-  );
-  const canEnd = endMs <= at + COMMAND_LEAD_MS + TIMER_SLACK_MS;
-  const stage = canEnd ? chooseStage(state, { current, expected, walks }, at) : null;
-  if (!stage) {
+  const update = state.current && createUpdate(state, state.current, at);
+  if (!update) return null;
+  const { current, atMs, view } = update;
+  const { intersection } = state;
+  const isCoordinated = sensorControlMode(state) === null;
+  const isExtended = (current.extendedUntilMs ?? 0) > atMs + TIMER_SLACK_MS;
+  const chosen = isExtended ? null : isCoordinated ? followPlan(update) : followTraffic(update);
+  const change = keepWaitingLimit(update, chosen);
+  const planField = isCoordinated && planFieldOf(state);
+  if (!change) {
     if (current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs) return null;
     const { plan: _, ...unplanned } = current;
-    const untilMs = Math.max(current.untilMs, endMs, at + EXTENSION_LEADS * leadMs);
-    return { current: { ...unplanned, untilMs }, next: null, beforeMs: current.untilMs };
+    const untilMs = Math.max(current.untilMs, at + EXTENSION_LEADS * leadMs);
+    const times = isCoordinated ? current.times : endWalksAtMinimum(intersection, current, atMs);
+    const extended = { ...unplanned, untilMs, times, ...planField };
+    return { current: extended, next: null, beforeMs: current.untilMs };
   }
-  const fromMs = endMs + changeMs(intersection, current.stage, stage);
-  const untilMs =
-    fromMs + Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
-  const termination = classifyTermination(
-    { intersection, stage: current.stage, expected, walks },
-    at - current.fromMs,
-  );
+  const greenMsOf = (group: string) => elapsedGreenMs(update, group);
+  const endedBy = classifyTermination(view, change.next.stage, greenMsOf);
+  const next = { ...withFirstEnd(intersection, change.next, leadMs), ...planField };
   return {
-    current: { ...current, untilMs: endMs },
-    next: { stage, fromMs, untilMs, ...(termination !== undefined && { endedBy: termination }) },
-    beforeMs: Math.min(current.untilMs, endMs),
+    current: { ...current, untilMs: change.beginMs },
+    next: { ...next, ...(endedBy !== undefined && { endedBy }) },
+    beforeMs: Math.min(current.untilMs, change.beginMs),
   };
 };
 
-const chooseStage = (
+/** Gives a new green a provisional end, which later sensor updates extend. */
+const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: number): Green => {
+  const { stage, fromMs, times } = green;
+  const greenMs = Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
+  return { stage, fromMs, times, untilMs: fromMs + greenMs };
+};
+
+/**
+ * Under actuated coordination, adds the changes that become due while the change to `next` is still
+ * in progress, as those of a second ring do. Returns null if there are none.
+ */
+export const advanceChange = (
   state: ControllerState,
-  {
-    current,
-    expected,
-    walks,
-  }: { current: Green; expected: TrafficEstimate; walks: readonly string[] },
-  at: number,
-) => {
-  const view = { intersection: state.intersection, stage: current.stage, expected, walks };
-  const isAdaptive = sensorControlMode(state) === 'adaptive';
-  const stage = isAdaptive ? planNextStage(view) : chooseActuatedStage(view, at - current.fromMs);
-  return stage && withoutUncalled(state, stage);
+  next: Green,
+  { at, leadMs }: { readonly at: number; readonly leadMs: number },
+): Green | null => {
+  const isCoordinated = isSensorDriven(state) && sensorControlMode(state) === null;
+  const update = isCoordinated ? createUpdate(state, next, at) : null;
+  const change = update && followPlan(update);
+  if (!change || latenessOf(update, change) > 0) return null;
+  return { ...withFirstEnd(state.intersection, change.next, leadMs), ...planFieldOf(state) };
+};
+
+/** Returns the change that actuated coordination makes before the next sensor update, if any. */
+const followPlan = ({ state, current, atMs, nextAtMs }: Update): DueChange | null => {
+  const cycle = findCycle(state);
+  // The next update may be late, so look slightly beyond it.
+  const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
+  const green = cycle && advance(state, cycle, current, { atMs, untilOf }).green;
+  return green && green !== current ? { next: green, beginMs: atMs } : null;
+};
+
+/** Returns the change that actuated or adaptive control makes now, if any. */
+const followTraffic = (update: Update): DueChange | null => {
+  const { state, view } = update;
+  if (!canEndSoon(update)) return null;
+  const { own, hasOtherDemand } = findWaitingCrossings(update);
+  const isOverdue = own.some((group) => view.expected.overdue[0] === group);
+  const chosen = isOverdue
+    ? null
+    : sensorControlMode(state) === 'adaptive'
+      ? planNextStage(view)
+      : chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
+  if (chosen) return timeChange(update, withoutUncalled(state, chosen), state.walks);
+  // A crossing of the current stage gets another walk if nobody else is waiting (pedestrian
+  // recycle).
+  if (own.length === 0 || (hasOtherDemand && !isOverdue)) return null;
+  return timeChange(update, withoutUncalled(state, configuredStageOf(update)), own);
+};
+
+/** True if the minimum green of at least one signal group ends before the next sensor update. */
+const canEndSoon = ({ state, current, nextAtMs }: Update): boolean => {
+  const endsMs = [...timingTableOf(state.intersection).groups.values()].flatMap(
+    ({ id, minGreenMs, flashingMs }) => {
+      const open = openGreenOf(current.times, id);
+      return open ? [open.sinceMs + minGreenMs - flashingMs] : [];
+    },
+  );
+  return endsMs.length === 0 || Math.min(...endsMs) + TIMER_SLACK_MS < nextAtMs;
+};
+
+const elapsedGreenMs = ({ current, atMs }: Update, group: string): number =>
+  atMs - COMMAND_LEAD_MS - (lastGreenOf(current.times, group)?.sinceMs ?? current.fromMs);
+
+/** Returns the current stage as configured, including the groups that had no call at its start. */
+const configuredStageOf = ({ state: { intersection }, current }: Update): Stage =>
+  [...intersection.stages, ...(intersection.adaptiveStages ?? [])].find(
+    ({ id }) => id === current.stage.id,
+  ) ?? current.stage;
+
+/** Finds the groups of the current stage that are red although they have a call. */
+const findWaitingCrossings = (update: Update) => {
+  const { state, view, current, atMs } = update;
+  const { lanes, overdue } = view.expected;
+  const detected = lanes.flatMap(({ lane, vehicles }) =>
+    lane.startsWith(CROSSING_SENSOR_PREFIX) ? vehicles.flatMap(({ groups }) => groups) : [],
+  );
+  const isRed = (group: string) => !hasGreenAfter(current.times, group, atMs);
+  const stage = greenGroupsOf(configuredStageOf(update));
+  const calls = [...state.walks, ...detected, ...overdue].filter(isRed);
+  const isElsewhere = (group: string) => !stage.includes(group);
+  return {
+    own: stage.filter((group) => calls.includes(group)),
+    hasOtherDemand:
+      calls.some(isElsewhere) ||
+      lanes.some(({ vehicles }) => vehicles.some(({ groups }) => groups.every(isElsewhere))),
+  };
+};
+
+/**
+ * Times the change to a stage. Returns null if the stage would start no later after the next sensor
+ * update, because a minimum green or a pedestrian clearance is still running.
+ */
+const timeChange = (
+  { state: { intersection }, current, atMs, nextAtMs }: Update,
+  stage: Stage | null,
+  calls: readonly string[],
+): DueChange | null => {
+  if (!stage) return null;
+  const changeAt = (ms: number) =>
+    changeStage(intersection, current, stage, { atMs: ms, calls, marginMs: TIMER_SLACK_MS });
+  const { next, beginMs } = changeAt(atMs);
+  if (changeAt(nextAtMs).next.fromMs <= next.fromMs) return null;
+  return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };
+};
+
+/** Returns the time by which a decision would make the controller miss the waiting limit. */
+const latenessOf = ({ state, current, atMs, nextAtMs }: Update, change: DueChange | null) =>
+  computeLatenessMs(state, change?.next ?? current, {
+    atMs,
+    untilMs: change ? change.next.fromMs + nextAtMs - atMs : nextAtMs,
+  });
+
+/** Returns the chosen change, or the most urgent one if the choice would miss the waiting limit. */
+const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueChange | null => {
+  const { state, current, atMs } = update;
+  if (latenessOf(update, chosen) === 0) return chosen;
+  return timeChange(update, findMostUrgentStage(state, current, atMs), state.walks);
 };
 
 /**
  * Delays the next green until the next sensor update because a vehicle is still inside the
  * intersection. Returns null if no delay is needed, if it is too late to delay the green, or if the
- * maximum delay has been reached.
+ * maximum delay or the waiting limit has been reached.
  */
 export const delayForClearance = (
-  {
-    intersection,
-    current,
-    next,
-  }: { intersection: Intersection | null; current: Green | null; next: Green | null },
-  { inside, stepS }: Pick<TrafficEstimate, 'inside' | 'stepS'>,
-  at: number,
+  state: ControllerState,
+  next: Green,
+  { inside, stepS, at }: Pick<TrafficEstimate, 'inside' | 'stepS'> & { readonly at: number },
 ): Green | null => {
-  if (!intersection || !current || !next || inside === 0) return null;
-  const { ended = [] } = current;
-  const redMs = redAmberMs(intersection, next.stage);
-  const stepMs = stepS * 1000 + COMMAND_LEAD_MS;
-  const dueMs =
-    current.untilMs +
-    changeDurationMs(intersection, { from: current.stage, to: next.stage, ended });
-  const isSoon = next.fromMs - redMs < at + stepMs;
-  const isInTime = at + DELAY_NOTICE_MS <= next.fromMs - redMs;
-  const fromMs = at + stepMs + redMs;
-  if (!isSoon || !isInTime || fromMs - dueMs > GREEN_DELAY_MS_MAX) return null;
-  return { ...next, fromMs, untilMs: next.untilMs + fromMs - next.fromMs };
+  if (inside === 0) return null;
+  const period = { atMs: at + DELAY_NOTICE_MS, untilMs: at + stepS * 1000 + COMMAND_LEAD_MS };
+  const times = postponeStarts(state.intersection, next.times, period);
+  const startsMs = Object.keys(times).flatMap((group) => {
+    const [before, after] = [openGreenOf(next.times, group), openGreenOf(times, group)];
+    return before && after && after.fromMs > before.fromMs ? [after.fromMs] : [];
+  });
+  const delayMs = Math.max(next.fromMs, ...startsMs) - next.fromMs;
+  const postponedMs = (next.postponedMs ?? 0) + delayMs;
+  if (delayMs === 0 || postponedMs > GREEN_DELAY_MS_MAX) return null;
+  const [fromMs, untilMs] = [next.fromMs + delayMs, next.untilMs + delayMs];
+  const delayed = { ...next, fromMs, untilMs, times, postponedMs };
+  const soonest = { atMs: at, untilMs: fromMs + stepS * 1000 };
+  const isStartLate = findDeadlines(state, state.current?.times ?? times, at).some(
+    ({ group, atMs }) => (openGreenOf(times, group)?.fromMs ?? atMs) > atMs,
+  );
+  return isStartLate || computeLatenessMs(state, delayed, soonest) > 0 ? null : delayed;
 };

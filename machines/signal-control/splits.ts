@@ -9,11 +9,13 @@
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import type { GreenLamp } from '../intersection-model/green-times.ts';
 import {
-  changeMs,
+  changeDurationMs,
   type Green,
   maxGreenMs,
   minGreenMs,
+  shortestGreenMs,
 } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { Call } from './preemption-calls.ts';
@@ -26,6 +28,17 @@ const MAX_STRETCH_FACTOR = 1.5;
 /** Margin added to every minimum green, because a late timer shortens the displayed green. */
 export const TIMER_MARGIN_MS = 200;
 
+/** The start or end of a green in a fixed-time program, or a change of its type. */
+export interface Edge {
+  readonly group: string;
+  /** The new type of green, or null if the green ends. */
+  readonly lamp: GreenLamp | null;
+  /** Time since the end of the previous program interval. */
+  readonly atMs: number;
+  /** Duration of the amber after the green, if it is longer than the signal group's amber. */
+  readonly amberMs?: number;
+}
+
 /** An interval of the cycle in which no signal changes. */
 export interface Step {
   readonly stage: Stage;
@@ -34,16 +47,8 @@ export interface Step {
   readonly untilMs: number;
   /** Time from the end of the previous program interval to the start of this one. */
   readonly changeMs: number;
-  /**
-   * The timed signal states of each signal group between the previous program interval and this
-   * one. Undefined if the usual amber and red clearance apply.
-   */
-  readonly change?: NonNullable<Green['change']>;
-  /**
-   * Time for which the signal groups must stay green after this interval of the fixed-time program
-   * ends, so that their minimum green time is met.
-   */
-  readonly minGreenDeficitMs: number;
+  /** The changes between the previous program interval and this one, in time order. */
+  readonly edges: readonly Edge[];
 }
 
 export interface OwnProgram {
@@ -64,6 +69,10 @@ export interface ControllerState {
   readonly calls: readonly Call[];
   /** Demand-dependent signal groups that have a pedestrian call. */
   readonly walks: readonly string[];
+  /** Time of each call in `walks`. */
+  readonly walkCallsMs?: Readonly<Record<string, number>>;
+  /** Time of the first green after start-up, from which a group without any green has waited. */
+  readonly startedMs?: number | undefined;
   /** The latest traffic estimate, or null without sensors. */
   readonly expected?: TrafficEstimate | null;
   /**
@@ -91,11 +100,19 @@ export interface Split {
 export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'control'>): boolean =>
   control === 'adaptive' || control === 'coordinated';
 
+const programPlans = new WeakMap<Intersection, Plan | null>();
+
 /**
  * Converts the first program of a fixed-time intersection into a plan. Returns null if the
  * program's splits are unknown or a stage occurs more than once.
  */
-export const planFromProgram = ({ id, control, programs = [] }: Intersection): Plan | null => {
+export const planFromProgram = (intersection: Intersection): Plan | null => {
+  const plan = programPlans.get(intersection) ?? convertProgram(intersection);
+  programPlans.set(intersection, plan);
+  return plan;
+};
+
+const convertProgram = ({ id, control, programs = [] }: Intersection): Plan | null => {
   const [program] = programs;
   if (control !== 'fixed' || !program) return null;
   const splits = program.steps.flatMap(({ stage, splitS }) =>
@@ -110,6 +127,13 @@ export const planFromProgram = ({ id, control, programs = [] }: Intersection): P
 
 export const findPlan = ({ plan, intersection }: Pick<ControllerState, 'plan' | 'intersection'>) =>
   plan?.intersections.find(({ id }) => id === intersection.id);
+
+/** Returns the cycle length of the intersection's program or plan, or 0 if it follows neither. */
+export const cycleMsOf = (state: ControllerState): number => {
+  if (state.program) return state.program.cycleMs;
+  const own = findPlan(state);
+  return own ? (own.cycleS ?? state.plan?.cycleS ?? 0) * 1000 : 0;
+};
 
 /** Returns the stages in order, with their splits if the plan covers this intersection. */
 export const splitsOf = (state: ControllerState): Split[] => {
@@ -193,6 +217,28 @@ export const synchronisedLengthMs = (
   return (cycleMs - earlyMs) * stretchMs <= earlyMs * spareMs ? min : max;
 };
 
+interface PlannedChange {
+  readonly intersection: Intersection;
+  readonly to: Stage;
+  readonly changesMs: number;
+  readonly shortestMs: number;
+}
+
+/** Caches the last change from each stage, because a plan repeats the same changes. */
+const plannedChanges = new WeakMap<Stage, PlannedChange>();
+
+/** Returns the duration of a change in a plan, and the shortest green before it. */
+export const plannedChangeOf = (intersection: Intersection, from: Stage, to: Stage) => {
+  const cached = plannedChanges.get(from);
+  if (cached?.intersection === intersection && cached.to === to) return cached;
+  const change = { from, to, keepsFiledTraps: true };
+  const changesMs = changeDurationMs(intersection, change);
+  const shortestMs = shortestGreenMs(intersection, change);
+  const planned: PlannedChange = { intersection, to, changesMs, shortestMs };
+  plannedChanges.set(from, planned);
+  return planned;
+};
+
 /**
  * Returns the minimum, planned and maximum duration of a green under a plan, and the duration of
  * the stage change that follows it.
@@ -204,8 +250,8 @@ export const splitBounds = (
 ) => {
   const { stage, splitMs } = splits[index] as Split;
   const nextStage = (splits[(index + 1) % splits.length] as Split).stage;
-  const changesMs = changeMs(intersection, stage, nextStage);
-  const min = plannedMinGreenMs(intersection, stage);
+  const { changesMs, shortestMs } = plannedChangeOf(intersection, stage, nextStage);
+  const min = shortestMs + TIMER_MARGIN_MS;
   const planned = Math.max(min, (splitMs ?? 0) - changesMs);
   return { ...greenBounds(intersection, stage, { min, planned }), changesMs };
 };
@@ -229,7 +275,7 @@ export const coordinatedGreenMs = (
     (findPlan(state)?.offsetS ?? 0) * 1000 +
     splits.slice(0, index + 1).reduce((sum, { splitMs }) => sum + (splitMs ?? 0), 0) -
     bounds.changesMs;
-  const cycleMs = plan.cycleS * 1000;
+  const cycleMs = cycleMsOf(state);
   const waitMs = mod(forceOffMs - (startMs + bounds.min + offsetMs), cycleMs);
   return synchronisedLengthMs(bounds, { waitMs, cycleMs }, cycleSlack(intersection, splits));
 };

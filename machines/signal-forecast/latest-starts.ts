@@ -11,7 +11,7 @@ import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import type { StageTable } from '../signal-control/planner-input.ts';
 import { GREEN_DELAY_MS_MAX, sensorControlMode } from '../signal-control/sensor-control.ts';
-import { COMMAND_LEAD_MS } from '../signal-control/stage-choice.ts';
+import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
 import { MAX_RED_S, MAX_WAIT_AT_RED_S } from '../vehicle-detection/traffic-estimate.ts';
 import type { ForecastInput } from './forecast-types.ts';
 

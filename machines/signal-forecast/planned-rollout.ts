@@ -7,8 +7,9 @@ import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { stepBounds } from '../signal-control/own-program.ts';
 import { activePreemption, activePriority, type Call } from '../signal-control/preemption-calls.ts';
+import { isServedBy } from '../signal-control/preemption-stage.ts';
 import { type GreenBounds, splitBounds, splitsOf } from '../signal-control/splits.ts';
-import { applyPriority, decideNext, isServedBy } from '../signal-control/stage-choice.ts';
+import { applyPriority, decideNext } from '../signal-control/stage-choice.ts';
 import type { ForecastInput } from './forecast-types.ts';
 import type { Transition } from './green-intervals.ts';
 

@@ -13,12 +13,13 @@ import {
 } from '../intersection-model/stage-sequence.ts';
 import { buildStageTable, type StageTable, stageTableOf } from '../signal-control/planner-input.ts';
 import { activePreemption } from '../signal-control/preemption-calls.ts';
+import { isServedBy } from '../signal-control/preemption-stage.ts';
 import {
   GREEN_DELAY_MS_MAX,
   sensorControlMode,
   TIMER_SLACK_MS,
 } from '../signal-control/sensor-control.ts';
-import { COMMAND_LEAD_MS, isServedBy } from '../signal-control/stage-choice.ts';
+import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
 import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, nextGreens } from './green-intervals.ts';
 import { computeLatestStarts } from './latest-starts.ts';

@@ -7,9 +7,9 @@
  * green once its queue has discharged. Rejected alternative: simulating the stages in sequence,
  * each until its queue has discharged. That was no more accurate.
  */
-import { changeMs, type Green } from '../intersection-model/stage-sequence.ts';
+import type { Green } from '../intersection-model/stage-sequence.ts';
 import { planAhead } from '../signal-control/adaptive-planner.ts';
-import { COMMAND_LEAD_MS } from '../signal-control/stage-choice.ts';
+import { COMMAND_LEAD_MS, changeStage } from '../signal-control/stage-change.ts';
 import type { ForecastInput } from './forecast-types.ts';
 import type { Transition } from './green-intervals.ts';
 
@@ -30,8 +30,8 @@ export const rollOutSensorControl = (
   let previous: Green = { ...last, untilMs: Math.max(earliestEndMs, endMs) };
   const rollout: Transition[] = next ? [{ current, next: previous }] : [];
   for (const { stage, fromS, untilS } of upcoming) {
-    const fromMs = previous.untilMs + changeMs(intersection, previous.stage, stage);
-    const green = { stage, fromMs, untilMs: fromMs + (untilS - fromS) * 1000 };
+    const started = changeStage(intersection, previous, stage, { atMs: previous.untilMs }).next;
+    const green = { ...started, untilMs: started.fromMs + (untilS - fromS) * 1000 };
     rollout.push({ current: previous, next: green });
     previous = green;
   }

@@ -1,16 +1,15 @@
 /**
  * Implements NEMA recall, which requests green for a signal group even if no vehicle or pedestrian
  * is detected. See minimum, maximum and pedestrian recall in `phaseOptions` of NTCIP 1202. A signal
- * group is on recall if the district file specifies it or if its sensor has failed. These pure
- * functions are used by `arrivals.ts` and `signal-control/actuation.ts`.
+ * group is on recall if the district file specifies it or if its sensor has failed. A pure helper
+ * function for `arrivals.ts`.
  *
  * A signal group on recall gets one virtual vehicle that has been waiting since the group's last
  * green. Every sensor-based control mode therefore gives the group at least its minimum green. On
  * maximum recall, a gap in traffic does not end the green. Adaptive control does not use gaps and
  * treats maximum recall as minimum recall.
  */
-import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
 /**
@@ -32,10 +31,4 @@ export const recallVehicles = (
       lane: `recall ${group}`,
       vehicles: [{ groups: [group], etaS: 0, waitedS: redS }],
     }));
-};
-
-/** True if the stage has a signal group on maximum recall, so that its green must not gap out. */
-export const hasMaximumRecall = ({ groups }: Intersection, stage: Stage): boolean => {
-  const lit = greenGroupsOf(stage);
-  return groups.some(({ id, recall }) => recall === 'maximum' && lit.includes(id));
 };

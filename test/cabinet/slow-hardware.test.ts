@@ -3,10 +3,12 @@
  * the bulbs actually switch. This must hold for any delay between the driver reading its clock and
  * switching a bulb.
  */
+
 import { describe, expect, test } from 'vitest';
 import { buildSequence, type Green } from '../../machines/intersection-model/stage-sequence.ts';
 import type { Stage } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
+import { firstGreenOf, greenAfter } from '../machines/intersection-model/greens.ts';
 import { crossing, setUpDriver, sharedCrossing } from './crossing.ts';
 import { litIntervals, shortest } from './lit-intervals.ts';
 
@@ -15,14 +17,12 @@ const run = (switchMs: () => number) => {
   const intersection = crossing();
   const { clock, driver, lit, checker, latch } = setUpDriver({ intersection, switchMs });
   const [main, side] = intersection.stages as [Stage, Stage];
-  const greenAt = (k: number, fromMs: number): Green => ({
-    stage: k % 2 === 0 ? main : side,
-    fromMs,
-    untilMs: fromMs + 6_000,
-  });
   let now: Green | null = null;
   for (let k = 0; k < 40; k += 1) {
-    const next = greenAt(k, now ? now.untilMs + 5_000 : 6_000);
+    const stage = k % 2 === 0 ? main : side;
+    const next: Green = now
+      ? greenAfter(intersection, now, { stage, greenMs: 6_000 })
+      : firstGreenOf(intersection, { stage, fromMs: 6_000, untilMs: 12_000 });
     const command = {
       incarnation: 1,
       counter: k,

@@ -3,16 +3,13 @@
  * it must yield to gets green in the same stage change. The rule must hold in every lamp sequence,
  * must not lengthen a plan's cycle, and must be reflected in the web UI and in the planners.
  */
+
 import { describe, expect, test } from 'vitest';
 import {
   computeGreenWindows,
   computeStageWindows,
 } from '../../../machines/coordination/green-windows.ts';
-import {
-  buildSequence,
-  changeMs,
-  type Green,
-} from '../../../machines/intersection-model/stage-sequence.ts';
+import { buildSequence, changeMs } from '../../../machines/intersection-model/stage-sequence.ts';
 import { coordinatedGreenMs } from '../../../machines/signal-control/splits.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
@@ -22,6 +19,7 @@ import { findGroupsLosingProtection } from '../../../protocol/district/queries.t
 import { buildPlannedStrip } from '../../../simulation/traffic/lamp-strip.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
+import { firstGreenOf, greenAfter } from './greens.ts';
 
 const group = (id: string, redClearanceS = 1): Group => {
   return { id, kind: 'vehicle', minGreenS: 5, maxGreenS: 60, amberS: 3, redClearanceS };
@@ -62,9 +60,8 @@ test.each([
 });
 
 test('the turn shows amber and red, and oncoming traffic waits for the clearance', () => {
-  const now: Green = { stage: arrow, fromMs: 0, untilMs: 10_000 };
-  const fromMs = now.untilMs + changeMs(leading(), arrow, both);
-  const next: Green = { stage: both, fromMs, untilMs: fromMs + 10_000 };
+  const now = firstGreenOf(leading(), { stage: arrow, fromMs: 0, untilMs: 10_000 });
+  const next = greenAfter(leading(), now, { stage: both, greenMs: 10_000 });
   const { timelines } = buildSequence(leading(), { current: now, next });
   const timelineOf = (id: string) =>
     timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
@@ -76,7 +73,7 @@ test('the turn shows amber and red, and oncoming traffic waits for the clearance
     'amber 27000',
   ]);
   expect(timelineOf('oncoming')?.slice(0, 2)).toEqual(['red 14000', 'green 24000']);
-  expect(timelineOf('same')?.slice(0, 2)).toEqual(['green 14000', 'green 24000']);
+  expect(timelineOf('same')?.slice(0, 2)).toEqual(['green 24000', 'amber 27000']);
 });
 
 /**
@@ -89,9 +86,8 @@ test('a protected green always ends before a movement that it must yield to gets
     const intersection = anyIntersection(seeded(seed));
     for (const from of intersection.stages) {
       for (const to of intersection.stages) {
-        const now: Green = { stage: from, fromMs: 0, untilMs: 60_000 };
-        const fromMs = now.untilMs + changeMs(intersection, from, to);
-        const next: Green = { stage: to, fromMs, untilMs: fromMs + 60_000 };
+        const now = firstGreenOf(intersection, { stage: from, fromMs: 0, untilMs: 60_000 });
+        const next = greenAfter(intersection, now, { stage: to, greenMs: 60_000 });
         const { timelines } = buildSequence(intersection, { current: now, next });
         lost += findGroupsLosingProtection(intersection, from, to).length;
         const steps = Object.values(timelines).flat();

@@ -3,12 +3,11 @@
  * sequence is unsafe. Covers every pair of stages of random intersections, and long runs with late
  * timers and node restarts.
  */
+
 import { describe, expect, test } from 'vitest';
 import {
   buildSequence,
-  changeMs,
   clearanceMs,
-  type Green,
   maxGreenMs,
   minGreenMs,
 } from '../../../machines/intersection-model/stage-sequence.ts';
@@ -17,6 +16,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
 import { createCabinet, lampPath } from '../lamp-path.ts';
+import { firstGreenOf, greenAfter } from './greens.ts';
 
 const INTERSECTIONS = 150;
 const RUN_MS = 240_000;
@@ -44,20 +44,19 @@ test('the driver accepts the sequence for every pair of stages, and the safety c
       for (const to of intersection.stages) {
         const { clock, driver, checker } = createCabinet(intersection);
         const startMs = clearanceMs(intersection) + 100;
-        const now: Green = {
+        const now = firstGreenOf(intersection, {
           stage: from,
           fromMs: startMs,
           untilMs: startMs + minGreenMs(intersection, from),
-        };
-        const fromMs = now.untilMs + changeMs(intersection, from, to);
-        const untilMs = fromMs + minGreenMs(intersection, to);
-        const next: Green = { stage: to, fromMs, untilMs };
+        });
+        const greenMs = minGreenMs(intersection, to);
+        const next = greenAfter(intersection, now, { stage: to, greenMs });
         const first = buildSequence(intersection, { current: null, next: now });
         const answer = driver.accept({ incarnation: 1, counter: 1, ...first });
         clock.run(now.untilMs - 1);
         const second = buildSequence(intersection, { current: now, next });
         const answers = [answer, driver.accept({ incarnation: 1, counter: 2, ...second })];
-        clock.run(untilMs + 60_000);
+        clock.run(next.untilMs + 60_000);
         const { unsafe } = checker.verdict();
         const where = { seed, pair: `${from.id} ${to.id}` };
         expect({ ...where, answers, unsafe }).toEqual({ ...where, answers: [{}, {}], unsafe: [] });
@@ -70,7 +69,7 @@ test('every timeline ends in red, soon after the last green', () => {
   for (let seed = 0; seed < INTERSECTIONS; seed += 1) {
     const intersection = anyIntersection(seeded(seed));
     const stage = intersection.stages[0] as Intersection['stages'][number];
-    const next: Green = { stage, fromMs: 10_000, untilMs: 30_000 };
+    const next = firstGreenOf(intersection, { stage, fromMs: 10_000, untilMs: 30_000 });
     const { timelines } = buildSequence(intersection, { current: null, next });
     expect(Object.keys(timelines)).toEqual(intersection.groups.map(({ id }) => id));
     for (const steps of Object.values(timelines)) {

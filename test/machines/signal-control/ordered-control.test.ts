@@ -71,6 +71,7 @@ describe('a stage override', () => {
     runner.pass(30_000);
     const sinceMs = runner.nowMs;
     expect(greensOf(runner).at(-1)).toMatchObject({ stage: 'B', mode: 'manual' });
+    runner.send({ type: 'lamps.shown', lamps: { a: 'red', b: 'green' } });
     runner.pass(200_000);
     expect(greensOf(runner, sinceMs)).toEqual([]);
     setOrders(runner, { order: 'stage', of: 'A' });

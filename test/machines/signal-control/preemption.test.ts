@@ -92,7 +92,8 @@ describe('an active preemption', () => {
     runner.send(call('a'));
     pass(runner, 40_000);
     expect(runner.value).toEqual({ green: 'held' });
-    const endMs = lastShow(runner)?.timelines['a']?.[1]?.untilMs ?? 0;
+    const endMs =
+      lastShow(runner)?.timelines['a']?.find(({ lamp }) => lamp === 'green')?.untilMs ?? 0;
     expect(endMs - runner.nowMs).toBeGreaterThanOrEqual(timing.sequenceLeadMs);
     expect(endMs - runner.nowMs).toBeLessThanOrEqual(timing.sequenceLeadMs * 3);
     expect(greensOf(runner)).toHaveLength(1);

@@ -51,13 +51,20 @@ describe('an on-call crossing', () => {
     expect(lastShow(runner)?.timelines['p']).toMatchObject([{ lamp: 'red' }]);
   });
 
-  test('is served in every cycle under a plan, or if `onCall` is not set in the district file', () => {
+  test('stays red under a plan until it is called', () => {
     const planned = inGreenOf('A', beside).runner;
     planned.send(adopt(plan(25, 30)));
     pass(planned, 60_000);
     const lamps = () => lastShow(planned)?.timelines['p']?.map(({ lamp }) => lamp);
     while (greensOf(planned).at(-1)?.stage !== 'A') pass(planned, 500);
+    expect(lamps()).toEqual(['red']);
+    while (greensOf(planned).at(-1)?.stage !== 'B') pass(planned, 500);
+    planned.send(button('p'));
+    while (greensOf(planned).at(-1)?.stage !== 'A') pass(planned, 500);
     expect(lamps()).toContain('green');
+  });
+
+  test('is served in every cycle if `onCall` is not set in the district file', () => {
     const groups = crossing.groups.map(({ onCall: _, ...group }) => group);
     const { runner } = inGreenOf('A', { ...crossing, groups });
     pass(runner, 80_000);

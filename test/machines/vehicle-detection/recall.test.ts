@@ -122,7 +122,10 @@ describe('a signal group on minimum recall', () => {
     const site = runClosedLoop(300, { control: 'adaptive', recall: { b: minimum }, coming });
     expect(site.modes).toContain('adaptive');
     expect(site.stages.filter((stage) => stage === 'B').length).toBeGreaterThanOrEqual(2);
-    expect(runClosedLoop(300, { control: 'adaptive', coming }).stages).toEqual(['A']);
+    const skipped = { b: { skipWhenEmpty: true } };
+    expect(runClosedLoop(300, { control: 'adaptive', recall: skipped, coming }).stages).toEqual([
+      'A',
+    ]);
     expect(findViolations(site)).toEqual([]);
   });
 
@@ -173,8 +176,8 @@ describe('a signal group on maximum recall', () => {
   test('ends its green exactly at the maximum under actuated control, and never gaps out', () => {
     const [stage, other] = junction.stages as [Stage, Stage];
     const view = { intersection: recalling(recall), stage, expected: traffic([], [0]), walks: [] };
-    expect(chooseActuatedStage(view, 49_900)).toBe(null);
-    expect(chooseActuatedStage(view, 50_000)).toBe(other);
-    expect(chooseActuatedStage({ ...view, intersection: junction }, 5_000)).toBe(other);
+    expect(chooseActuatedStage(view, () => 49_900)).toBe(null);
+    expect(chooseActuatedStage(view, () => 50_000)).toBe(other);
+    expect(chooseActuatedStage({ ...view, intersection: junction }, () => 5_000)).toBe(other);
   });
 });

@@ -9,7 +9,7 @@
  */
 import { RED_REVERT_MS } from '../../../machines/intersection-model/stage-sequence.ts';
 import { TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';
-import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stage-choice.ts';
+import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stage-change.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 
 /**

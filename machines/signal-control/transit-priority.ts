@@ -1,0 +1,74 @@
+/**
+ * Extends or shortens a green for a transit vehicle. Pure helper functions for `phases.ts`. No
+ * stage is skipped, and the waiting limit takes precedence.
+ */
+import type { Intersection } from '../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
+import { programSlack } from './own-program.ts';
+import type { Call } from './preemption-calls.ts';
+import {
+  type ControllerState,
+  cycleSlack,
+  findPlan,
+  plannedMinGreenMs,
+  splitsOf,
+} from './splits.ts';
+import { COMMAND_LEAD_MS } from './stage-change.ts';
+import { computeLatenessMs } from './waiting-limit.ts';
+
+/** Maximum green extension for a transit vehicle. */
+export const TRANSIT_EXTENSION_MS = 10_000;
+
+/**
+ * Returns the current green with its end adjusted for a transit call. If the transit vehicle needs
+ * another signal group, the green is shortened by at most half of the time by which it exceeds the
+ * minimum green. An extension is limited to the spare green time of one cycle, so that the other
+ * signal groups recover within the next cycle.
+ */
+export const adjustForPriority = (
+  state: ControllerState,
+  { current, call }: { readonly current: Green; readonly call: Call },
+  at: number,
+): Green => {
+  const { intersection } = state;
+  const previousEndMs = current.untilMs;
+  if (!greenGroupsOf(current.stage).includes(call.group)) {
+    const halfMs = Math.max(
+      current.fromMs + halfSlackMs(intersection, current),
+      at + COMMAND_LEAD_MS,
+    );
+    return { ...current, untilMs: Math.min(previousEndMs, halfMs) };
+  }
+  const requestedMs = Math.min(
+    at + TRANSIT_EXTENSION_MS,
+    previousEndMs + spareMs(state),
+    current.fromMs + maxGreenMs(intersection, current.stage),
+  );
+  const latenessMs = computeLatenessMs(state, current, { atMs: at, untilMs: requestedMs });
+  const untilMs = Math.max(previousEndMs, requestedMs - latenessMs);
+  return { ...current, untilMs, ...(latenessMs === 0 && { extendedUntilMs: untilMs }) };
+};
+
+/**
+ * Returns the longest green extension for which the controller can compensate by shortening the
+ * greens of the next cycle.
+ */
+const spareMs = (state: ControllerState): number => {
+  const { intersection, program } = state;
+  if (program) return programSlack(intersection, program).spareMs;
+  const isPlanned = findPlan(state) !== undefined;
+  return isPlanned ? cycleSlack(intersection, splitsOf(state)).spareMs : TRANSIT_EXTENSION_MS;
+};
+
+/**
+ * Returns a shortened green duration, halfway between the minimum green and the unshortened
+ * duration.
+ */
+export const halfSlackMs = (
+  intersection: Intersection,
+  { stage, fromMs, untilMs }: Pick<Green, 'stage' | 'fromMs' | 'untilMs'>,
+): number => {
+  const minMs = plannedMinGreenMs(intersection, stage);
+  return minMs + Math.max(0, untilMs - fromMs - minMs) / 2;
+};
