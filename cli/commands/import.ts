@@ -78,11 +78,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
       'at walking speed',
   )
   .addOption(reachOption())
-  .option(
-    '--plan <id>',
-    'import only this Synchro timing plan (default: the first, ' +
-      'plus all compatible ones as additional plans)',
-  )
+  .option('--plan <id>', 'import only this Synchro timing plan (default: all)')
   .option('--json', 'print the summary as JSON')
   .addOption(timingWarningsOption())
   .document({

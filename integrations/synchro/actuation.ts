@@ -1,32 +1,24 @@
 /**
- * Reads the actuation settings of the controllers in a UTDF file: the coordinated phases, the
- * vehicle extension times and the detector positions. Pretimed programs do not need these settings.
+ * Reads the settings of the controllers in a UTDF file that only the export to SUMO's NEMA
+ * controller needs: gap reduction and the detector positions.
  */
-import { type Controller, type Phase, readControllers } from './controllers.ts';
-import { unitsOf } from './streets.ts';
+import { readCells } from './cells.ts';
+import { type Controller, readControllers } from './controllers.ts';
+import { type Phase, readPhaseCells } from './phases.ts';
+import { readUnits } from './streets.ts';
 import { readTables, type Tables } from './tables.ts';
 
 export interface ActuatedPhase extends Phase {
   /**
-   * The vehicle extension (`VehExt`): the green gaps out after this time without an actuation.
-   * Undefined if the file has no value.
-   */
-  readonly gapS: number | undefined;
-  /**
    * True if gap reduction is enabled: the allowed gap shrinks while a conflicting call is waiting.
    */
   readonly isGapReduced: boolean;
-  /**
-   * True for a fixed force-off (`InhibitMax`): the phase may use time left over by earlier phases.
-   */
-  readonly isForcedOffByClock: boolean;
 }
 
 export interface ActuatedController extends Controller {
   readonly isPretimed: boolean;
+  readonly isCoordinated: boolean;
   readonly phases: readonly ActuatedPhase[];
-  /** The phases to which the offset is referenced. */
-  readonly referencePhases: readonly number[];
   /**
    * The distance from the stop line to the farthest upstream detector, in metres. Left-turn lanes
    * and other lanes have separate values.
@@ -34,7 +26,8 @@ export interface ActuatedController extends Controller {
   readonly sensorsM: { readonly left: number; readonly other: number };
 }
 
-const PRETIMED = 0;
+const NON_NEGATIVE = { min: 0, max: 100_000 };
+const ignoreWarning = () => {};
 /**
  * Synchro’s default distance from the stop line to the farthest upstream detector: 50 feet,
  * converted to metres.
@@ -43,7 +36,7 @@ const DEFAULT_DETECTOR_DISTANCE_M = 15.24;
 
 /**
  * Reads the controllers of a UTDF file, keyed by id, with the timing of one plan. Throws
- * `SynchroError` if the file is incomplete.
+ * `SynchroError` if the file is incomplete or damaged.
  */
 export const readActuatedControllers = (
   text: string,
@@ -54,20 +47,15 @@ export const readActuatedControllers = (
 };
 
 const readActuation = (tables: Tables, controller: Controller): ActuatedController => {
-  const { id, phases } = controller;
-  const { number } = tables;
-  const setting = (name: string) => tables.timeplans.get(id)?.get(name)?.get('data');
-  const value = (name: string, phase: number) =>
-    number(tables.phases.get(id)?.get(name)?.get(`d${phase}`));
+  const { id, phases, control } = controller;
+  const cellsOf = ({ number }: Phase) => readPhaseCells(tables, { id, number }, ignoreWarning);
   return {
     ...controller,
-    isPretimed: number(setting('controltype')) === PRETIMED,
-    referencePhases: decodeReferencePhases(number(setting('referencephase')) ?? 0),
+    isPretimed: control === 'fixed',
+    isCoordinated: control === 'coordinated',
     phases: phases.map((phase) => ({
       ...phase,
-      gapS: value('vehext', phase.number),
-      isGapReduced: (value('timetoreduce', phase.number) ?? 0) > 0,
-      isForcedOffByClock: value('inhibitmax', phase.number) === 1,
+      isGapReduced: (cellsOf(phase).optional('TimeToReduce', NON_NEGATIVE) ?? 0) > 0,
     })),
     sensorsM: {
       left: readDetectorDistanceM(tables, controller, (turn) => turn === 'l'),
@@ -76,21 +64,18 @@ const readActuation = (tables: Tables, controller: Controller): ActuatedControll
   };
 };
 
-/** Decodes `Reference Phase`, which packs two phases into one number: 206 means phases 2 and 6. */
-const decodeReferencePhases = (encoded: number): number[] =>
-  [Math.floor(encoded / 100), encoded % 100].filter((phase) => phase > 0);
-
 const readDetectorDistanceM = (
   tables: Tables,
   { movements }: Controller,
   matchesTurn: (turn: string) => boolean,
 ): number => {
-  const { lengthM } = unitsOf(tables);
+  const { lengthM } = readUnits(tables, ignoreWarning);
   const distances = movements
     .filter(({ turn }) => matchesTurn(turn))
     .flatMap(({ node, heading, turn }) => {
-      const column = `${heading}${turn === 's' ? 't' : turn}`;
-      return tables.number(tables.lanes.get(node)?.get('firstdetect')?.get(column)) ?? [];
+      const key = `${heading}${turn === 's' ? 't' : turn}`;
+      const column = { table: 'Lanes', node, records: tables.lanes.get(node), key };
+      return readCells(tables, column, ignoreWarning).optional('FirstDetect', NON_NEGATIVE) ?? [];
     })
     .filter((distance) => distance > 0);
   return distances.length === 0

@@ -5,26 +5,25 @@
  */
 
 import { COMPASS } from '../../runtime/import/group-names.ts';
-import { type Controller, HEADINGS, type Movement } from './controllers.ts';
-import { areConcurrent, defaultExitOf } from './signal-groups.ts';
+import type { Controller } from './controllers.ts';
+import { defaultExitOf, HEADINGS, type Movement } from './movements.ts';
+import { canOverlap } from './phases.ts';
 
 const POINTS: readonly string[] = COMPASS;
 
 export interface GreenConflict {
   readonly movements: readonly [Movement, Movement];
   /**
-   * True if one of the two movements is a turn that has no arrow signal and uses the circular green
-   * of the through movement. Such a turn must yield by law.
+   * Those of the two movements that are turns on the circular green of the through movement. Such a
+   * turn has no arrow and must yield by law, which resolves the conflict.
    */
-  readonly isResolvedByYield: boolean;
+  readonly yielding: readonly Movement[];
 }
 
 /**
  * Returns the pairs of movements whose paths cross and whose protected greens can be concurrent.
  */
 export const findGreenConflicts = ({ movements, phases }: Controller): GreenConflict[] => {
-  const protectedPhasesOf = ({ protectedBy }: Movement) =>
-    phases.filter(({ number }) => protectedBy.includes(number));
   const hasCircularGreen = ({ node, heading, turn, protectedBy }: Movement) =>
     turn !== 's' &&
     movements.some(
@@ -36,16 +35,9 @@ export const findGreenConflicts = ({ movements, phases }: Controller): GreenConf
     );
   return movements.flatMap((one, k) =>
     movements.slice(k + 1).flatMap((other): GreenConflict[] => {
-      const isConcurrent = protectedPhasesOf(one).some((a) =>
-        protectedPhasesOf(other).some((b) => areConcurrent(a, b)),
-      );
-      if (!isConcurrent || !pathsCross(one, other)) return [];
-      return [
-        {
-          movements: [one, other],
-          isResolvedByYield: hasCircularGreen(one) || hasCircularGreen(other),
-        },
-      ];
+      if (!canOverlap(phases, one.protectedBy, other.protectedBy) || !pathsCross(one, other))
+        return [];
+      return [{ movements: [one, other], yielding: [one, other].filter(hasCircularGreen) }];
     }),
   );
 };

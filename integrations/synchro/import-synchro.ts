@@ -19,8 +19,7 @@ export interface SynchroImportOptions {
   /** The name of the district. Default: the file name without its extension. */
   readonly name?: string | undefined;
   /**
-   * If set, only the timing plan with this id is imported. By default, the first plan is imported,
-   * together with every plan that is compatible with it.
+   * If set, only the timing plan with this id is imported. By default, all plans are.
    */
   readonly plan?: string | undefined;
   /** UTDF files with more timing plans for the same streets. Cannot be combined with `plan`. */

@@ -1,106 +1,104 @@
 /**
- * Builds signal groups from a controller's movements. Movements of one approach that have the same
- * phases share a signal group. Compatibility between signal groups is derived from rings and
- * barriers.
+ * Builds the signal groups of a controller: one for the movements of an approach that always show
+ * the same indication, one for each crossing, and one for each dummy phase that holds all traffic.
  */
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
-import { COMPASS, numberDuplicates } from '../../runtime/import/group-names.ts';
-import { type Controller, HEADINGS, type Movement, type Phase, roundToMs } from './controllers.ts';
+import { DEFAULT_MIN_RED_S } from '../../protocol/district/signal-rules.ts';
+import { RED_S_MIN } from '../../protocol/district/timetable.ts';
+import { numberDuplicates } from '../../runtime/import/group-names.ts';
+import type { Controller } from './controllers.ts';
+import { roundToMs, sumSplits } from './cycle-time.ts';
+import { groupMovements, type MovementSet } from './movement-sets.ts';
+import { defaultExitOf, HEADINGS, type Movement } from './movements.ts';
+import { changeOf, type Phase, RECALL, selectPhases } from './phases.ts';
+import { buildTimeline, findRuns, type GroupPhases, type Timeline } from './timeline.ts';
 
 type NumberedGroup = NumberedIntersection['groups'][number];
 
-/** A signal group with its protected and permitted phases. */
-export interface PhasedGroup {
+/** A signal group with its phases. Crossings and dummy phases have no movements. */
+export interface PhasedGroup extends MovementSet {
   readonly group: NumberedGroup;
-  readonly protectedBy: readonly number[];
-  readonly permittedBy: readonly number[];
-  /** The movements that the signal group controls. Empty for a pedestrian signal group. */
-  readonly movements: readonly Movement[];
 }
 
-/** The values of the UTDF record `Recall`. 0 means no recall. */
-const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
+/** Minimum steady don't walk before conflicting traffic starts (MUTCD 2009, figure 4E-2). */
+const BUFFER_MIN_S = 3;
+/** Minimum green and amber of a dummy phase. A district file does not allow 0 s. */
+const DUMMY_TIME_MIN_S = 0.5;
+
+/** Returns the phases that time a signal group: the protected ones, if it has any. */
+export const timingPhasesOf = ({ protectedBy, permittedBy }: GroupPhases): readonly number[] =>
+  protectedBy.length > 0 ? protectedBy : permittedBy;
 
 export const buildSignalGroups = (controller: Controller): PhasedGroup[] => {
-  const vehicles = groupMovements(controller);
+  const timeline = buildTimeline(controller);
+  const sets = groupMovements(controller);
   const walks = controller.phases.filter(({ walkS }) => walkS > 0);
   const names = numberDuplicates([
-    ...vehicles.map(({ movements }) => vehicleGroupName(movements, controller)),
+    ...sets.map(({ movements }) => vehicleGroupName(movements, controller)),
     ...walks.map((phase) => pedestrianGroupName(phase, controller)),
   ]);
-  const taken = new Set<number>();
-  const groups = vehicles.map((set, k): PhasedGroup => {
-    const number = set.protectedBy.find((phase) => !taken.has(phase));
-    if (number !== undefined) taken.add(number);
-    return { ...set, group: buildVehicleGroup(names[k] ?? '', number, set, controller) };
+  const numbers = assignPhaseNumbers(sets);
+  const vehicles = sets.map((set, k): PhasedGroup => {
+    const number = numbers.get(set);
+    const label = { id: names[k] ?? '', kind: 'vehicle' as const, ...(number && { number }) };
+    return { ...set, group: { ...label, ...describeVehicleGroup(set, controller, timeline) } };
   });
-  const crossings = walks.map((phase, k): PhasedGroup => {
-    const id = names[vehicles.length + k] ?? '';
-    return {
-      group: buildPedestrianGroup(id, phase),
-      movements: [],
-      protectedBy: [phase.number],
-      permittedBy: [],
-    };
-  });
-  return [...groups, ...crossings];
+  const crossings = walks.map((phase, k) =>
+    withPhase(phase, buildPedestrianGroup(names[sets.length + k] ?? '', phase, controller)),
+  );
+  const served = [...vehicles, ...crossings];
+  if (served.length === 0) return [];
+  const dummies = findHoldPhases(timeline, served);
+  return [...served, ...dummies.map((phase) => withPhase(phase, buildDummyGroup(phase)))];
 };
 
-type MovementSet = Omit<PhasedGroup, 'group'>;
+const withPhase = ({ number }: Phase, group: NumberedGroup): PhasedGroup => ({
+  group,
+  movements: [],
+  protectedBy: [number],
+  permittedBy: [],
+});
 
 /**
- * Groups movements by approach and phases. A permitted-only right turn, or a left turn without its
- * own signal, has the same phases as the through movement and shares its signal group.
+ * Gives each phase number to one signal group. Groups with a single phase take precedence over
+ * overlaps, and through movements over turns.
  */
-const groupMovements = ({ movements }: Controller): MovementSet[] => {
-  const sets = new Map<string, Movement[]>();
-  for (const movement of movements) {
-    const { node, heading, protectedBy, permittedBy } = movement;
-    const phases = [...new Set([...protectedBy, ...permittedBy])].sort((a, b) => a - b);
-    const key = `${node} ${heading} ${phases}`;
-    sets.set(key, [...(sets.get(key) ?? []), movement]);
+const assignPhaseNumbers = (sets: readonly MovementSet[]): Map<MovementSet, number> => {
+  const rank = ({ protectedBy, movements }: MovementSet) =>
+    2 * protectedBy.length + (movements.some(({ turn }) => turn === 's') ? 0 : 1);
+  const numbers = new Map<MovementSet, number>();
+  for (const set of sets.toSorted((a, b) => rank(a) - rank(b))) {
+    const number = set.protectedBy.find((phase) => ![...numbers.values()].includes(phase));
+    if (number !== undefined) numbers.set(set, number);
   }
-  return [...sets.values()].map((members) => {
-    const own = [...new Set(members.flatMap(({ protectedBy }) => protectedBy))];
-    const others = [...new Set(members.flatMap(({ permittedBy }) => permittedBy))];
-    // A signal group without a protected phase shows a circular green, on which turning traffic
-    // yields by law.
-    if (own.length === 0) return { movements: members, protectedBy: others, permittedBy: [] };
-    const permittedBy = others.filter((phase) => !own.includes(phase));
-    return { movements: members, protectedBy: own, permittedBy };
-  });
+  return numbers;
 };
 
-const buildVehicleGroup = (
-  id: string,
-  number: number | undefined,
-  { protectedBy, movements }: MovementSet,
-  { phases, isCoordinated, movements: all }: Controller,
-): NumberedGroup => {
-  const own = phases.filter((phase) => protectedBy.includes(phase.number));
+/** A signal group with several phases gets the longest of their times. */
+const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline: Timeline) => {
+  const numbers = timingPhasesOf(set);
+  const own = selectPhases(controller.phases, numbers);
   const longest = (getValue: (phase: Phase) => number) => Math.max(...own.map(getValue));
   const minGreenS = longest((phase) => phase.minGreenS);
-  const greenS = longest((phase) => phase.splitS - phase.amberS - phase.redClearanceS);
-  const hasRecall = (recall: number) => own.some((phase) => phase.recall === recall);
-  // Import a coordinated phase with minimum recall. The file specifies maximum recall for such a
-  // phase only because it is coordinated.
-  const recall =
-    hasRecall(RECALL.maximum) && !isCoordinated
-      ? 'maximum'
-      : hasRecall(RECALL.maximum) || hasRecall(RECALL.minimum)
-        ? 'minimum'
-        : undefined;
+  const amberS = longest((phase) => phase.amberS);
+  const redClearanceS = longest((phase) => phase.redClearanceS);
+  const greensS = findRuns(timeline, { protectedBy: numbers, permittedBy: [] }).map((run) =>
+    roundToMs(sumSplits(run.protectedIntervals) - amberS - redClearanceS),
+  );
+  // A protected turn is red only for its red clearance before its permissive green starts.
+  const returnsAtOnce = set.protectedBy.length > 0 && set.permittedBy.length > 0;
+  const redS = returnsAtOnce ? Math.max(RED_S_MIN, redClearanceS) : DEFAULT_MIN_RED_S;
+  const passagesS = own.flatMap(({ gapS }) => gapS ?? []);
   return {
-    id,
-    kind: 'vehicle',
-    ...(number !== undefined && { number }),
     minGreenS,
-    maxGreenS: Math.max(minGreenS, roundToMs(greenS)),
-    amberS: longest((phase) => phase.amberS),
-    redClearanceS: longest((phase) => phase.redClearanceS),
-    ...(recall && { recall }),
-    movements: movements.map((movement) => ({
-      link: all.indexOf(movement),
+    maxGreenS: Math.max(minGreenS, ...greensS),
+    amberS,
+    redClearanceS,
+    minRedS: Math.min(DEFAULT_MIN_RED_S, redS),
+    ...(passagesS.length > 0 && { passageS: Math.max(...passagesS) }),
+    ...(set.protectedBy.length > 0 && describeRecall(own)),
+    movements: set.movements.map((movement) => ({
+      link: controller.movements.indexOf(movement),
       from: `${movement.node}.${HEADINGS[movement.heading]}-${movement.from}`,
       to: `${movement.node}.${defaultExitOf(movement)}-${movement.to}`,
       direction: movement.turn,
@@ -109,34 +107,79 @@ const buildVehicleGroup = (
 };
 
 /**
- * Builds a pedestrian signal group. Its amber time is the flashing don't walk time. Its maximum
- * green is the split minus the flashing don't walk, vehicle amber and red clearance times.
+ * An overlap is on maximum recall only if all its phases are, because it would otherwise extend its
+ * actuated phases too. Pedestrian recall also calls the vehicle phase.
  */
-const buildPedestrianGroup = (id: string, phase: Phase): NumberedGroup => {
-  const greenS = phase.splitS - phase.amberS - phase.redClearanceS - phase.flashingDontWalkS;
-  return {
-    id,
-    kind: 'pedestrian',
-    number: phase.number,
-    minGreenS: phase.walkS,
-    maxGreenS: Math.max(phase.walkS, roundToMs(greenS)),
-    amberS: Math.max(phase.flashingDontWalkS, 1),
-    redClearanceS: 0,
-    ...(phase.recall === RECALL.pedestrian && { recall: 'minimum' as const }),
-  };
+const describeRecall = (phases: readonly Phase[]): Pick<NumberedGroup, 'recall'> => {
+  if (phases.every(({ recall }) => recall === RECALL.maximum)) return { recall: 'maximum' };
+  return phases.some(({ recall }) => recall !== RECALL.none) ? { recall: 'minimum' } : {};
 };
 
 /**
- * The clockwise angle from a movement's approach leg to its exit leg, in multiples of 45 degrees.
+ * Builds a crossing. It is served in every cycle on pedestrian recall. It also is if its phase
+ * always runs for the full split and the crossing fits into it, or if its phase is on recall and
+ * serves no vehicles. Any other crossing has a push button.
  */
-const EIGHTHS = { s: 4, l: 2, r: 6, t: 0 };
+const buildPedestrianGroup = (
+  id: string,
+  phase: Phase,
+  { control, movements }: Controller,
+): NumberedGroup => {
+  const { number, recall, walkS, flashingDontWalkS } = phase;
+  const bufferS = Math.max(BUFFER_MIN_S, roundToMs(changeOf(phase)));
+  const longestWalkS = roundToMs(phase.splitS - flashingDontWalkS - bufferS);
+  const runsFullSplit = control === 'fixed' || recall === RECALL.maximum;
+  const isExclusive = movements.every(
+    ({ protectedBy, permittedBy }) => ![...protectedBy, ...permittedBy].includes(number),
+  );
+  const isRecalled =
+    recall === RECALL.pedestrian ||
+    recall === RECALL.restInWalk ||
+    (runsFullSplit && longestWalkS >= walkS) ||
+    (isExclusive && recall !== RECALL.none);
+  return {
+    id,
+    kind: 'pedestrian',
+    number,
+    head: 'flashingDontWalk',
+    minGreenS: walkS,
+    maxGreenS: Math.max(walkS, longestWalkS),
+    amberS: flashingDontWalkS,
+    redClearanceS: bufferS,
+    minRedS: DEFAULT_MIN_RED_S,
+    ...(isRecalled ? { recall: 'minimum' } : { onCall: true }),
+    ...(recall === RECALL.restInWalk && { restInWalk: true }),
+  };
+};
+
+/** Returns the phases during which no signal group is green, such as a hold for a tram. */
+const findHoldPhases = (timeline: Timeline, served: readonly GroupPhases[]): Phase[] => {
+  const used = new Set(served.flatMap((one) => [...one.protectedBy, ...one.permittedBy]));
+  const holds = timeline.filter(({ phases }) => phases.every(({ number }) => !used.has(number)));
+  return [...new Set(holds.flatMap(({ phases }) => phases))];
+};
 
 /**
- * Returns the compass direction of a movement's exit leg, assuming that streets meet at right
- * angles.
+ * Builds a signal group without movements for a dummy phase, as in a NEMA controller. Longer
+ * intergreens would hold all traffic too, but at every change, and even if the phase is not called.
+ * The minimum green protects nobody, so it is limited to the split.
  */
-export const defaultExitOf = ({ heading, turn }: Movement): string =>
-  COMPASS[(COMPASS.indexOf(HEADINGS[heading]) + EIGHTHS[turn]) % COMPASS.length] ?? '';
+const buildDummyGroup = (phase: Phase): NumberedGroup => {
+  const { number, redClearanceS, gapS } = phase;
+  const amberS = Math.max(DUMMY_TIME_MIN_S, phase.amberS);
+  const greenS = Math.max(DUMMY_TIME_MIN_S, roundToMs(phase.splitS - amberS - redClearanceS));
+  return {
+    id: `phase${number}`,
+    kind: 'vehicle',
+    number,
+    minGreenS: Math.max(DUMMY_TIME_MIN_S, Math.min(phase.minGreenS, greenS)),
+    maxGreenS: greenS,
+    amberS,
+    redClearanceS,
+    ...(gapS !== undefined && { passageS: gapS }),
+    ...(phase.recall === RECALL.none ? { skipWhenEmpty: true } : describeRecall([phase])),
+  };
+};
 
 /**
  * Names a vehicle signal group, such as `S-sr` for straight and right from the south. The node id
@@ -158,39 +201,4 @@ const pedestrianGroupName = ({ number }: Phase, { movements }: Controller): stri
     .filter(({ turn, protectedBy }) => turn === 's' && protectedBy.includes(number))
     .map(({ heading }) => HEADINGS[heading]);
   return parallel.length > 0 ? `${[...new Set(parallel)].sort().join('')}-ped` : `ped${number}`;
-};
-
-/**
- * True if two phases can run concurrently: they are in different rings on the same side of the
- * barrier.
- */
-export const areConcurrent = (a: Phase, b: Phase): boolean =>
-  a.number === b.number || (a.ring !== b.ring && a.barrier === b.barrier);
-
-/**
- * Computes the pairs of conflicting signal groups, and the pairs that may be green together
- * provided that the first group yields to the second.
- */
-export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly Phase[]) => {
-  const byNumber = new Map(phases.map((phase) => [phase.number, phase]));
-  const overlap = (some: readonly number[], others: readonly number[]) =>
-    some.some((a) =>
-      others.some((b) => {
-        const [one, other] = [byNumber.get(a), byNumber.get(b)];
-        return one !== undefined && other !== undefined && areConcurrent(one, other);
-      }),
-    );
-  const conflicts: [string, string][] = [];
-  const yields: [string, string][] = [];
-  lamps.forEach((a, k) => {
-    for (const b of lamps.slice(k + 1)) {
-      if (overlap(a.protectedBy, b.protectedBy)) continue;
-      const [one, other] = [a.group.id, b.group.id];
-      const bothYield = overlap(a.permittedBy, b.permittedBy);
-      conflicts.push([one, other]);
-      if (bothYield || overlap(a.permittedBy, b.protectedBy)) yields.push([one, other]);
-      if (bothYield || overlap(b.permittedBy, a.protectedBy)) yields.push([other, one]);
-    }
-  });
-  return { conflicts, yields };
 };

@@ -165,6 +165,8 @@ class Table {
   }
 }
 
+/** A decimal number, optionally after an asterisk, which marks a value that overrides another. */
+const DECIMAL = /^\*?([-+]?(\d+(\.\d*)?|\.\d+))$/;
 const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
 
 /**
@@ -174,6 +176,6 @@ const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
 const parseNumber = (text: string | undefined, separator: string): number | undefined => {
   if (text === undefined) return undefined;
   const isThousands = separator === ',' && THOUSANDS.test(text);
-  const value = Number(isThousands ? text.replaceAll(',', '') : text.replace(',', '.'));
-  return Number.isFinite(value) ? value : undefined;
+  const digits = DECIMAL.exec(isThousands ? text.replaceAll(',', '') : text.replace(',', '.'))?.[1];
+  return digits === undefined ? undefined : Number(digits);
 };

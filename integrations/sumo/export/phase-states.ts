@@ -4,7 +4,8 @@
  * permissive in both phases.
  */
 import type { ActuatedPhase } from '../../synchro/actuation.ts';
-import { areConcurrent, type PhasedGroup } from '../../synchro/signal-groups.ts';
+import { areConcurrent } from '../../synchro/phases.ts';
+import { type PhasedGroup, timingPhasesOf } from '../../synchro/signal-groups.ts';
 import type { FittedLight } from './fit-district.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
 
@@ -34,7 +35,7 @@ export const computePhaseStates = (
     // Turns without a signal group always yield.
     if (!head) return 'g';
     const { protectedBy = [], permittedBy = [] } = groups.get(head.group) ?? {};
-    if (protectedBy.includes(phase)) return 'G';
+    if (timingPhasesOf({ protectedBy, permittedBy }).includes(phase)) return 'G';
     return permittedBy.includes(phase) ? 'g' : 'r';
   };
   const states = new Map(

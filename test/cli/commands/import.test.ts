@@ -202,7 +202,8 @@ describe('greenwave import of several Synchro files', () => {
   test('creates one plan per file, named after the file', async () => {
     const evening = filed
       .replaceAll(/(Cycle Length,\d),90/g, '$1,100')
-      .replace('Offset,2,40', 'Offset,2,55');
+      .replace('Offset,2,40', 'Offset,2,55')
+      .replace('Start,2,40,10\nEnd,2,10,40', 'Start,2,55,15\nEnd,2,15,55');
     const { text, stderr } = await run(morning, writePlanFile('PM peak.csv', evening));
     expect(plansIn(text)).toMatchObject([
       { id: 'main-street', cycleS: 90, intersections: [{ offsetS: 12.5 }, { offsetS: 40 }] },
@@ -224,10 +225,12 @@ describe('greenwave import of several Synchro files', () => {
     expect(stderr).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
   });
 
-  test('omits an intersection whose phases serve different movements than in the first plan', async () => {
+  test('keeps the first plan’s timing where the phases serve different movements', async () => {
     const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
     const { stderr } = await run(morning, writePlanFile('PM.csv', swapped));
-    expect(stderr).toContain('timing plan PM: omits 2: their phases serve different movements');
+    expect(stderr).toContain(
+      "timing plan PM: uses the first plan's timing at 2: their phases serve different movements",
+    );
   });
 
   test.each([

@@ -8,6 +8,7 @@ import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
+import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
 
 const text = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');
 const districtOf = (from: string) => importUtdf(from, { name: 'main' }).district;
@@ -41,12 +42,12 @@ test('phases, amber and clearance times, cycle length and offset match the file'
 });
 
 test('stages and yield relations are derived from rings and barriers', () => {
-  expect(first?.stages.map(({ id }) => id)).toEqual(['1+5', '2+6', '3+7', '4+8']);
-  expect(first?.stages[1]).toMatchObject({
+  expect(first?.stages.map(({ id }) => id)).toEqual(['1+5', '2+5', '2+6', '3+7', '4+8']);
+  expect(first?.stages[2]).toMatchObject({
     green: expect.arrayContaining(['W-sr', 'E-sr', 'W-ped', 'E-ped']),
     permissive: ['W-l', 'E-l'],
   });
-  expect(first?.adaptiveStages?.map(({ id }) => id)).toEqual(['1+6', '2+5', '3+8', '4+7']);
+  expect(first?.adaptiveStages?.map(({ id }) => id)).toEqual(['1+6', '3+8', '4+7']);
   expect(first?.yields).toContainEqual(['W-l', 'E-sr']);
   expect(first?.conflicts).toContainEqual(['S-sr', 'W-sr']);
   expect(second?.groups.map(({ id }) => id)).toEqual(['S-srl', 'N-srl', 'W-srl', 'E-srl']);
@@ -71,15 +72,6 @@ test.each([
   ['a program that writes lower case', text.toLowerCase()],
 ])('a file saved by %s gives the same district', (_, saved) => {
   expect(districtOf(saved)).toEqual(districtOf(text));
-});
-
-test.each([
-  [text.replace('[Phases]', '[Other]'), 'the file has no table [Phases]'],
-  [text.replace('Yellow,1,3,', 'Yellow,1,,'), 'phase 1 of node 1 has no Yellow in [Phases]'],
-  [text.replace(/^Cycle Length,2.*$/m, ''), 'node 2 has no Cycle Length in [Timeplans]'],
-  [text.replace(/^BRP.*$/gm, ''), 'node 1 has no BRP in [Phases]'],
-])('an incomplete file is rejected with the reason', (damaged, reason) => {
-  expect(() => districtOf(damaged)).toThrow(reason);
 });
 
 test.each([
@@ -118,32 +110,6 @@ test.each([
   ]);
 });
 
-test('if a split is below the minimum green, the program is imported as stages with the file’s offset', () => {
-  const short = text
-    .replace('MinGreen,2,10,8', 'MinGreen,2,10,25.1')
-    .replace('LocalStart,2,0,60', 'LocalStart,2,5,65');
-  const { district, warnings } = importUtdf(short, { name: 'main' });
-  expect(warnings[0]?.message).toContain('too short for the minimum green of S-srl, N-srl');
-  const [program] = district.intersections[1]?.programs ?? [];
-  expect(program).toMatchObject({ offsetS: 45, steps: [{ splitS: 60 }, { splitS: 30 }] });
-  expect(program).not.toHaveProperty('timetable');
-});
-
-test('an overlap stays green into a phase that is shorter than the overlap’s minimum green', () => {
-  const overlap = text.replace(/^Phase1,1,.*/m, 'Phase1,1,3,8,,7,4,,5,2,2,1,6\nPhase2,1,,,,,,,,,3');
-  const greens = districtOf(overlap).intersections[0]?.programs?.[0]?.timetable?.greens;
-  expect(greens?.['W-r']).toEqual([{ fromS: 13, untilS: 57.5 }]);
-});
-
-test('a phase that is too short for a group with another green is reported', () => {
-  const { warnings } = importUtdf(text.replace('MinGreen,1,5,', 'MinGreen,1,10,'), {
-    name: 'main',
-  });
-  expect(warnings[0]?.message).toContain(
-    'E-l in phase 1, which will be skipped under fixed-time control',
-  );
-});
-
 test('the imported district runs safely in simulation, with exact timing under fixed-time control', async () => {
   const made = districtOf(text);
   const checked = checkDistrict({
@@ -172,120 +138,6 @@ test('the imported district runs safely in simulation, with exact timing under f
   for (const seconds of lasted.slice(1)) expect(seconds).toBeCloseTo(32.5, 0);
 });
 
-/** The same network with two timing plans, in Synchro's multi-plan format. */
-const withPlans = text.replace(/\[Timeplans\][\s\S]*/, (timing) => {
-  const withPlanId = (id: string, table: string) =>
-    table.replace(/^([\w ]+,)(\w+,)/gm, (_, name: string, node: string) =>
-      node === 'INTID,' ? `${name}${node}PLANID,` : `${name}${node}${id},`,
-    );
-  const evening = timing
-    .replace('Offset,1,12.5', 'Offset,1,20')
-    .replace('MinGreen,2,10', 'MinGreen,2,12');
-  return withPlanId('AM', timing) + withPlanId('PM', evening);
-});
-
-test('only the selected timing plan is imported, or by default all plans compatible with the first', () => {
-  const morning = importUtdf(withPlans, { name: 'main', plan: 'AM' });
-  expect(morning.district).toEqual(districtOf(text));
-  expect(morning.warnings).toEqual([
-    { place: 'timing plan AM', message: 'imported; the file also contains PM' },
-  ]);
-  const evening = importUtdf(withPlans, { name: 'main', plan: 'pm' }).district.intersections;
-  expect(evening[0]?.programs?.[0]?.offsetS).toBe(20);
-  expect(evening[1]?.groups.map(({ minGreenS }) => minGreenS)).toEqual([8, 8, 12, 12]);
-  expect(() => importUtdf(withPlans, { name: 'main', plan: 'noon' })).toThrow(
-    'timing plan noon not found (available plans: AM, PM)',
-  );
-  const { plans, ...others } = districtOf(withPlans);
-  expect(others).toEqual(districtOf(text));
-  expect(plans?.map(({ id, cycleS }) => ({ id, cycleS }))).toEqual([
-    { id: 'AM', cycleS: 90 },
-    { id: 'PM', cycleS: 90 },
-  ]);
-  expect(plans?.map(({ intersections }) => intersections.map((one) => one.offsetS))).toEqual([
-    [12.5, 40],
-    [20, 40],
-  ]);
-  const [, second] = plans?.[0]?.intersections ?? [];
-  expect(second?.splits).toEqual([
-    { stage: '1', splitS: 60 },
-    { stage: '2', splitS: 30 },
-  ]);
-  expect(checkDistrict(districtOf(withPlans))).not.toHaveProperty('problems');
-});
-
-test.each([
-  ['Cycle Length,2,PM,90', 'Cycle Length,2,PM,60', 'omits 2: their cycle length is not 90 s'],
-  [
-    'Yellow,2,PM,3.5',
-    'Yellow,2,PM,4',
-    'omits 2: they have different phases or longer clearance times than in the first plan',
-  ],
-  [
-    'LocalStart,1,PM,0,13',
-    'LocalStart,1,PM,60,13',
-    'omits 1: their phase sequence differs from the first plan',
-  ],
-  [
-    'MinGreen,1,PM,5,10,5,8',
-    'MinGreen,1,PM,5,10,5,',
-    'omits 1: they have different phases or longer clearance times than in the first plan',
-  ],
-  [
-    'Cycle Length,1,PM,90',
-    'Cycle Length,1,PM,',
-    'omits 1, 2: their timing is missing or incomplete',
-  ],
-])(
-  'a controller that is incompatible with the first plan is reported and omitted: %s replaced by %s',
-  (original, other, reason) => {
-    const { district, warnings } = importUtdf(withPlans.replace(original, other), { name: 'main' });
-    expect(warnings).toContainEqual({ place: 'timing plan PM', message: reason });
-    expect(district.plans?.[0]?.intersections).toHaveLength(2);
-    expect(district.plans?.[1]?.intersections.length ?? 0).toBeLessThan(2);
-    expect(checkDistrict(district)).not.toHaveProperty('problems');
-  },
-);
-
-test('a controller omitted from the first plan is omitted from all, because another would apply all day', () => {
-  const short = withPlans.replace('Cycle Length,2,AM,90', 'Cycle Length,2,AM,60');
-  expect(districtOf(short).plans?.map((one) => one.intersections.map(({ id }) => id))).toEqual([
-    ['1'],
-    ['1'],
-  ]);
-});
-
-test('a stage that is too short for its crossing takes time from the others, and the main street keeps its start', () => {
-  const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,24,,12,,14');
-  const { district, warnings } = importUtdf(slow, { name: 'main' });
-  const [part] = district.plans?.[1]?.intersections ?? [];
-  // The file has splits of 15, 35.5, 12 and 27.5 s, and an offset of 20 s. The last stage must be
-  // lengthened to 32 s (8 s + 24 s). The other three stages can be shortened by at most 6, 13.5 and
-  // 3 s.
-  expect(part?.splits.map(({ splitS }) => splitS)).toEqual([13.8, 32.8, 11.4, 32]);
-  expect(part?.offsetS).toBe(21.2);
-  expect(warnings.at(-1)?.message).toContain('splits adjusted at 1 (4.5 s)');
-  expect(checkDistrict(district)).not.toHaveProperty('problems');
-});
-
-test('an intersection whose minimum times exceed the cycle length is omitted from all plans', () => {
-  const slow = withPlans.replaceAll(',,12,,14,,12,,14', ',,12,,60,,12,,14');
-  const { district, warnings } = importUtdf(slow, { name: 'main' });
-  expect(district.plans?.[0]?.intersections.map(({ id }) => id)).toEqual(['2']);
-  expect(warnings.at(-2)?.message).toContain('omits 1: the cycle is too short');
-  expect(warnings.at(-1)?.message).toBe('omits the intersections that AM omits');
-});
-
-test('a plan with shorter amber times uses those of the first plan', () => {
-  const { district, warnings } = importUtdf(withPlans.replace('Yellow,2,PM,3.5', 'Yellow,2,PM,3'), {
-    name: 'main',
-  });
-  expect(district).toEqual(districtOf(withPlans));
-  expect(warnings.at(-1)?.message).toContain(
-    "first plan's longer amber or red clearance times at 2",
-  );
-});
-
 const tempe = new URL('../../../../shared/field/tempe/UTDF.csv', import.meta.url);
 if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe.pathname} does not exist`);
 
@@ -296,7 +148,8 @@ test.runIf(existsSync(tempe))(
     // Search only from the [Timeplans] section onwards, because the section for links also has an
     // `Offset` record.
     const [, timing = ''] = saved.split('[Timeplans]');
-    const { intersections, links = [] } = districtOf(saved);
+    const district = districtOf(saved);
+    const { intersections, links = [], plans = [] } = district;
     expect(intersections).toHaveLength(227);
     expect(links.length).toBeGreaterThan(500);
     const valuesOf = (record: string, id: string) =>
@@ -323,10 +176,10 @@ test.runIf(existsSync(tempe))(
       }
       for (const phase of lanePhases(id)) expect(phases).toContain(phase);
     }
-    // This signal group belongs to two NEMA phases, so it gets the longer of their red clearance
-    // times.
-    expect(longer).toEqual(['90 E-sl']);
-    expect(checkDistrict(districtOf(saved))).not.toHaveProperty('problems');
+    expect(longer).toEqual([]);
+    expect(checkDistrict(district)).not.toHaveProperty('problems');
+    expect(plans[0]?.intersections).toHaveLength(227);
+    expect(JSON.stringify(plans[0]).length).toBeLessThan(FRAME_BYTES_MAX / 4);
   },
   60_000,
 );

@@ -88,8 +88,8 @@ test.each([
   ['Control Type,1,3', 'Control Type,1,0', 'the controller is pretimed'],
   ['Node 0,1,1', 'Node 0,1,1\nNode 1,1,3', 'the controller also operates another traffic light'],
   [
-    'BRP,1,111,112,211,212',
-    'BRP,1,111,112,211,311',
+    '211,212,121,122,221,222',
+    '211,311,121,122,221,321',
     'SUMO supports two barriers, but the controller has 3',
   ],
   ['BRP,1,111,112', 'BRP,1,112,111', 'SUMO requires coordinated phases to end at a barrier'],
