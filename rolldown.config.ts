@@ -6,7 +6,7 @@
  * The commands are CommonJS, which Node.js loads about 100 ms faster than ES modules. That saving is
  * noticeable because `greenwave up` starts eight processes.
  */
-import { rmSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'rolldown';
 
@@ -14,6 +14,10 @@ const common = { platform: 'node', external: /^[^./]/ } as const;
 const comments = { legal: true, annotation: false, jsdoc: false };
 
 rmSync('dist/bin', { recursive: true, force: true });
+
+// Scripts that import a built checkout by path use the entry file of earlier releases.
+mkdirSync('dist/library', { recursive: true });
+writeFileSync('dist/library/greenwave.js', "export * from '../index.js';\n");
 
 /** Imports the separately built file `target` instead of bundling the source file `source`. */
 const builtSeparately = (source: string, target: string): Plugin => ({

@@ -21,6 +21,7 @@ import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.t
 import type { Control, Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
+  type GreenTimes,
   hasGreenAfter,
   lastGreenOf,
   openGreenOf,
@@ -28,7 +29,7 @@ import {
 } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { endWalksAtMinimum } from '../intersection-model/walks.ts';
+import { cancelWalkEndsAfter, endWalksAtMinimum } from '../intersection-model/walks.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import {
   advance,
@@ -152,10 +153,16 @@ export const adaptGreen = (
   const change = keepWaitingLimit(update, chosen);
   const planField = isCoordinated && planFieldOf(state);
   if (!change) {
-    if (current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs) return null;
+    // A green that began under a plan has planned walk ends, which no longer apply.
+    const open = { ...current, times: cancelWalkEndsAfter(intersection, current, atMs) };
+    const times = isCoordinated ? current.times : endWalksAtMinimum(intersection, open, atMs);
+    const endOf = (all: GreenTimes, group: string) => lastGreenOf(all, group)?.untilMs;
+    const hasNewWalkEnd = Object.keys(times).some(
+      (group) => endOf(times, group) !== endOf(current.times, group),
+    );
+    if (!hasNewWalkEnd && current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs) return null;
     const { plan: _, ...unplanned } = current;
     const untilMs = Math.max(current.untilMs, at + EXTENSION_LEADS * leadMs);
-    const times = isCoordinated ? current.times : endWalksAtMinimum(intersection, current, atMs);
     const extended = { ...unplanned, untilMs, times, ...planField };
     return { current: extended, next: null, beforeMs: current.untilMs };
   }

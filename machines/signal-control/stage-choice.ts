@@ -18,6 +18,7 @@ import { findCycle, nextWindowGreen, planFieldOf } from './actuated-coordination
 import { nextProgramGreen } from './own-program.ts';
 import { activePreemption, activePriority, type Call } from './preemption-calls.ts';
 import { canServe, firstCallGreen, preempt } from './preemption-stage.ts';
+import { sensorControlMode } from './sensor-control.ts';
 import {
   type ControllerState,
   coordinatedGreenMs,
@@ -85,7 +86,7 @@ export const applyPriority = (
   at: number,
 ): Green => {
   const adjusted = adjustForPriority(state, request, at);
-  if (state.expected) return adjusted;
+  if (sensorControlMode(state)) return adjusted;
   return withPlannedWalks(state, adjusted, at + COMMAND_LEAD_MS);
 };
 

@@ -55,8 +55,8 @@ const waitingSinceMs = (
     return callMs !== undefined && endMs !== undefined && endMs > callMs ? undefined : callMs;
   }
   const sinceMs = endMs ?? startedMs;
-  if (!group.skipWhenEmpty || !expected || sinceMs === undefined) return sinceMs;
-  const waitsS = expected.lanes.flatMap(({ vehicles }) =>
+  if (!group.skipWhenEmpty || sinceMs === undefined) return sinceMs;
+  const waitsS = (expected?.lanes ?? []).flatMap(({ vehicles }) =>
     vehicles.flatMap(({ groups, waitedS }) => (groups.includes(id) ? [waitedS] : [])),
   );
   return waitsS.length > 0 ? Math.max(sinceMs, atMs - Math.max(...waitsS) * 1000) : undefined;
