@@ -156,8 +156,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .option('--json', 'print the summary as a final JSON line')
   .document({
     notes: [
-      'With `--red-clearance 0` and vehicle detection, the next ' +
-        'green is delayed until the intersection is clear.',
+      '`--red-clearance 0` is meant for comparisons with published benchmarks. With vehicle ' +
+        'detection, the next green is then delayed until the intersection is clear.',
     ],
     examples: [
       {

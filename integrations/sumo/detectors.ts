@@ -72,6 +72,26 @@ const LANE_END_MARGIN_M = 0.5;
 /** Minimum distance of a detector from the start of its lane. */
 const LANE_START_MARGIN_M = 0.1;
 
+/** The range before the stop line that the first queued car covers in SUMO. */
+const FIRST_VEHICLE_M = { front: 1, rear: 5 };
+
+/** Returns the segment for a loop at a distance from the stop line, or else the last segment. */
+const findSegment = (stretches: ApproachLane['stretches'], distanceM: number) =>
+  stretches.find(({ lane, endM }) => distanceM <= endM + lane.lengthM - LANE_START_MARGIN_M) ??
+  stretches.at(-1);
+
+/** True if the stop-line loop lies under the first queued vehicle, wherever it came from. */
+export const canDetectFirstVehicle = ({ stretches }: ApproachLane): boolean => {
+  const segment = findSegment(stretches, STOP_LINE_SETBACK_M);
+  if (!segment) return false;
+  const { endM, lane } = segment;
+  return (
+    endM <= FIRST_VEHICLE_M.rear &&
+    endM + lane.lengthM - LANE_START_MARGIN_M >= FIRST_VEHICLE_M.front &&
+    !stretches.slice(0, stretches.indexOf(segment)).some(({ isJoined }) => isJoined)
+  );
+};
+
 /**
  * Places a stop-line loop and an advance loop for each approach lane. The advance loops of one edge
  * are aligned. Lanes that branch from the same upstream lane share its advance loop.
@@ -80,10 +100,7 @@ export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => 
   const sites = new Map<string, LoopSite>();
   const add = (approach: ApproachLane, loopType: LoopSite['place'], distanceM: number) => {
     const { intersection, id: lane, groups, stretches } = approach;
-    const containing = stretches.find(
-      ({ lane, endM }) => distanceM <= endM + lane.lengthM - LANE_START_MARGIN_M,
-    );
-    const segment = containing ?? stretches.at(-1);
+    const segment = findSegment(stretches, distanceM);
     if (!segment) return;
     const { kind, lengthM: laneM } = segment.lane;
     const isZone = loopType === 'stopLine' && kind === 'bicycle';

@@ -120,9 +120,16 @@ const formatMismatches = (mismatches: readonly string[]): string => {
   return `the district does not match the network; import it again:${shown.join('')}${more > 0 ? `\n  and ${more} more` : ''}`;
 };
 
-/** Returns the SUMO state string for these lamp states, with one character per link. */
-export const toStateString = (heads: MatchedLight['heads'], lamps: Lamps): string =>
-  heads.map((head) => (head ? toLinkState(lamps[head.group] ?? 'red', head) : 'r')).join('');
+/**
+ * Returns the SUMO state string for these lamp states, with one character per link. A flashing
+ * green is protected only if the link was protected in the `previous` state string.
+ */
+export const toStateString = (heads: MatchedLight['heads'], lamps: Lamps, previous = ''): string =>
+  heads
+    .map((head, link) =>
+      head ? toLinkState(lamps[head.group] ?? 'red', head, previous[link]) : 'r',
+    )
+    .join('');
 
 /**
  * Returns the SUMO state character for a lamp state. Pedestrian amber is clearance time and maps to
@@ -132,10 +139,15 @@ export const toStateString = (heads: MatchedLight['heads'], lamps: Lamps): strin
  * program: `O` for movements with priority and `o` for those that yield. With `O` on all links no
  * vehicle would yield, and with `o` on all links the vehicles would deadlock.
  */
-const toLinkState = (lamp: Lamp, { kind, mayTurn, hasPriority }: SignalHead): string => {
+const toLinkState = (
+  lamp: Lamp,
+  { kind, mayTurn, hasPriority }: SignalHead,
+  previous: string | undefined,
+): string => {
   const isPedestrian = kind === 'pedestrian';
   switch (lamp) {
     case 'flashingGreen':
+      return previous === 'G' ? 'G' : 'g';
     case 'green':
       return 'G';
     case 'greenPermissive':

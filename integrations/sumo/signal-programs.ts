@@ -176,3 +176,7 @@ export const orderPhases = (program: SumoProgram): SumoProgram => {
   }
   return { ...program, phases: order.flatMap((k) => phases[k] ?? []) };
 };
+
+/** Replaces the states of a signal that is off, which traffic passes, by the equivalent greens. */
+export const withOffAsGreen = (state: string): string =>
+  state.replaceAll('O', 'G').replaceAll('o', 'g');

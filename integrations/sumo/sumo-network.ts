@@ -77,6 +77,8 @@ export interface SumoConnection {
 export interface SumoNetwork {
   /** The version of the network file format, such as 1.9. */
   readonly version?: string;
+  /** Set if vehicles drive on the left. */
+  readonly isLeftHand?: true;
   readonly edges: ReadonlyMap<string, SumoEdge>;
   readonly junctions: readonly SumoJunction[];
   readonly connections: readonly SumoConnection[];
@@ -118,12 +120,12 @@ export const createNetworkReader = (check?: XmlHandler['open']): NetworkReader =
     names: new Map(),
   };
   let hasRoot = false;
-  let version: string | undefined;
+  let root: Pick<SumoNetwork, 'version' | 'isLeftHand'> = {};
   const { write, end } = createXmlReader({
     open: (name, attributes, fail) => {
       if (!hasRoot && name !== 'net')
         fail(`the root element is <${name}>, but a SUMO network has <net>`);
-      if (!hasRoot) version = attributes['version'];
+      if (!hasRoot) root = readRoot(attributes);
       hasRoot = true;
       check?.(name, attributes, fail);
       const read = Object.hasOwn(elementHandlers, name) ? elementHandlers[name] : undefined;
@@ -140,10 +142,15 @@ export const createNetworkReader = (check?: XmlHandler['open']): NetworkReader =
       if (!hasRoot) throw new NetworkError('line 1: the file contains no network');
       const { junctions, connections, programs } = draft;
       const edges = new Map(draft.edges.map((edge) => [edge.id, edge]));
-      return { edges, junctions, connections, programs, ...(version !== undefined && { version }) };
+      return { edges, junctions, connections, programs, ...root };
     },
   };
 };
+
+const readRoot = ({ version, lefthand = '' }: Element['attributes']) => ({
+  ...(version !== undefined && { version }),
+  ...(/^(true|1)$/i.test(lefthand) && { isLeftHand: true as const }),
+});
 
 interface NetworkDraft {
   readonly edges: SumoEdge[];

@@ -26,7 +26,7 @@ export class SumoTrafficLight {
 
   /** Sets the lamp states for the next step. Omitted signal groups are red. */
   show(lamps: Lamps): void {
-    this.#desiredState = toStateString(this.#heads, lamps);
+    this.#desiredState = toStateString(this.#heads, lamps, this.#desiredState);
   }
 
   /** Describes the state mismatch found after the last step, if any. */

@@ -24,7 +24,7 @@ export interface DriveOptions {
   readonly seed?: number | undefined;
   /** The amber time for vehicles. Default: the amber time in the network's programs. */
   readonly amberS?: number | undefined;
-  /** The red clearance time, or `'network'` to keep each signal's own value. Default: 0. */
+  /** The red clearance time. Default: `'network'`, which keeps the times of the programs. */
   readonly redClearanceS?: number | 'network' | undefined;
   /** The minimum green time. Default: 5. */
   readonly minGreenS?: number | undefined;
@@ -56,7 +56,7 @@ export const DRIVE_DEFAULTS = {
   control: 'adaptive',
   sensing: 'vehicles',
   seed: 1,
-  redClearanceS: 0,
+  redClearanceS: 'network',
   minGreenS: 5,
   teleportAfterS: 300,
   useForecasts: true,

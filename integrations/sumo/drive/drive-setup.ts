@@ -35,6 +35,7 @@ export const prepareDrive = async (
   }
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
+    sensing: options.sensing ?? DRIVE_DEFAULTS.sensing,
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
@@ -59,7 +60,7 @@ export const prepareDrive = async (
     district,
     parts,
     faults,
-    sensing: options.sensing ?? DRIVE_DEFAULTS.sensing,
+    sensing: settings.sensing,
     seed: options.seed ?? DRIVE_DEFAULTS.seed,
     endS: endS ?? scenario.endS,
     teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),

@@ -1,11 +1,12 @@
 /** Builds the district that `greenwave drive` runs for a SUMO scenario. */
 
+import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Control, DistrictFile } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { importNetwork } from '../import/import-network.ts';
+import { type ImportOptions, importNetwork } from '../import/import-network.ts';
 import type { TimingOverrides } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
@@ -15,6 +16,7 @@ import { WARM_UP_OFFSET_S } from './drive-run.ts';
 /** The control strategy and the signal times of a run. Times are in seconds. */
 export interface SignalSettings {
   readonly control: Control;
+  readonly sensing?: Sensing;
   readonly amber?: number | undefined;
   readonly redClearance: number | 'network';
   readonly minGreen: number;
@@ -32,19 +34,22 @@ export const buildScenarioDistrict = (
   validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
 
 export const importScenarioDistrict = (
-  { roads, network, beginS }: SumoScenario,
-  { control, amber, redClearance: clearance, minGreen, forecasts }: SignalSettings,
+  { roads, network, beginS }: Pick<SumoScenario, 'roads' | 'network' | 'beginS'>,
+  { control, sensing, amber, redClearance: clearance, minGreen, forecasts }: SignalSettings,
   onWarnings?: (warnings: readonly Warning[]) => void,
 ): DistrictFile => {
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
-    // Fixed-time control keeps the program's own clearance times, as SUMO does.
-    ...((control === 'fixed' || clearance === 'network') && { asFiled: true }),
+    // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
+    ...(control === 'fixed' && { asFiled: true }),
     ...(clearance !== 'network' &&
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
     ...((control !== 'fixed' || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
-  const { district: imported, warnings } = importNetworkFile(network, roads, times);
+  const { district: imported, warnings } = importNetworkFile(network, roads, {
+    ...times,
+    skipsRecall: control === 'fixed' || sensing === 'vehicles',
+  });
   onWarnings?.(warnings);
   const intersections = imported.intersections.map((intersection) => ({
     ...intersection,
@@ -52,7 +57,7 @@ export const importScenarioDistrict = (
       ...program,
       offsetS: program.offsetS + WARM_UP_OFFSET_S - beginS,
     })),
-    control,
+    control: intersection.control ?? control,
     ...(!forecasts && { forecasts }),
   }));
   return { ...imported, intersections };
@@ -69,9 +74,9 @@ export const validateScenarioDistrict = (
 };
 
 /** Imports a network, and prefixes any `NetworkError` message with the network's file name. */
-const importNetworkFile = (file: string, roads: SumoNetwork, times: TimingOverrides) => {
+const importNetworkFile = (file: string, roads: SumoNetwork, options: Partial<ImportOptions>) => {
   try {
-    return importNetwork(roads, { name: 'driven', isNumbered: true, ...times });
+    return importNetwork(roads, { name: 'driven', isNumbered: true, ...options });
   } catch (error) {
     throw error instanceof NetworkError ? new OperatorError(`${file}: ${error.message}`) : error;
   }

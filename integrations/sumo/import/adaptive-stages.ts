@@ -4,7 +4,8 @@
  * red for all compatible movements. A stage generated here contains as many compatible signal
  * groups as possible.
  * Pedestrian greens are never added to a stage, because they lengthen the transition by the
- * crossing time.
+ * crossing time. A permissive turn is never green beside its own red through signal, because only a
+ * flashing yellow arrow could display that.
  * Rejected alternative: stages built around two compatible movements from crossing streets. In
  * saturated traffic such stages are selected often and serve only one direction of a street. In the
  * arterial4x4 scenario, the mean delay was 840 s with these stages and is 590 s without them.
@@ -46,6 +47,9 @@ export const generateAdaptiveStages = (
     groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id),
   );
   const protectable = vehicleGroups.filter((id) => !permissiveOnly.has(id));
+  const throughGroups = new Map(
+    groups.map((group) => [group.id, findThroughGroups(group, groups)]),
+  );
   const fill = (greens: GreenGroups): GreenGroups => {
     for (const permissive of [false, true]) {
       for (const id of permissive ? vehicleGroups : protectable) {
@@ -54,6 +58,10 @@ export const generateAdaptiveStages = (
         );
         if (!greens.has(id) && fits) greens.set(id, permissive);
       }
+    }
+    for (const [id, permissive] of greens) {
+      if (permissive && throughGroups.get(id)?.some((other) => !greens.has(other)))
+        greens.delete(id);
     }
     return greens;
   };
@@ -68,7 +76,7 @@ export const generateAdaptiveStages = (
   }
   const seenKeys = new Set(stages.map((stage) => stageKey(toGreenGroups(stage))));
   const unique = candidates.filter((greens) => {
-    const isNew = !seenKeys.has(stageKey(greens));
+    const isNew = greens.size > 0 && !seenKeys.has(stageKey(greens));
     seenKeys.add(stageKey(greens));
     return isNew;
   });
@@ -77,6 +85,18 @@ export const generateAdaptiveStages = (
     const id = `a${k + 1}`;
     return { id, green: idsOf(greens, false), ...(permissive.length > 0 && { permissive }) };
   });
+};
+
+/** Returns the through signal groups of a turn's own approach. Empty for a through group. */
+const findThroughGroups = (turn: SignalGroup, groups: readonly SignalGroup[]): string[] => {
+  const movementsOf = ({ signals }: SignalGroup) => signals.flatMap(({ movements }) => movements);
+  const approaches = movementsOf(turn).map(({ from }) => from);
+  const isThrough = (group: SignalGroup) =>
+    movementsOf(group).some(
+      ({ from, direction }) => direction === 's' && approaches.includes(from),
+    );
+  if (isThrough(turn)) return [];
+  return groups.filter((group) => group.kind === 'vehicle' && isThrough(group)).map(({ id }) => id);
 };
 
 /** Returns the bearings from which a signal group's traffic approaches. */

@@ -6,30 +6,21 @@
  * The district has no plans. A network's programs rarely share a cycle length, and where they do,
  * coordination computes a better plan. The programs are kept for comparison.
  */
-import {
-  type Group,
-  INTERSECTIONS_MAX,
-  type Intersection,
-} from '../../../protocol/district/district.ts';
-import type { Lane } from '../../../protocol/district/lane.ts';
-import { streetOf } from '../../../protocol/district/queries.ts';
+import { type Group, INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
 import {
   buildImportedDistrict,
   type DistrictNameOptions,
   type ImportedDistrict,
   type Warning,
 } from '../../../runtime/import/imported-district.ts';
-import { NetworkError, type SumoLane, type SumoNetwork } from '../sumo-network.ts';
-import { generateAdaptiveStages } from './adaptive-stages.ts';
+import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
+import { convertLight, indexLanes, sanitiseId } from './convert-light.ts';
 import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
-import { extractLights, type Light } from './lights.ts';
+import { extractLights } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
-import { filterStagePhases, selectSafePhases } from './phases.ts';
-import { computeGroupRelations, groupSignals, type SignalGroup } from './signal-groups.ts';
 import { assignSignalNumbers } from './signal-numbers.ts';
-import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
-import { buildStages } from './stages.ts';
-import { extractGreens, findChangeTimes, withTimetable } from './timetable.ts';
+import type { TimingOverrides } from './signal-times.ts';
+import { recallUndetectedLanes } from './undetected-lanes.ts';
 
 export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   /**
@@ -39,6 +30,8 @@ export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   readonly isNumbered?: boolean;
   /** Maximum number of traffic lights in the network. Default: the limit for one district. */
   readonly lightsMax?: number;
+  /** True if control does not depend on loops or cameras, so that short lanes need no recall. */
+  readonly skipsRecall?: boolean;
 }
 
 const ID_CHARACTERS_MAX = 200;
@@ -78,8 +71,11 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     };
   });
   const links = findIntersectionLinks(importedLights, network);
-  const district = buildImportedDistrict(options, { intersections, links });
-  return { district, warnings };
+  const recalled = options.skipsRecall
+    ? { intersections, warnings: [] }
+    : recallUndetectedLanes(intersections, network);
+  const district = buildImportedDistrict(options, { intersections: recalled.intersections, links });
+  return { district, warnings: [...warnings, ...recalled.warnings] };
 };
 
 const withGroupNumber = ({ id, kind, ...rest }: Group, number: number | undefined) => ({
@@ -96,114 +92,6 @@ const formatNoLightError = ([first, ...others]: readonly Warning[]): string => {
   return `no traffic light can be imported: ${first.place} ${first.message}${more}`;
 };
 
-interface ConvertedLight {
-  readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
-  readonly groups: readonly SignalGroup[];
-  readonly warnings: readonly Warning[];
-}
-
-/** The lanes of normal edges by id, each with its index in the network file. */
-type RoadLanes = ReadonlyMap<string, SumoLane & { readonly index: number }>;
-
-const indexLanes = ({ edges }: SumoNetwork): RoadLanes => {
-  const lanes = [...edges.values()].filter(({ use }) => use === 'normal').flatMap((e) => e.lanes);
-  return new Map(lanes.map((lane, index) => [lane.id, { ...lane, index }]));
-};
-
-interface Roads {
-  readonly edges: SumoNetwork['edges'];
-  readonly lanes: RoadLanes;
-}
-
-const convertLight = (light: Light, roads: Roads, overrides: TimingOverrides): ConvertedLight => {
-  const { edges } = roads;
-  const checked = selectSafePhases(light);
-  const { phases, warnings } = checked;
-  const signalGroups = groupSignals(light, phases, edges);
-  const pairs = computeGroupRelations(light, signalGroups, phases);
-  const staging = buildStages({ light, groups: signalGroups, pairs }, checked);
-  const [x, y] = light.position;
-  const programs = light.programs.filter((program) => phases.some((p) => p.program === program));
-  const course = extractGreens(signalGroups, phases, pairs);
-  const timedGroups = signalGroups.map(
-    (group): Group => ({
-      id: group.id,
-      kind: group.kind,
-      ...computeGroupTimes(
-        group,
-        { programs, edges, filed: findChangeTimes(course, group.id) },
-        overrides,
-      ),
-      movements: listMovements(group, programs),
-    }),
-  );
-  const scheduled = withTimetable(
-    { course, pairs, programs, light: light.id },
-    { groups: timedGroups, programs: staging.programs },
-    overrides,
-  );
-  const { groups } = scheduled;
-  const lanes = listIncomingLanes(groups, roads.lanes);
-  // Ignore transition phases here. Otherwise, a permissive green that exists only during a
-  // transition could be extended to a whole stage.
-  const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
-  const adaptive = generateAdaptiveStages(
-    { light, groups: signalGroups, pairs: stagePairs },
-    staging.stages,
-    edges,
-  );
-  const description = {
-    position: [roundToCm(x), roundToCm(y)] as [number, number],
-    groups,
-    conflicts: pairs.conflicts,
-    yields: pairs.yields,
-    ...(pairs.merges.length > 0 && { merges: pairs.merges }),
-    ...(lanes.length > 0 && { lanes }),
-    stages: staging.stages,
-    ...(adaptive.length > 0 && { adaptiveStages: adaptive }),
-    programs: scheduled.programs.map((program) => ({ ...program, id: sanitiseId(program.id) })),
-  };
-  return {
-    description,
-    groups: signalGroups,
-    warnings: [...warnings, ...staging.warnings, ...scheduled.warnings],
-  };
-};
-
-/** Returns the incoming vehicle lanes, which the sensors monitor. */
-const listIncomingLanes = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
-  const movements = groups.flatMap((group) => group.movements ?? []);
-  const ids = new Set(movements.map(({ from }) => from));
-  const entered = new Set(movements.map(({ to }) => streetOf(to)));
-  return [...ids]
-    .flatMap((id) => roads.get(id) ?? [])
-    .filter(({ kind }) => kind !== 'pedestrian')
-    .sort((a, b) => a.index - b.index)
-    .map(({ id, speedMps, lengthM }) => {
-      const approach = streetOf(id);
-      const isInside = entered.has(approach);
-      return { id, speedMps, approach, ...(isInside && { lengthM: roundToCm(lengthM) }) };
-    });
-};
-
-const listMovements = ({ signals }: SignalGroup, programs: Light['programs']) =>
-  signals.flatMap(({ link, movements }) => {
-    const mayTurn = programs.some(({ phases }) => phases.some(({ state }) => state[link] === 's'));
-    return movements.map(({ from, fromLane, to, toLane, direction }) => ({
-      link,
-      from: `${from}_${fromLane}`,
-      to: `${to}_${toLane}`,
-      ...(direction !== '' && { direction }),
-      ...(mayTurn && { stopThenTurn: true }),
-    }));
-  });
-
-const sanitiseId = (id: string): string =>
-  id
-    .trim()
-    .replaceAll(/[\s/\\\p{Cc}]+/gu, '_')
-    .replace(/^(__proto__|\.\.?)$/, '_') || '_';
-
 /** Returns unique ids without forbidden characters. SUMO's ids are kept wherever possible. */
 const toUniqueIds = (ids: readonly string[]): string[] => {
   const taken = new Set<string>();
@@ -217,5 +105,3 @@ const toUniqueIds = (ids: readonly string[]): string[] => {
     return candidate;
   });
 };
-
-const roundToCm = (metres: number): number => Math.round(metres * 100) / 100;

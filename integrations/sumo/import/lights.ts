@@ -3,22 +3,25 @@
  * the conflicts between link indices.
  *
  * SUMO lists foes per junction, and numbers a junction's connections by incoming lane, not by link
- * index. One traffic light may control several junctions; connections of different junctions are
- * never foes, because no right-of-way matrix relates them. One link index may control several
- * connections. A relation between two indices must then hold for all their connections, so any
- * ambiguity is treated as a conflict.
+ * index. One traffic light may control several junctions. No right-of-way matrix relates the
+ * connections of different junctions, so they are never foes, although their traffic may meet (see
+ * `signal-groups.ts`). One link index may control several connections. A relation between two
+ * indices must then hold for all their connections, so any ambiguity is treated as a conflict.
  */
 import type { Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { flattenRings } from '../nema.ts';
 import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
+import { computeApproach } from './approach-names.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */
 export interface Signal {
   readonly link: number;
   readonly kind: Group['kind'];
   readonly movements: readonly SumoConnection[];
+  /** Ids of the junctions that contain the connections. */
+  readonly junctions: readonly string[];
 }
 
 /**
@@ -41,12 +44,18 @@ export interface Relation {
    * which side yields.
    */
   readonly isSettled: boolean;
+  /** True if the network gives priority to one of the links at some point where they conflict. */
+  readonly isRegulated: boolean;
+  /** True if the two links have conflicting connections that come from opposite directions. */
+  readonly isOncoming: boolean;
 }
 
 export interface Light {
   readonly id: string;
   /** The centroid of the junctions that the traffic light controls. */
   readonly position: Point;
+  /** SUMO's direction of the turns that cross oncoming traffic: `r` in left-hand traffic. */
+  readonly farSide: 'l' | 'r';
   readonly signals: readonly Signal[];
   readonly programs: readonly SumoProgram[];
   /**
@@ -104,6 +113,7 @@ interface LightDraft {
   readonly programs: SumoProgram[];
   readonly movements: SumoConnection[];
   readonly positions: Point[];
+  readonly junctions: Map<SumoConnection, string>;
   readonly relations: Map<string, Relation>;
 }
 
@@ -112,15 +122,26 @@ const getOrCreateDraft = (drafts: Map<string, LightDraft>, id: string): LightDra
     programs: [],
     movements: [],
     positions: [],
+    junctions: new Map(),
     relations: new Map(),
   };
   drafts.set(id, draft);
   return draft;
 };
 
-const NO_RELATION: Relation = { isFoe: false, isMerge: false, mustYield: false, isSettled: true };
+const NO_RELATION: Relation = {
+  isFoe: false,
+  isMerge: false,
+  mustYield: false,
+  isSettled: true,
+  isRegulated: false,
+  isOncoming: false,
+};
 
-const buildLight = (id: string, draft: LightDraft, { edges }: SumoNetwork): Light => {
+/** Two approaches are oncoming if their bearings differ by more than this angle. */
+const ONCOMING_DEGREES = 120;
+
+const buildLight = (id: string, draft: LightDraft, { edges, isLeftHand }: SumoNetwork): Light => {
   const { movements, positions, programs, relations } = draft;
   const links = [...new Set(movements.map(({ signal }) => signal?.link ?? 0))];
   const signals = links
@@ -131,13 +152,15 @@ const buildLight = (id: string, draft: LightDraft, { edges }: SumoNetwork): Ligh
         controlled.flatMap((movement) => roadUserKindOf(movement, edges) ?? []),
       );
       const kind = kinds.size === 1 ? [...kinds][0] : undefined;
-      return { link, movements: controlled, kind: kind ?? ('vehicle' as const) };
+      const junctions = [...new Set(controlled.flatMap((one) => draft.junctions.get(one) ?? []))];
+      return { link, movements: controlled, junctions, kind: kind ?? ('vehicle' as const) };
     });
   const mean = (axis: 0 | 1) =>
     positions.reduce((sum, at) => sum + at[axis], 0) / Math.max(1, positions.length);
   return {
     id,
     position: [mean(0), mean(1)],
+    farSide: isLeftHand ? 'r' : 'l',
     signals,
     programs,
     relation: (a, b) => relations.get(`${a} ${b}`) ?? NO_RELATION,
@@ -213,10 +236,15 @@ const addJunction = (
     }));
   }
   for (const draft of new Set(controlled.map(({ draft }) => draft))) draft.positions.push(position);
+  for (const { draft, connection } of controlled) draft.junctions.set(connection, id);
+  const bearings = controlled.map(({ connection }) => {
+    const edge = edges.get(connection.from);
+    return edge?.use === 'normal' ? computeApproach(edge, position).bearing : Number.NaN;
+  });
   const yields = (a: number, b: number) => matrix.get(a)?.response.has(b) === true;
   const conflicts = (a: number, b: number) => matrix.get(a)?.foes.has(b) || yields(a, b);
-  for (const a of controlled) {
-    for (const b of controlled) {
+  for (const [i, a] of controlled.entries()) {
+    for (const [k, b] of controlled.entries()) {
       if (a.light !== b.light) continue;
       if (!conflicts(a.index, b.index) && !conflicts(b.index, a.index)) continue;
       const { from, to } = a.connection;
@@ -224,13 +252,15 @@ const addJunction = (
       const involvesPedestrians = [a, b].some(
         (one) => roadUserKindOf(one.connection, edges) === 'pedestrian',
       );
+      const isRegulated = yields(a.index, b.index) || yields(b.index, a.index);
+      const angle = Math.abs((bearings[i] ?? Number.NaN) - (bearings[k] ?? Number.NaN));
       mergeRelation(a.draft.relations, `${a.link} ${b.link}`, {
         isFoe: !isMerge,
         isMerge,
         mustYield: !isMerge && yields(a.index, b.index),
-        isSettled:
-          isMerge ||
-          (involvesPedestrians && (yields(a.index, b.index) || yields(b.index, a.index))),
+        isSettled: isMerge || (involvesPedestrians && isRegulated),
+        isRegulated: !isMerge && isRegulated,
+        isOncoming: Math.min(angle, 360 - angle) > ONCOMING_DEGREES,
       });
     }
   }
@@ -250,5 +280,22 @@ const mergeRelation = (relations: Map<string, Relation>, key: string, added: Rel
       ? added.mustYield && (existing.mustYield || !existing.isFoe)
       : existing.mustYield,
     isSettled: existing.isSettled && added.isSettled,
+    isRegulated: existing.isRegulated || added.isRegulated,
+    isOncoming: existing.isOncoming || added.isOncoming,
   });
+};
+
+/** How a connection crosses its junction. A U-turn is a far-side turn. */
+export type Turn = 'straight' | 'nearSide' | 'farSide';
+
+export const turnOf = ({ farSide }: Light, { direction }: SumoConnection): Turn => {
+  const side = direction.toLowerCase();
+  if (side === farSide || side === 't') return 'farSide';
+  return side === 'l' || side === 'r' ? 'nearSide' : 'straight';
+};
+
+/** Names a link index and its first connection, for warnings. */
+export const describeLink = ({ signals }: Light, index: number): string => {
+  const [movement] = signals.find(({ link }) => link === index)?.movements ?? [];
+  return `link ${index} (${movement?.from ?? '?'} → ${movement?.to ?? '?'})`;
 };

@@ -1,16 +1,18 @@
 /**
  * Selects the program of a traffic light and removes conflicting greens from its phases.
- * `G` is a protected green and `g` a permissive green. A yellow link has the priority of the
- * preceding green. `r`, `u` and the off states `o` and `O` count as neither green nor yellow. The
- * same applies to `s`, because a turn after a stop is made on red. Two foes may be green or yellow
- * together only if one of them is permissive and the right-of-way matrix requires it to yield to
- * the other. SUMO never checks this: it runs a program with two conflicting `G` as written, and a
- * `g` link with priority in the matrix never yields.
+ * `G` is a protected green and `g` a permissive green. The off states are greens as well, because
+ * traffic passes a signal that is off: with priority on `O`, and yielding on `o`. A yellow link has
+ * the priority of the preceding green. `r` and `u` are red, and so is `s`, because a turn after a
+ * stop is made on red. Two foes may be green or yellow together only if one of them is permissive
+ * and the right-of-way matrix requires it to yield to the other. SUMO never checks this: it runs a
+ * program with two conflicting `G` as written, and a `g` link with priority in the matrix never
+ * yields.
  */
 
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { isYellow, type SumoPhase, type SumoProgram } from '../signal-programs.ts';
-import type { Light, Signal } from './lights.ts';
+import { isYellow, type SumoPhase, type SumoProgram, withOffAsGreen } from '../signal-programs.ts';
+import { resolveDoubtfulPairs } from './doubtful-pairs.ts';
+import { describeLink, type Light, type Turn, turnOf } from './lights.ts';
 
 export interface CheckedPhase {
   readonly program: SumoProgram;
@@ -30,6 +32,8 @@ const KNOWN_STATES = /^[GgYyrRuUsoO]*$/;
 const CONFLICTS_SHOWN_MAX = 3;
 
 export interface CheckedProgram {
+  /** The traffic light, with a priority for each doubtful pair of the program. */
+  readonly light: Light;
   readonly phases: CheckedPhase[];
   readonly warnings: Warning[];
   /** True if every link that is green in the original program still has a green. */
@@ -39,22 +43,24 @@ export interface CheckedProgram {
 /**
  * Returns the phases of the program that SUMO runs, which is the last one loaded. If that program
  * has conflicting greens, the last conflict-free program is used instead. If every program has
- * conflicts, the conflicting greens are removed, and the last program that still serves every link
+ * conflicts, the programs are repaired, and the last program that still serves every link
  * is used.
  */
-export const selectSafePhases = (light: Light): CheckedProgram => {
+export const selectSafePhases = (filed: Light): CheckedProgram => {
   const warnings: Warning[] = [];
   const repaired: CheckedProgram[] = [];
-  for (const program of light.programs.toReversed()) {
-    const location = `${light.id} program ${program.id}`;
-    const problem = validateProgram(program, light);
+  for (const program of filed.programs.toReversed()) {
+    const place = `${filed.id} program ${program.id}`;
+    const problem = validateProgram(program, filed);
     if (problem !== undefined) {
-      warnings.push({ place: location, message: `${problem}; the program is skipped` });
+      warnings.push({ place, message: `${problem}; the program is skipped` });
       continue;
     }
-    const permissiveTurns = findPermissiveTurns(light, program);
+    const { light, turns, messages } = resolveDoubtfulPairs(filed, program);
+    const resolved = messages.map((message) => ({ place, message }));
+    const permissiveTurns = addPermissiveTurns(light, { program, turns }, 'nearSide');
     const conflicts = findUnsafePhases(light, permissiveTurns);
-    const checked = separateFoes(light, permissiveTurns, conflicts);
+    const checked = separateFoes(light, permissiveTurns, [...resolved, ...conflicts]);
     if (conflicts.length === 0) return { ...checked, warnings: [...warnings, ...checked.warnings] };
     repaired.push(checked);
     warnings.push(
@@ -65,7 +71,7 @@ export const selectSafePhases = (light: Light): CheckedProgram => {
     );
   }
   const best = repaired.find(({ isWhole }) => isWhole) ?? repaired[0];
-  return best ?? { phases: [], warnings, isWhole: false };
+  return best ?? { light: filed, phases: [], warnings, isWhole: false };
 };
 
 /**
@@ -78,22 +84,28 @@ interface PermissiveTurns {
 }
 
 /**
- * Finds the links whose `G` (protected green) must be treated as permissive. Many programs always
- * show `G` to right turns, although SUMO's vehicles still yield there. A turn that shares its link
- * index with a foe is also treated as permissive.
+ * Adds the turns of one side whose `G` (protected green) must be treated as permissive. Many
+ * programs always show `G` to near-side turns, although SUMO's vehicles still yield there. A turn
+ * that shares its link index with a foe is also treated as permissive.
  */
-const findPermissiveTurns = (light: Light, program: SumoProgram): PermissiveTurns => {
-  const turns = new Set<number>();
-  const isRightTurn = (link: number) =>
+const addPermissiveTurns = (
+  light: Light,
+  { program, turns: known }: PermissiveTurns,
+  side: Turn,
+): PermissiveTurns => {
+  const turns = new Set(known);
+  const isTurn = (link: number) =>
     light.signals
       .find((signal) => signal.link === link)
-      ?.movements.every(({ direction }) => direction.toLowerCase() === 'r') === true;
+      ?.movements.every((movement) => turnOf(light, movement) === side) === true;
   program.phases.forEach((_, number) => {
     const { lit } = analysePhase(light, { program, turns }, number);
     for (const { a, b } of findUnsafePairs(light, lit)) {
       if (a === b && light.relation(a, a).isSettled) turns.add(a);
       for (const [turn, other] of [[a, b] as const, [b, a] as const]) {
-        if (a !== b && isRightTurn(turn) && light.relation(turn, other).mustYield) turns.add(turn);
+        const { mustYield, isOncoming } = light.relation(turn, other);
+        if (a !== b && isTurn(turn) && mustYield && (side === 'nearSide' || isOncoming))
+          turns.add(turn);
       }
     }
   });
@@ -120,15 +132,16 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
 };
 
 /**
- * Sets conflicting links to red in each phase until no two foes are green or yellow together. The
- * link with the most conflicts is set to red first. In a tie, the link that is green most often is
- * chosen.
+ * Repairs each phase until no two foes are green or yellow together. A far-side turn that must
+ * yield to oncoming traffic becomes permissive. Of the remaining links, the one with the most
+ * conflicts is set to red first. In a tie, the link that is green most often is chosen.
  */
 const separateFoes = (
   light: Light,
-  permissiveTurns: PermissiveTurns,
+  filed: PermissiveTurns,
   conflicts: readonly Warning[],
 ): CheckedProgram => {
+  const permissiveTurns = addPermissiveTurns(light, filed, 'farSide');
   const { program } = permissiveTurns;
   const checked = program.phases.map((_, number) => analysePhase(light, permissiveTurns, number));
   const countGreens = (link: number) => checked.filter(({ lit }) => lit.has(link)).length;
@@ -155,15 +168,20 @@ const separateFoes = (
   });
   const isLit = (link: number) => filterStagePhases(phases).some(({ lit }) => lit.has(link));
   const location = `${light.id} program ${program.id}`;
-  const off = program.phases.findIndex((_, number) => isOff(light, program, number));
-  const names = [...removed].map((link) => describeLink(light, link));
+  const omitted = [...removed].map((link) => describeLink(light, link));
+  const demoted = [...permissiveTurns.turns]
+    .filter((link) => !filed.turns.has(link))
+    .map((link) => describeLink(light, link));
   const warnings = [
-    ...(off < 0 ? [] : [`switches signals off in phase ${off}; they are imported as red`]),
-    ...(names.length === 0
-      ? []
-      : [`omits ${formatList(names)} from some stages to avoid conflicting greens`]),
-  ].map((message) => ({ place: location, message }));
-  return { phases, warnings: [...conflicts, ...warnings], isWhole: [...removed].every(isLit) };
+    ...(demoted.length > 0 ? [`makes ${formatList(demoted)} permissive`] : []),
+    ...(omitted.length > 0 ? [`omits ${formatList(omitted)} from some stages`] : []),
+  ].map((change) => ({ place: location, message: `${change} to avoid conflicting greens` }));
+  return {
+    light,
+    phases,
+    warnings: [...conflicts, ...warnings],
+    isWhole: [...removed].every(isLit),
+  };
 };
 
 /** Returns the phases that can become stages: those with a green and no yellow. */
@@ -180,9 +198,6 @@ const validateProgram = ({ phases }: SumoProgram, { signals }: Light): string | 
   const invalid = phases.findIndex(({ state }) => !KNOWN_STATES.test(state));
   return invalid >= 0 ? `phase ${invalid} has an unknown state` : undefined;
 };
-
-const isOff = ({ signals }: Light, { phases }: SumoProgram, number: number): boolean =>
-  signals.some(({ link }) => phases[number]?.state[link]?.toLowerCase() === 'o');
 
 const analysePhase = ({ signals }: Light, { program, turns }: PermissiveTurns, number: number) => {
   const phase = program.phases[number] ?? { durationS: 0, state: '' };
@@ -201,7 +216,8 @@ const analysePhase = ({ signals }: Light, { program, turns }: PermissiveTurns, n
  */
 const effectiveStateAt = ({ phases }: SumoProgram, number: number, link: number): string => {
   for (let back = 0; back < phases.length; back++) {
-    const state = phases[(number - back + phases.length) % phases.length]?.state[link] ?? 'r';
+    const phase = phases[(number - back + phases.length) % phases.length];
+    const state = withOffAsGreen(phase?.state[link] ?? 'r');
     if (!isYellow(state)) return back > 0 && state !== 'g' ? 'G' : state;
   }
   return 'G';
@@ -234,12 +250,6 @@ const findUnsafePairs = (light: Light, lit: CheckedPhase['lit']): Foes[] => {
 
 const describePair = (light: Light, { a, b }: Foes): string =>
   `${describeLink(light, a)} with ${describeLink(light, b)}`;
-
-const describeLink = ({ signals }: Light, index: number): string => {
-  const found: Signal | undefined = signals.find(({ link }) => link === index);
-  const [movement] = found?.movements ?? [];
-  return `link ${index} (${movement?.from ?? '?'} → ${movement?.to ?? '?'})`;
-};
 
 const formatList = (items: readonly string[]): string => {
   const more = items.length - CONFLICTS_SHOWN_MAX;

@@ -8,6 +8,9 @@
  *   (Foes from one edge to different edges do cross, such as a right turn and the adjacent bicycle
  *   lane.)
  * - *conflict*: the groups have any other foes.
+ * - *assumed conflict*: the program never shows the groups together, and the network does not prove
+ *   that their traffic cannot meet. Only the matrix of a common junction can prove that. Groups at
+ *   different junctions may be the two ends of road works with a single lane.
  * - *yield* [a, b], only for a conflict: a safe stage of the network gives `a` a permissive green
  *   while `b` is green or amber, and the right-of-way matrix makes `a` yield to `b` wherever they
  *   are foes.
@@ -40,6 +43,8 @@ export interface GroupRelations {
   readonly conflicts: Pair[];
   readonly yields: Pair[];
   readonly merges: Pair[];
+  /** The pairs of `conflicts` that only the program keeps apart. */
+  readonly assumed: Pair[];
 }
 
 type Signals = readonly Signal[];
@@ -136,16 +141,33 @@ const areFoes = (light: Light, a: Signals, b: Signals): boolean =>
 const mustYield = (light: Light, a: Signals, b: Signals): boolean =>
   relations(light, a, b).every((relation) => !relation.isFoe || relation.mustYield);
 
+/** True if the network does not rule out that two signal groups without foes meet. */
+const mayMeet = (light: Light, a: Signals, b: Signals): boolean => {
+  const listTargets = (signals: Signals) =>
+    signals
+      .filter(({ kind }) => kind !== 'pedestrian')
+      .flatMap(({ movements }) => movements.map(({ to, toLane }) => `${to}_${toLane}`));
+  return (
+    new Set([...a, ...b].flatMap(({ junctions }) => junctions)).size > 1 ||
+    relations(light, a, b).some(({ isMerge }) => isMerge) ||
+    listTargets(a).some((lane) => listTargets(b).includes(lane))
+  );
+};
+
 /** Computes the conflicts, yields and merges between signal groups. */
 export const computeGroupRelations = (
   light: Light,
   groups: readonly SignalGroup[],
   phases: readonly CheckedPhase[],
 ): GroupRelations => {
-  const pairs: GroupRelations = { conflicts: [], yields: [], merges: [] };
+  const pairs: GroupRelations = { conflicts: [], yields: [], merges: [], assumed: [] };
   // Include yellow phases, because permissive turns often start while oncoming traffic has yellow.
   const isUsed = (a: SignalGroup, b: SignalGroup) =>
     phases.some(({ lit }) => isPermissive(lit, a.signals) && lit.has(b.signals[0]?.link ?? -1));
+  const isShown = ({ signals: [first] }: SignalGroup, { phase }: CheckedPhase) =>
+    /[gyo]/i.test(phase.state[first?.link ?? -1] ?? 'r');
+  const isApart = (a: SignalGroup, b: SignalGroup) =>
+    !phases.some((phase) => isShown(a, phase) && isShown(b, phase));
   groups.forEach((a, k) => {
     for (const b of groups.slice(k + 1)) {
       if (areFoes(light, a.signals, b.signals)) {
@@ -154,6 +176,9 @@ export const computeGroupRelations = (
           if (mustYield(light, x.signals, y.signals) && isUsed(x, y))
             pairs.yields.push([x.id, y.id]);
         }
+      } else if (isApart(a, b) && mayMeet(light, a.signals, b.signals)) {
+        pairs.conflicts.push([a.id, b.id]);
+        pairs.assumed.push([a.id, b.id]);
       } else if (relations(light, a.signals, b.signals).some(({ isMerge }) => isMerge)) {
         pairs.merges.push([a.id, b.id]);
       }

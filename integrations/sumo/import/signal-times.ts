@@ -5,8 +5,10 @@
  * chosen by an engineer.
  */
 import type { Group } from '../../../protocol/district/district.ts';
+import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
 import { isYellow, type SumoProgram } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
+import { type GreenInterval, type ProgramGreens, roundToMs } from './program-greens.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
 /** Signal times that the operator sets for all signal groups. */
@@ -19,13 +21,16 @@ export interface TimingOverrides {
   readonly redClearanceS?: number;
   readonly minGreenS?: number;
   /**
-   * If true, the yellow and all-red times of the SUMO program are kept, even for pedestrians, so
-   * that the program can run unchanged.
+   * If true, the times of the SUMO program are kept even where they are short, so that the program
+   * can run unchanged: its shortest yellow and red, and its pedestrian clearance.
    */
   readonly asFiled?: boolean;
 }
 
-type Times = Pick<Group, 'minGreenS' | 'maxGreenS' | 'amberS' | 'redClearanceS' | 'redAmberS'>;
+type Times = Pick<
+  Group,
+  'minGreenS' | 'maxGreenS' | 'amberS' | 'redClearanceS' | 'redAmberS' | 'crossingLengthM'
+>;
 
 const AMBER_S = 3;
 const MIN_GREEN_S = 5;
@@ -34,42 +39,30 @@ const SECONDS_MAX = 600;
 const RED_CLEARANCE_S_MAX = 60;
 const RED_AMBER_S_MAX = 10;
 const WALK_MPS = 1.2;
-
-/**
- * A signal group's shortest change interval (yellow plus all-red) in the active program, in
- * seconds.
- */
-export interface ProgramChangeTimes {
-  readonly yellowS: number;
-  /** Intergreen time: from the end of a green to the start of the next conflicting green. */
-  readonly gapS: number;
-}
+const CROSSING_M_MAX = 200;
+/** Minimum time from the end of pedestrian clearance to a conflicting green (MUTCD 2009, 4E.06). */
+const BUFFER_S = 3;
+/** The shortest amber or pedestrian clearance that is inserted into a program that has none. */
+const INSERTED_S_MIN = 1;
 
 interface TimingSource {
+  readonly groups: readonly SignalGroup[];
   readonly programs: readonly SumoProgram[];
   readonly edges: SumoNetwork['edges'];
-  readonly filed: ProgramChangeTimes | undefined;
+  readonly course: ProgramGreens;
 }
 
 /** Computes the signal times of one signal group. */
 export const computeGroupTimes = (
   group: SignalGroup,
-  { programs, edges, filed }: TimingSource,
+  source: TimingSource,
   overrides: TimingOverrides,
 ): Times => {
+  const { programs, edges } = source;
   const link = group.signals[0]?.link ?? 0;
-  const longestIntervalS = (predicate: (state: string) => boolean) =>
-    maxDurationS(programs.flatMap((program) => findIntervals(program, predicate)));
-  const programTimes = overrides.asFiled ? filed : undefined;
-  const yellowS =
-    programTimes?.yellowS || longestIntervalS((state) => isYellow(state[link])) || AMBER_S;
-  const walkS = group.kind === 'pedestrian' ? computeCrossingTimeS(group, edges) : 0;
-  const redAmberS = longestIntervalS((state) => state[link] === 'u');
-  const changeS = (programTimes?.gapS ?? Number.POSITIVE_INFINITY) - redAmberS;
-  const fullS = walkS > 0 ? Math.max(walkS, yellowS) : (overrides.amberS ?? yellowS);
-  const amberS = walkS > 0 ? Math.min(fullS, Math.max(changeS, AMBER_S)) : fullS;
-  const redClearanceS =
-    overrides.redClearanceS ?? Math.min(computeAllRedS(programs), Math.max(0, changeS - amberS));
+  const lengthM = group.kind === 'pedestrian' ? measureCrossingM(group, edges) : 0;
+  const { amberS, redClearanceS } = computeChangeTimes(group, source, overrides);
+  const redAmberS = findRedAmberS(group, programs);
   const greenPhases = programs.flatMap(({ phases }) =>
     phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
   );
@@ -90,9 +83,79 @@ export const computeGroupTimes = (
     maxGreenS: Math.min(Math.max(MAX_GREEN_S, longestS, minGreenS), SECONDS_MAX),
     amberS: Math.min(amberS, SECONDS_MAX),
     redClearanceS: Math.min(redClearanceS, RED_CLEARANCE_S_MAX),
-    ...(redAmberS > 0 && { redAmberS: Math.min(redAmberS, RED_AMBER_S_MAX) }),
+    ...(redAmberS > 0 && { redAmberS }),
+    ...(lengthM > 0 && { crossingLengthM: Math.min(lengthM, CROSSING_M_MAX) }),
   };
 };
+
+/**
+ * Computes amber and red clearance; for a crossing, the pedestrian clearance and the buffer. The
+ * red clearance is the shortest that the program shows after the group (see `intergreens.ts`).
+ */
+const computeChangeTimes = (
+  group: SignalGroup,
+  { groups, programs, edges, course }: TimingSource,
+  overrides: TimingOverrides,
+): Pick<Group, 'amberS' | 'redClearanceS'> => {
+  const greens = course.shown.filter(
+    ({ group: id, isEndless, isCut }) => id === group.id && !isEndless && !isCut,
+  );
+  const redAmbersS = new Map(groups.map((one) => [one.id, findRedAmberS(one, programs)]));
+  /** The time from the end of each green until a foe leaves red. */
+  const changes = greens.flatMap(({ gaps, yellowS }) =>
+    gaps
+      .filter(({ isAssumed }) => !isAssumed)
+      .map(({ to, gapS }) => ({ yellowS, changeS: gapS - (redAmbersS.get(to) ?? 0) })),
+  );
+  const computeRedS = (amberOf: (yellowS: number) => number) => {
+    const redsS = changes.map(({ changeS, yellowS }) => changeS - amberOf(yellowS));
+    const filedS = Math.max(0, Math.min(computeAllRedS(programs), ...redsS));
+    return overrides.redClearanceS ?? roundToMs(filedS);
+  };
+  const link = group.signals[0]?.link ?? 0;
+  const shortestS = greens.length > 0 ? Math.min(...greens.map(({ yellowS }) => yellowS)) : 0;
+  const yellowS =
+    (overrides.asFiled && shortestS) ||
+    longestIntervalS(programs, (state) => isYellow(state[link])) ||
+    (changes.length > 0 ? AMBER_S : fitInsertedAmberS(greens, course.cycleS));
+  if (group.kind !== 'pedestrian') {
+    const amberS = overrides.amberS ?? yellowS;
+    return { amberS, redClearanceS: computeRedS((filedS) => filedS || amberS) };
+  }
+  const fullS = Math.max(Math.ceil(measureCrossingM(group, edges) / WALK_MPS), yellowS);
+  const filedS = Math.min(...changes.map(({ changeS }) => roundToMs(changeS - BUFFER_S)));
+  const amberS = overrides.asFiled ? Math.min(fullS, Math.max(filedS, INSERTED_S_MIN)) : fullS;
+  return {
+    amberS,
+    redClearanceS: Math.max(
+      BUFFER_S,
+      computeRedS(() => amberS),
+    ),
+  };
+};
+
+/**
+ * Returns the amber for a signal group that has neither a yellow nor foes. It is shorter than the
+ * default only if the cycle has no room for that, as at a fast ramp meter.
+ */
+const fitInsertedAmberS = (greens: readonly GreenInterval[], cycleS: number): number => {
+  const greenS = greens
+    .flatMap(({ parts }) => parts)
+    .reduce((sum, { fromS, untilS }) => sum + untilS - fromS, 0);
+  const roomS = greens.length > 0 ? (cycleS - greenS) / greens.length - DEFAULT_MIN_RED_S : AMBER_S;
+  return Math.min(AMBER_S, Math.max(roundToMs(roomS), INSERTED_S_MIN));
+};
+
+const findRedAmberS = ({ signals }: SignalGroup, programs: readonly SumoProgram[]): number =>
+  Math.min(
+    longestIntervalS(programs, (state) => state[signals[0]?.link ?? 0] === 'u'),
+    RED_AMBER_S_MAX,
+  );
+
+const longestIntervalS = (
+  programs: readonly SumoProgram[],
+  predicate: (state: string) => boolean,
+): number => maxDurationS(programs.flatMap((program) => findIntervals(program, predicate)));
 
 /**
  * Reduces a signal group's minimum green time to the duration of its shortest green in the program.
@@ -157,13 +220,11 @@ const computeAllRedS = (programs: readonly SumoProgram[]): number =>
       .filter(({ before }) => [...before].some(isYellow)),
   );
 
-const computeCrossingTimeS = ({ signals }: SignalGroup, edges: SumoNetwork['edges']): number => {
+const measureCrossingM = ({ signals }: SignalGroup, edges: SumoNetwork['edges']): number => {
   const crossings = signals
     .flatMap(({ movements }) =>
       movements.flatMap(({ from, to }) => [edges.get(from), edges.get(to)]),
     )
     .filter((edge) => edge?.use === 'crossing');
-  return Math.ceil(
-    Math.max(0, ...crossings.map((edge) => edge?.lanes[0]?.lengthM ?? 0)) / WALK_MPS,
-  );
+  return Math.max(0, ...crossings.map((edge) => edge?.lanes[0]?.lengthM ?? 0));
 };

@@ -105,7 +105,9 @@ describe.skipIf(!canRun || !hasScenarios)('signal states match SUMO’s in real 
   const network = shared('pasubio/pasubio_buslanes.net.xml');
   test.skipIf(!existsSync(network))('pasubio', long, async () => {
     const programs = shared('pasubio/pasubio_tls.add.xml');
-    expect(await compareStates(network, programs)).toMatchObject(same);
+    // The programs of two traffic lights have yellow traps.
+    const warned = ['218', '231', '231'].map((id) => `${id} program utopia`);
+    expect(await compareStates(network, programs)).toMatchObject({ ...same, warned });
   });
 
   const town = shared('hamburg/network.net.xml.gz');

@@ -10,9 +10,11 @@ import { selectSafePhases } from '../../../integrations/sumo/import/phases.ts';
 const light = (directions: string, pairs: readonly string[], states: readonly string[]): Light => ({
   id: 'here',
   position: [0, 0],
+  farSide: 'l',
   signals: [...directions].map((direction, link) => ({
     link,
     kind: 'vehicle',
+    junctions: ['here'],
     movements: [
       {
         from: `in${link}`,
@@ -37,6 +39,8 @@ const light = (directions: string, pairs: readonly string[], states: readonly st
   relation: (a, b) => ({
     isFoe: pairs.includes(`${a} ${b}`) || pairs.includes(`${b} ${a}`),
     isMerge: false,
+    isRegulated: true,
+    isOncoming: false,
     mustYield: pairs.includes(`${a} ${b}`),
     isSettled: a !== b || pairs.includes(`${a} ${a}`),
   }),

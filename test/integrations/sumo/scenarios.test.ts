@@ -55,10 +55,13 @@ const groupsByLink = ({ groups }: Intersection): Map<number, string> =>
   new Map(groups.flatMap(({ id, movements = [] }) => movements.map(({ link }) => [link, id])));
 
 describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
-  test('is imported as a valid district, without warnings', async () => {
+  test('is imported as a valid district, without warnings except about short lanes', async () => {
     const { district, warnings, lights } = await loadScenario(name);
     expect(checkDistrict(district)).toHaveProperty('district');
-    expect(warnings).toEqual([]);
+    const shortLanes = name === 'ingolstadt7' ? [1, 2, 3].map((k) => `124812856#1_${k}`) : [];
+    expect(warnings.map(({ message }) => message.split(' is too short')[0])).toEqual(
+      shortLanes.map((lane) => `lane ${lane}`),
+    );
     expect(district.intersections.map(({ id }) => id)).toEqual([...lights.keys()]);
   });
 

@@ -77,6 +77,11 @@ describe('the characters of a signal state', () => {
     expect(toStateString(lightOf('west').heads, lamps)).toBe('Ggrryuu');
   });
 
+  test('a flashing green keeps the priority of the green before it', () => {
+    const { heads } = lightOf('west');
+    expect(toStateString(heads, all('west', 'flashingGreen'), 'GgGgggG')).toBe('GgGgggG');
+  });
+
   test.each<[Lamp, string]>([
     ['red', 'rrrrsrr'],
     ['green', 'GGGGGGG'],

@@ -13,17 +13,26 @@ import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 const light = (yielding: readonly number[]): Light => ({
   id: 'x',
   position: [0, 0],
+  farSide: 'l',
   programs: [],
   signals: ['s', 'l'].map((direction, link) => ({
     link,
     kind: 'vehicle',
+    junctions: ['here'],
     movements: [
       { from: `${link}`, fromLane: 0, to: 'out', toLane: 0, direction, hasPriority: false },
     ],
   })),
   relation: (a, b) => {
     const isFoe = a !== b;
-    return { isFoe, isMerge: false, mustYield: isFoe && yielding.includes(a), isSettled: true };
+    return {
+      isFoe,
+      isMerge: false,
+      mustYield: isFoe && yielding.includes(a),
+      isSettled: true,
+      isRegulated: true,
+      isOncoming: false,
+    };
   },
 });
 

@@ -113,7 +113,7 @@ describe('importing a network', () => {
   test('a crossing becomes a pedestrian group whose clearance time is the crossing time', async () => {
     const { east } = await importTwoLights();
     const crossed = east.groups.find(({ id }) => id === 'N-ped');
-    expect(crossed).toMatchObject({ kind: 'pedestrian', amberS: 8 });
+    expect(crossed).toMatchObject({ kind: 'pedestrian', amberS: 8, crossingLengthM: 9.6 });
   });
 
   test('a turn on red after stopping is imported as red, and flagged on its movement', async () => {
@@ -131,14 +131,19 @@ describe('importing a network', () => {
     expect(times).toContainEqual(['S-l', 5, 50]);
     const amber = Object.fromEntries(west.groups.map(({ id, amberS }) => [id, amberS]));
     expect(amber).toEqual({ 'E-s': 3, 'E-l': 3, 'S-r': 4, 'S-l': 3, 'W-r': 4, 'W-s': 4 });
-    expect(west.groups.every(({ redClearanceS }) => redClearanceS === 2)).toBe(true);
+    // Only the greens of the last stage are followed by an all-red phase.
+    const red = west.groups.filter(({ redClearanceS }) => redClearanceS > 0);
+    expect(red.map(({ id, redClearanceS }) => [id, redClearanceS])).toEqual([
+      ['S-r', 2],
+      ['S-l', 2],
+    ]);
     expect(west.groups.filter(({ redAmberS }) => redAmberS === 2).map(({ id }) => id)).toEqual([
       'S-r',
       'S-l',
     ]);
     // The all-red phase after the pedestrian green counts as pedestrian clearance, not as red
-    // clearance.
-    expect(east.groups.every(({ redClearanceS }) => redClearanceS === 0)).toBe(true);
+    // clearance of the vehicles.
+    expect(east.groups.map(({ redClearanceS }) => redClearanceS)).toEqual([0, 0, 0, 3]);
   });
 
   test('timing options override the times in the programs', async () => {
@@ -148,8 +153,9 @@ describe('importing a network', () => {
       minGreenS: 60,
     });
     for (const group of [...west.groups, ...east.groups]) {
-      expect(group).toMatchObject({ redClearanceS: 1.5, minGreenS: 60, maxGreenS: 60 });
-      expect(group.amberS).toBe(group.kind === 'pedestrian' ? 8 : 2);
+      expect(group).toMatchObject({ minGreenS: 60, maxGreenS: 60 });
+      const times = group.kind === 'pedestrian' ? [8, 3] : [2, 1.5];
+      expect([group.amberS, group.redClearanceS]).toEqual(times);
     }
   });
 
@@ -188,15 +194,6 @@ describe('edge cases in networks', () => {
         message: 'the states of phases 0 and 1 differ in length; the program is skipped',
       },
     ]);
-  });
-
-  test('signals that are switched off are imported as red, with a warning', async () => {
-    const { west, warnings } = await importTwoLights(twoLights.replaceAll('rrGG', 'ooGG'));
-    expect(west.stages.map(({ green }) => green)).toContainEqual(['S-r', 'S-l']);
-    expect(warnings).toContainEqual({
-      place: 'west program day',
-      message: 'switches signals off in phase 5; they are imported as red',
-    });
   });
 
   test('a stage is generated for a group that is never green in any program', async () => {

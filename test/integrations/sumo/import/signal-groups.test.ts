@@ -19,9 +19,11 @@ import { importText, twoLights } from '../read-fixture.ts';
 const light = (yields: readonly string[], states: readonly string[]): Light => ({
   id: 'here',
   position: [0, 0],
+  farSide: 'l',
   signals: [0, 1, 2, 3].map((link) => ({
     link,
     kind: 'vehicle',
+    junctions: ['here'],
     movements: [
       {
         from: link < 2 ? 'main' : 'side',
@@ -46,6 +48,8 @@ const light = (yields: readonly string[], states: readonly string[]): Light => (
   relation: (a, b) => ({
     isFoe: Math.abs(a - b) === 2,
     isMerge: false,
+    isRegulated: true,
+    isOncoming: false,
     mustYield: yields.includes(`${a} ${b}`),
     isSettled: true,
   }),

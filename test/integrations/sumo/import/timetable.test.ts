@@ -52,8 +52,9 @@ describe('the timetable of a program', () => {
       [6, 'rrrrr'],
       [10, 'rrrGr'],
       [3, 'rrryr'],
+      [3, 'rrrrr'],
     ]);
-    expect(timetable?.cycleS).toBe(49);
+    expect(timetable?.cycleS).toBe(52);
     expect(lit(0).greens).toEqual([{ fromS: 0, untilS: 27 }]);
     expect(lit(2).greens).toEqual([{ fromS: 0, untilS: 20 }]);
     expect(lit(3).greens).toEqual([{ fromS: 36, untilS: 46 }]);
@@ -95,9 +96,10 @@ describe('the timetable of a program', () => {
     ]);
     expect(timetable?.cycleS).toBe(45);
     expect(lit(0)).toMatchObject({ amberS: 3, greens: [{ fromS: 0, untilS: 20 }] });
-    expect(lit(3)).toMatchObject({ amberS: 3, greens: [{ fromS: 25, untilS: 42 }] });
+    expect(lit(3)).toMatchObject({ amberS: 1, greens: [{ fromS: 25, untilS: 41 }] });
     expect(messages).toEqual([
       'has no yellow after the green of N-r1, N-r2, W-l; amber is inserted',
+      'has no room for pedestrian clearance and buffer after N-ped; walk ends earlier',
     ]);
   });
 
@@ -122,11 +124,20 @@ describe('the timetable of a program', () => {
       [20, 'GGGrr'],
       [3, 'yyyrr'],
       [15, 'rrrGr'],
-      [3, 'rrrrr'],
+      [7, 'rrrrr'],
     ];
-    expect((await importEast(list)).lit(3)).toMatchObject({ amberS: 3, greens: [{ untilS: 38 }] });
+    expect((await importEast(list)).lit(3)).toMatchObject({
+      amberS: 4,
+      redClearanceS: 3,
+      greens: [{ untilS: 38 }],
+    });
     const { timetable, lit } = await importEast(list, {});
-    expect(lit(3)).toMatchObject({ amberS: 8, minGreenS: 5, greens: [{ fromS: 23, untilS: 33 }] });
-    expect(timetable?.cycleS).toBe(41);
+    expect(lit(3)).toMatchObject({
+      amberS: 8,
+      redClearanceS: 3,
+      minGreenS: 5,
+      greens: [{ fromS: 23, untilS: 34 }],
+    });
+    expect(timetable?.cycleS).toBe(45);
   });
 });

@@ -1,0 +1,165 @@
+/** Converts one SUMO traffic light to the description of an intersection. */
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import type { Lane } from '../../../protocol/district/lane.ts';
+import { streetOf } from '../../../protocol/district/queries.ts';
+import type { Warning } from '../../../runtime/import/imported-district.ts';
+import type { SumoLane, SumoNetwork } from '../sumo-network.ts';
+import { generateAdaptiveStages } from './adaptive-stages.ts';
+import { computeIntergreens } from './intergreens.ts';
+import type { Light } from './lights.ts';
+import { isMetering } from './metering.ts';
+import { filterStagePhases, selectSafePhases } from './phases.ts';
+import { extractGreens } from './program-greens.ts';
+import { computeGroupRelations, groupSignals, type SignalGroup } from './signal-groups.ts';
+import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
+import { buildStages } from './stages.ts';
+import { findFiledTraps, findMaxWait, findOpposingPairs, withStatedRules } from './stated-rules.ts';
+import { buildSchedule } from './timetable.ts';
+
+interface ConvertedLight {
+  readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
+  readonly groups: readonly SignalGroup[];
+  readonly warnings: readonly Warning[];
+}
+
+/** The lanes of normal edges by id, each with its index in the network file. */
+type RoadLanes = ReadonlyMap<string, SumoLane & { readonly index: number }>;
+
+export const indexLanes = ({ edges }: SumoNetwork): RoadLanes => {
+  const lanes = [...edges.values()].filter(({ use }) => use === 'normal').flatMap((e) => e.lanes);
+  return new Map(lanes.map((lane, index) => [lane.id, { ...lane, index }]));
+};
+
+interface Roads {
+  readonly edges: SumoNetwork['edges'];
+  readonly lanes: RoadLanes;
+}
+
+export const convertLight = (
+  filed: Light,
+  roads: Roads,
+  options: TimingOverrides,
+): ConvertedLight => {
+  const { edges } = roads;
+  const checked = selectSafePhases(filed);
+  const { light, phases } = checked;
+  const signalGroups = groupSignals(light, phases, edges);
+  const pairs = computeGroupRelations(light, signalGroups, phases);
+  const grouped = { light, groups: signalGroups, pairs };
+  const {
+    stages,
+    programs: [stepped],
+    warnings,
+  } = buildStages(grouped, checked);
+  const programs = light.programs.filter((program) => phases.some((p) => p.program === program));
+  const course = extractGreens(signalGroups, phases, pairs);
+  const keepsProgram = stepped !== undefined && isMetering(grouped, course);
+  const overrides = keepsProgram ? { asFiled: true } : options;
+  const timedGroups = signalGroups.map(
+    (group): Group => ({
+      id: group.id,
+      kind: group.kind,
+      ...computeGroupTimes(group, { groups: signalGroups, programs, edges, course }, overrides),
+      movements: listMovements(group, programs),
+    }),
+  );
+  const { conflicts, yields, merges } = pairs;
+  const rules = { conflicts, yields, ...computeIntergreens(course, timedGroups, overrides) };
+  const schedule = buildSchedule(
+    { course, programs, program: stepped },
+    { ...rules, groups: timedGroups },
+    overrides,
+  );
+  const { timetable, isValid } = schedule;
+  const program = stepped && {
+    ...stepped,
+    id: sanitiseId(stepped.id),
+    ...(isValid && { timetable }),
+  };
+  const groups = withStatedRules({ groups: schedule.groups, yields }, timetable);
+  const opposing = findOpposingPairs(grouped);
+  const yellowTraps = program ? findFiledTraps(opposing, stages, program) : [];
+  const lanes = listIncomingLanes(groups, roads.lanes);
+  // Ignore transition phases here. Otherwise, a permissive green that exists only during a
+  // transition could be extended to a whole stage.
+  const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
+  const adaptive = keepsProgram
+    ? []
+    : generateAdaptiveStages({ ...grouped, pairs: stagePairs }, stages, edges);
+  const [x, y] = light.position;
+  const description = {
+    position: [roundToCm(x), roundToCm(y)] as [number, number],
+    ...(keepsProgram && { control: 'fixed' as const }),
+    groups,
+    ...rules,
+    opposing,
+    ...(yellowTraps.length > 0 && { yellowTraps }),
+    ...findMaxWait(groups, timetable),
+    ...(merges.length > 0 && { merges }),
+    ...(lanes.length > 0 && { lanes }),
+    stages,
+    ...(adaptive.length > 0 && { adaptiveStages: adaptive }),
+    programs: program ? [program] : [],
+  };
+  // Small differences from the SUMO program matter only if its timing is to be kept. A lost
+  // timetable is expected if the operator sets times.
+  const hasTimes = (options.amberS ?? options.redClearanceS ?? options.minGreenS) !== undefined;
+  const messages = [
+    ...(keepsProgram ? [KEEPS_PROGRAM] : []),
+    ...yellowTraps.map(
+      ([turn, oncoming]) =>
+        `has a yellow trap: the permissive green of ${turn} ends while ${oncoming} stays green`,
+    ),
+    ...(overrides.asFiled || (!isValid && !hasTimes) ? schedule.messages : []),
+  ];
+  const place = `${light.id} program ${stepped?.id}`;
+  return {
+    description,
+    groups: signalGroups,
+    warnings: [
+      ...checked.warnings,
+      ...warnings,
+      ...messages.map((message) => ({ place, message })),
+    ],
+  };
+};
+
+const KEEPS_PROGRAM =
+  'stops traffic for a reason that the network does not show, as a ramp meter does; ' +
+  'the program is kept under every control';
+
+/** Returns the incoming vehicle lanes, which the sensors monitor. */
+const listIncomingLanes = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
+  const movements = groups.flatMap((group) => group.movements ?? []);
+  const ids = new Set(movements.map(({ from }) => from));
+  const entered = new Set(movements.map(({ to }) => streetOf(to)));
+  return [...ids]
+    .flatMap((id) => roads.get(id) ?? [])
+    .filter(({ kind }) => kind !== 'pedestrian')
+    .sort((a, b) => a.index - b.index)
+    .map(({ id, speedMps, lengthM }) => {
+      const approach = streetOf(id);
+      const isInside = entered.has(approach);
+      return { id, speedMps, approach, ...(isInside && { lengthM: roundToCm(lengthM) }) };
+    });
+};
+
+const listMovements = ({ signals }: SignalGroup, programs: Light['programs']) =>
+  signals.flatMap(({ link, movements }) => {
+    const mayTurn = programs.some(({ phases }) => phases.some(({ state }) => state[link] === 's'));
+    return movements.map(({ from, fromLane, to, toLane, direction }) => ({
+      link,
+      from: `${from}_${fromLane}`,
+      to: `${to}_${toLane}`,
+      ...(direction !== '' && { direction }),
+      ...(mayTurn && { stopThenTurn: true }),
+    }));
+  });
+
+export const sanitiseId = (id: string): string =>
+  id
+    .trim()
+    .replaceAll(/[\s/\\\p{Cc}]+/gu, '_')
+    .replace(/^(__proto__|\.\.?)$/, '_') || '_';
+
+const roundToCm = (metres: number): number => Math.round(metres * 100) / 100;

@@ -1,0 +1,76 @@
+/**
+ * Derives the intergreen matrix of a traffic light from its program, so that every control mode
+ * keeps the times that the program leaves between conflicting greens.
+ *
+ * A gap with another stage in it says nothing about clearance. If control skips that stage, the
+ * pair gets the red time that the program shows after the first group or before the second,
+ * whichever is longer. An assumed conflict always keeps the whole gap, because it may be the travel
+ * time between two junctions.
+ */
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import { intergreenS } from '../../../protocol/district/signal-rules.ts';
+import { type Gap, type ProgramGreens, roundToMs } from './program-greens.ts';
+import type { TimingOverrides } from './signal-times.ts';
+
+const INTERGREEN_S_MAX = 660;
+
+interface Change extends Gap {
+  readonly from: string;
+  /** The part of the gap in which both signal groups are red. */
+  readonly redS: number;
+}
+
+/**
+ * Returns the entries that differ from the default of their pair. A red clearance that the operator
+ * sets replaces all entries except those of assumed conflicts.
+ */
+export const computeIntergreens = (
+  { shown }: ProgramGreens,
+  groups: readonly Group[],
+  overrides: TimingOverrides,
+): Pick<Intersection, 'intergreensS'> => {
+  const groupsById = new Map(groups.map((group) => [group.id, group]));
+  const changes = groups.flatMap(({ id, kind, amberS }) =>
+    shown
+      .filter(({ group }) => group === id)
+      .flatMap(({ gaps, yellowS }) =>
+        gaps.map((gap): Change => {
+          const filedS = kind === 'pedestrian' ? amberS : yellowS || amberS;
+          const addedS = overrides.amberS === undefined ? 0 : amberS - filedS;
+          const redS = gap.gapS - filedS - (groupsById.get(gap.to)?.redAmberS ?? 0);
+          return { ...gap, from: id, gapS: gap.gapS + addedS, redS };
+        }),
+      ),
+  );
+  const shortestRedS = (predicate: (change: Change) => boolean) => {
+    const direct = changes.filter((one) => !one.hasStage && !one.isAssumed && predicate(one));
+    return direct.length === 0 ? 0 : Math.min(...direct.map(({ redS }) => redS));
+  };
+  const isVehicle = (id: string) => groupsById.get(id)?.kind !== 'pedestrian';
+  const computeEntryS = (ending: Group, starting: Group): number => {
+    const defaultS = intergreenS({}, ending, starting);
+    const own = changes.filter(({ from, to }) => from === ending.id && to === starting.id);
+    if (own.length === 0) return defaultS;
+    const filedS = Math.min(...own.map(({ gapS }) => gapS));
+    const { redAmberS = 0 } = starting;
+    if (own.some(({ isAssumed }) => isAssumed)) {
+      return Math.max(filedS, redAmberS, isVehicle(ending.id) ? ending.amberS : defaultS);
+    }
+    if (overrides.redClearanceS !== undefined) return defaultS;
+    if (own.some(({ hasStage }) => !hasStage)) return Math.max(defaultS, filedS);
+    const redS = Math.max(
+      shortestRedS(({ from }) => from === ending.id),
+      shortestRedS(({ from, to }) => to === starting.id && isVehicle(from)),
+    );
+    return Math.max(defaultS, Math.min(filedS, ending.amberS + redS + redAmberS));
+  };
+  const rows = groups.flatMap((ending) => {
+    const entries = groups.flatMap((starting) => {
+      const entryS = roundToMs(computeEntryS(ending, starting));
+      const isDefault = entryS === roundToMs(intergreenS({}, ending, starting));
+      return isDefault ? [] : [[starting.id, Math.min(entryS, INTERGREEN_S_MAX)] as const];
+    });
+    return entries.length > 0 ? [[ending.id, Object.fromEntries(entries)] as const] : [];
+  });
+  return rows.length > 0 ? { intergreensS: Object.fromEntries(rows) } : {};
+};

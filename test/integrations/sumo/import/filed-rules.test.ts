@@ -1,0 +1,277 @@
+/** An import never loosens what the signal program of a network says. */
+import { describe, expect, test } from 'vitest';
+import { DRIVE_DEFAULTS } from '../../../../integrations/sumo/drive/drive-options.ts';
+import { importScenarioDistrict } from '../../../../integrations/sumo/drive/scenario-district.ts';
+import type { ImportOptions } from '../../../../integrations/sumo/import/import-network.ts';
+import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
+import { checkDistrict } from '../../../../protocol/district/check-district.ts';
+import { CONTROLS, type Intersection } from '../../../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
+import { importText, twoLights } from '../read-fixture.ts';
+import { buildNetwork, buildProgram, type NetworkSketch } from './network-sketch.ts';
+
+const importXml = async (xml: string, options: Partial<ImportOptions> = {}) => {
+  const { district, warnings } = await importText(xml, options);
+  expect(checkDistrict(district)).toHaveProperty('district');
+  const light = district.intersections.at(-1) as Intersection;
+  const group = (id: string) => light.groups.find((one) => one.id === id);
+  return { ...light, group, messages: warnings.map(({ message }) => message) };
+};
+
+const importSketch = (sketch: NetworkSketch, options?: Partial<ImportOptions>) =>
+  importXml(buildNetwork(sketch), options);
+
+/** Links: through and left from the west, through from the east, through from the north. */
+const CROSSROADS = {
+  links: ['W>E s', 'W>N l', 'E>W s', 'N>S s'],
+  foes: ['1>2', '3>0', '3>1', '3>2'],
+};
+
+describe('signals that the program never shows together', () => {
+  const roadWorks = {
+    links: ['W>E s A', 'E>W s B', 'E>W s A', 'W>E s B'],
+    program: '30 GrGG, 3 yrGG, 26 rrGG, 30 rGGG, 3 ryGG, 20 rrGG',
+  };
+
+  test.each([{}, { asFiled: true }, { redClearanceS: 0 }])(
+    'conflict if they are at different junctions, and keep the time between them (%o)',
+    async (options) => {
+      const { conflicts, intergreensS, adaptiveStages, control } = await importSketch(
+        roadWorks,
+        options,
+      );
+      expect(conflicts).toEqual([['W1-s', 'E2-s']]);
+      expect(intergreensS).toEqual({ 'W1-s': { 'E2-s': 29 }, 'E2-s': { 'W1-s': 23 } });
+      expect([adaptiveStages, control]).toEqual([undefined, undefined]);
+    },
+  );
+
+  test('keep the whole time between two junctions, even if another stage runs within it', async () => {
+    const { intergreensS } = await importSketch({
+      links: ['W>E s A', 'E>W s B', 'N>S s B'],
+      foes: ['2>1'],
+      program: '30 Grr, 3 yrr, 20 rrG, 3 rry, 30 rGr, 3 ryr, 20 rrr',
+    });
+    expect(intergreensS?.['W-s']?.['E-s']).toBe(26);
+  });
+
+  test('do not conflict if the matrix of their common junction says so', async () => {
+    const split = '20 Grrr, 3 yrrr, 20 rGrr, 3 ryrr, 20 rrGr, 3 rryr, 20 rrrG, 3 rrry';
+    const separate = await importSketch({ ...CROSSROADS, program: split });
+    expect(separate.conflicts).toEqual([
+      ['W-s', 'N-s'],
+      ['W-l', 'E-s'],
+      ['W-l', 'N-s'],
+      ['E-s', 'N-s'],
+    ]);
+  });
+});
+
+describe('clearance times', () => {
+  test.each(CONTROLS)('are those of the program by default, under %s control', async (control) => {
+    const program = '20 GgGr, 3 yyyr, 2 rrrr, 1 rrru, 20 rrrG, 3 rrry, 4 rrrr, 1 uuur';
+    const roads = await readSumoNetwork([buildNetwork({ ...CROSSROADS, program })]);
+    const { redClearanceS: redClearance, minGreenS: minGreen } = DRIVE_DEFAULTS;
+    const { intersections } = importScenarioDistrict(
+      { roads, network: 'test', beginS: 0 },
+      { control, redClearance, minGreen, forecasts: true },
+    );
+    const times = intersections[0]?.groups.map((one) => [one.redClearanceS, one.redAmberS]);
+    expect(times).toEqual([
+      [2, 1],
+      [2, 1],
+      [2, 1],
+      [4, 1],
+    ]);
+  });
+
+  const staggered = { ...CROSSROADS, program: '20 GgGr, 3 Ggyr, 1 Ggrr, 3 yyrr, 20 rrrG, 3 rrry' };
+
+  test('that differ by pair become entries of the intergreen matrix', async () => {
+    expect((await importSketch(staggered)).intergreensS).toEqual({ 'E-s': { 'N-s': 7 } });
+  });
+
+  test('stay the same if only the amber is set, and are replaced if a red clearance is set', async () => {
+    expect((await importSketch(staggered, { amberS: 4 })).intergreensS).toEqual({
+      'E-s': { 'N-s': 8 },
+    });
+    expect((await importSketch(staggered, { redClearanceS: 0 })).intergreensS).toBeUndefined();
+  });
+
+  test('before a stage also apply if the previous stage is skipped', async () => {
+    const program = '20 GgGr, 3 Ggyr, 10 GGrr, 3 yyrr, 2 rrrr, 20 rrrG, 3 rrry';
+    expect((await importSketch({ ...CROSSROADS, program })).intergreensS).toEqual({
+      'E-s': { 'N-s': 5 },
+    });
+  });
+});
+
+test('a signal that is off is green: with priority on `O`, and yielding on `o`', async () => {
+  const { stages, programs, messages } = await importSketch({
+    links: ['W>E s', 'N>S s', 'W>S r', 'E>N r'],
+    foes: ['1>0', '2>1'],
+    program: '30 GroO, 3 yroO, 30 rGoO, 3 ryoO',
+  });
+  expect(stages).toEqual([
+    { id: 's1', green: ['W-s', 'E-r'], permissive: ['W-r'] },
+    { id: 's2', green: ['N-s', 'E-r'], permissive: ['W-r'] },
+  ]);
+  expect(programs?.[0]?.timetable?.greens['W-r']).toEqual([
+    { fromS: 0, untilS: 66, permissive: true },
+  ]);
+  expect(messages).toEqual([]);
+});
+
+describe('a light that meters traffic', () => {
+  test.each<[string, NetworkSketch]>([
+    ['one lane', { links: ['W>E s'], program: '2 G, 8 r' }],
+    ['a short cycle', { links: ['W>E s'], program: '2 G, 2 r' }],
+    [
+      'two ramps in turn',
+      { links: ['W>E s', 'S>E r'], foes: ['1>0'], program: '2 Gr, 5 rr, 2 rG, 5 rr' },
+    ],
+    [
+      'a ramp that yields',
+      { links: ['W>E s', 'S>E r'], foes: ['1>0'], program: '6 Gg, 3 Gy, 9 Gr' },
+    ],
+    [
+      'a crossing that is not modelled',
+      { links: ['W>E s', 'E>W s'], program: '60 GG, 3 yy, 20 rr' },
+    ],
+  ])('keeps its program, whatever the options say: %s', async (_, sketch) => {
+    const { control, programs, messages } = await importSketch(sketch, { minGreenS: 5, amberS: 3 });
+    expect(control).toBe('fixed');
+    const [green] = Object.values(programs?.[0]?.timetable?.greens ?? {}).at(-1) ?? [];
+    expect((green?.untilS ?? 0) - (green?.fromS ?? 0)).toBe(Number.parseInt(sketch.program, 10));
+    expect(messages[0]).toContain('the program is kept under every control');
+  });
+});
+
+describe('a doubtful pair', () => {
+  const lefts = { links: ['W>N l', 'E>S l', 'N>S s'], program: '20 GGr, 3 yyr, 20 rrG, 3 rry' };
+
+  test.each([
+    ['one must yield', '0>1', ['W-l', 'E-l']],
+    ['the network gives neither priority', '0-1', ['E-l', 'W-l']],
+  ])('of opposite left turns keeps its stage and its program if %s', async (_, foe, pair) => {
+    const { stages, programs, yields, messages } = await importSketch({
+      ...lefts,
+      foes: [foe, '2>0', '2>1'],
+    });
+    expect(yields).toEqual([pair]);
+    expect(stages[0]).toEqual({ id: 's1', green: [pair[1]], permissive: [pair[0]] });
+    expect(programs?.[0]?.timetable?.cycleS).toBe(46);
+    expect(messages).toEqual([expect.stringContaining('is imported as yielding to')]);
+  });
+
+  test('never consists of through movements that cross', async () => {
+    const { stages, yields } = await importSketch({
+      links: ['W>E s', 'N>S s'],
+      foes: ['0-1'],
+      program: '20 GG, 3 yy',
+    });
+    expect(yields).toEqual([]);
+    expect(stages.map(({ green }) => green)).toEqual([['W-s'], ['N-s']]);
+  });
+});
+
+describe('stated rules', () => {
+  const program = '20 GgGr, 3 yyyr, 20 rrrG, 3 rrry';
+
+  test.each([
+    ['l', false, [['W-l', 'E-s']]],
+    ['r', false, []],
+    ['r', true, [['W-r', 'E-s']]],
+    ['l', true, []],
+  ])(
+    'a turn `%s` in left-hand traffic (%s) has the opposing pairs %j',
+    async (turn, isLeftHand, pairs) => {
+      const links = CROSSROADS.links.with(1, `W>N ${turn}`);
+      const { opposing, yellowTraps } = await importSketch({
+        ...CROSSROADS,
+        links,
+        program,
+        isLeftHand,
+      });
+      expect([opposing, yellowTraps]).toEqual([pairs, undefined]);
+    },
+  );
+
+  test('a left turn that yields to cross traffic has no opposing pair', async () => {
+    const sketch = {
+      links: ['W>N l', 'S>N s'],
+      foes: ['0>1'],
+      program: '20 gG, 3 gy, 20 Gr, 3 yr',
+    };
+    expect(await importSketch(sketch)).toMatchObject({ yields: [['W-l', 'S-s']], opposing: [] });
+  });
+
+  test('a yellow trap of the program is accepted, with a warning', async () => {
+    const lagging = '20 GgGr, 3 yyGr, 10 rrGr, 3 rryr, 20 rrrG, 3 rrry';
+    const { yellowTraps, messages } = await importSketch({ ...CROSSROADS, program: lagging });
+    expect(yellowTraps).toEqual([['W-l', 'E-s']]);
+    expect(messages).toEqual([
+      'has a yellow trap: the permissive green of W-l ends while E-s stays green',
+    ]);
+  });
+
+  test('the minimum red is 1 s, unless a program that is kept has less', async () => {
+    const sketch = { ...CROSSROADS, program: '20 GgGr, 3 yyyr, 10 GGrr, 3 yyrr, 20 rrrG, 3 rrry' };
+    expect((await importSketch(sketch)).groups.map(({ minRedS }) => minRedS)).toEqual([1, 1, 1, 1]);
+    const filed = await importSketch(sketch, { asFiled: true });
+    expect(filed.groups.map(({ minRedS }) => minRedS)).toEqual([0.25, 0.25, 1, 1]);
+  });
+
+  test('the waiting limit is raised only if the program needs it', async () => {
+    expect((await importSketch({ ...CROSSROADS, program })).maxWaitS).toBeUndefined();
+    const long = program.replace('20', '200');
+    expect((await importSketch({ ...CROSSROADS, program: long })).maxWaitS).toBe(206);
+  });
+
+  test.each([
+    ['with the turn', '20 gggGr, 15 gggrr, 3 yyyrr, 9 rrrrr', 0],
+    ['4 s before the turn', '4 rrrGr, 20 gggGr, 15 gggrr, 3 yyyrr, 9 rrrrr', 4],
+    ['after the turn', '5 gggrr, 20 gggGr, 15 gggrr, 3 yyyrr, 9 rrrrr', undefined],
+  ])('a walk that starts %s has the leading interval %s', async (_, phases, leadS) => {
+    const logic = buildProgram('east', phases);
+    const { group } = await importXml(twoLights.replace('</net>', `${logic}</net>`));
+    expect(group('N-ped')?.leadingIntervalS).toBe(leadS);
+  });
+
+  test('no adaptive stage has a permissive turn beside its own red through signal', async () => {
+    const { adaptiveStages = [] } = await importSketch({
+      links: [...CROSSROADS.links, 'E>S l'],
+      foes: [...CROSSROADS.foes, '4>0', '3>4'],
+      program: '20 GgGrg, 3 yyyry, 10 rrGrG, 3 rryry, 20 rrrGr, 3 rrryr',
+    });
+    expect(adaptiveStages.length).toBeGreaterThan(0);
+    for (const stage of adaptiveStages) {
+      for (const turn of stage.permissive ?? []) {
+        expect(greenGroupsOf(stage)).toContain(turn.replace('-l', '-s'));
+      }
+    }
+  });
+});
+
+describe('a lane that is too short for a loop', () => {
+  const sketch = (westM: number) => ({
+    ...CROSSROADS,
+    program: '20 GgGr, 3 yyyr, 20 rrrG, 3 rrry',
+    westM,
+  });
+  const recalled = ({ groups }: Pick<Intersection, 'groups'>) =>
+    groups.filter(({ recall }) => recall).map(({ id }) => id);
+
+  test('puts its signal groups on recall, with a warning', async () => {
+    const light = await importSketch(sketch(0.2));
+    expect(recalled(light)).toEqual(['W-s', 'W-l']);
+    expect(light.messages).toEqual([
+      'lane W-in-C_0 is too short for a loop to detect the first vehicle; W-s, W-l are on recall',
+    ]);
+  });
+
+  test('needs no recall under vehicle tracking, or if it is a few metres long', async () => {
+    expect(recalled(await importSketch(sketch(0.2), { skipsRecall: true }))).toEqual([]);
+    expect(recalled(await importSketch(sketch(3)))).toEqual([]);
+  });
+});
