@@ -1,7 +1,7 @@
 /**
  * Keeps the waiting limit under every kind of control. A vehicle group waits from the end of its
  * last green, even if nothing was detected, because a sensor may miss a vehicle. A group that is
- * served on call waits from its call.
+ * served on call waits from its call, and a crossing from the detection of a pedestrian.
  *
  * Before a decision is sent, the controller checks that it could afterwards still serve all waiting
  * groups in time, in the order of their deadlines and with minimum greens. If not, it starts on
@@ -50,12 +50,11 @@ const waitingSinceMs = (
 ): number | undefined => {
   if (openGreenOf(times, id)) return undefined;
   const endMs = lastGreenOf(times, id)?.untilMs ?? undefined;
-  if (isCrossing || group.onCall) {
-    const callMs = walks.includes(id) ? walkCallsMs[id] : undefined;
-    return callMs !== undefined && endMs !== undefined && endMs > callMs ? undefined : callMs;
-  }
+  const callMs = walks.includes(id) ? walkCallsMs[id] : undefined;
+  const isCalled = callMs !== undefined && (endMs === undefined || endMs <= callMs);
+  if (group.onCall || (isCrossing && isCalled)) return isCalled ? callMs : undefined;
   const sinceMs = endMs ?? startedMs;
-  if (!group.skipWhenEmpty || sinceMs === undefined) return sinceMs;
+  if (!(isCrossing || group.skipWhenEmpty) || sinceMs === undefined) return sinceMs;
   const waitsS = (expected?.lanes ?? []).flatMap(({ vehicles }) =>
     vehicles.flatMap(({ groups, waitedS }) => (groups.includes(id) ? [waitedS] : [])),
   );
