@@ -69,9 +69,9 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
       'With `--route`, each intersection is preempted early enough to turn green before ' +
         'the vehicle arrives, based on the link lengths and speeds in the district file. An ' +
         'intersection without a known link is preempted immediately.',
-      '`--local` does not require consensus. The cabinet’s preemption input takes ' +
-        'precedence over all calls in the replicated log, and works even if the node is ' +
-        'disconnected.',
+      '`--local` does not require consensus. The cabinet’s preemption input works even if the ' +
+        'node is disconnected. By default (`preemptRanks`), it takes precedence over all calls ' +
+        'in the replicated log.',
       'For a shared intersection, the command shows when each node received the call, ended ' +
         'its conflicting green and turned green. If a node with a conflicting green does not ' +
         'respond, the other nodes wait up to 30 seconds for that node’s right-of-way lease ' +

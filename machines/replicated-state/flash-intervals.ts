@@ -26,6 +26,7 @@ import { isShared, nodesOf } from '../../protocol/district/queries.ts';
 import {
   computeClearTimeMs,
   isEmptyInterval,
+  isRetained,
   newestTimescaleOf,
   rightOf,
   withRight,
@@ -142,11 +143,11 @@ export const applyFlashInterval = (
   command: FlashIntervalCommand,
   { id, groups, nodes }: Intersection,
 ): State => {
-  const { term, nowMs, fromMs, untilMs } = command;
+  const { term, fromMs, untilMs } = command;
   const right = rightOf(state, id);
   const retained = (right?.intervals ?? []).filter(
     (one) =>
-      computeClearTimeMs(state, one) > nowMs &&
+      isRetained(state, one, command) &&
       !(one.byOrder && one.term === term && one.fromMs === fromMs),
   );
   const added = groups.map(

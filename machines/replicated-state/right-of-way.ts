@@ -11,7 +11,8 @@
  *   only while the error of those estimates is within `clockBoundMs`. On the leader's clock, the
  *   lamps of `a` therefore show neither from `clockBoundMs` after its end, and those of `b` show
  *   neither until `clockBoundMs` before its start. The two leases are separated by at least the sum
- *   of both bounds.
+ *   of both bounds, plus any excess of their entry in the intergreen matrix (`lease-gaps.ts`). A
+ *   lease stays in the state, and counts against the horizon, until its longest gap has passed.
  * - The clocks of different leaders drift apart. A new leader records its clock in the log, with a
  *   bound on the difference from an earlier leader's clock. These bounds are summed over successive
  *   leaders and grow with drift. If no bound is known, the horizon applies: every lease in the log
@@ -56,6 +57,7 @@ import { conflictsOf } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
+import { computeIntergreenGapMs, computeLongestGapMs } from './lease-gaps.ts';
 
 type OpenTimescaleCommand = Extract<Command, { kind: 'timescale.open' }>;
 type RegisterCommand = Extract<Command, { kind: 'right.enter' }>;
@@ -132,9 +134,16 @@ export const isEmptyInterval = ({
  * overlap if their signal groups do not conflict, taking into account whether each green is
  * protected or permissive.
  */
-export const createOverlapCheck = (
-  intersection: Pick<Intersection, 'groups' | 'conflicts' | 'yields'>,
-): ((a: GreenKind, b: GreenKind) => boolean) => {
+export const createOverlapCheck = (intersection: ConflictSource): OverlapCheck => {
+  const check = overlapChecks.get(intersection) ?? buildOverlapCheck(intersection);
+  overlapChecks.set(intersection, check);
+  return check;
+};
+type ConflictSource = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
+type OverlapCheck = (a: GreenKind, b: GreenKind) => boolean;
+const overlapChecks = new WeakMap<ConflictSource, OverlapCheck>();
+
+const buildOverlapCheck = (intersection: ConflictSource): OverlapCheck => {
   const table = conflictsOf(intersection);
   const groupIds = new Set(intersection.groups.map(({ id }) => id));
   return (a, b) => {
@@ -229,7 +238,9 @@ export const validateGrantCommand = (state: State, command: GrantCommand): strin
   if (orderedLamps(state.orders?.filter((one) => one.intersection === intersection.id) ?? [])) {
     problems.push(`a flashing or dark override is active at ${intersection.id}`);
   }
-  const endMs = Math.max(...grants.map(({ untilMs }) => untilMs));
+  const endMs = Math.max(
+    ...grants.map(({ group, untilMs }) => untilMs + computeLongestGapMs(intersection, group)),
+  );
   const nodes = nodesOf(intersection);
   const latestEndMs = computeMajorityPresenceMs(state, command, nodes) + newest.horizonMs;
   if (endMs > latestEndMs) {
@@ -241,6 +252,7 @@ export const validateGrantCommand = (state: State, command: GrantCommand): strin
   for (const grant of grants)
     problems.push(...validateGrant(state, command, { intersection, grant }));
   const mayOverlap = createOverlapCheck(intersection);
+  const areSeparated = createSeparationCheck(intersection);
   for (const [k, a] of grants.entries()) {
     for (const b of grants.slice(0, k)) {
       if (a.group === b.group) problems.push(`${a.group} is granted twice`);
@@ -273,9 +285,15 @@ const computeMajorityPresenceMs = (
   );
 };
 
-type Span = Pick<Grant, 'fromMs' | 'untilMs'>;
-const areSeparated = (a: Span, b: Span, gapMs: number): boolean =>
-  a.fromMs >= b.untilMs + gapMs || b.fromMs >= a.untilMs + gapMs;
+type Span = Pick<Grant, 'group' | 'fromMs' | 'untilMs'>;
+
+/** Returns a predicate that checks two conflicting leases on the same clock, in either order. */
+const createSeparationCheck = (intersection: Intersection) => {
+  const precedes = (a: Span, b: Span, gapMs: number) =>
+    b.fromMs >= a.untilMs + gapMs + computeIntergreenGapMs(intersection, a.group, b.group);
+  return (a: Span, b: Span, gapMs: number): boolean =>
+    precedes(a, b, gapMs) || precedes(b, a, gapMs);
+};
 
 const validateGrant = (
   state: State,
@@ -316,11 +334,13 @@ const validateGrant = (
     }
   }
   const mayOverlap = createOverlapCheck(intersection);
+  const areSeparated = createSeparationCheck(intersection);
   const gapMs = 2 * (newestTimescaleOf(state)?.clockBoundMs ?? 0);
   for (const other of intervals) {
     if (isEmptyInterval(other) || mayOverlap(grant, other)) continue;
     const isSeparated = other.term === term && areSeparated(grant, other, gapMs);
-    if (!isSeparated && fromMs < computeClearTimeMs(state, other)) {
+    const intergreenMs = computeIntergreenGapMs(intersection, other.group, group);
+    if (!isSeparated && fromMs < computeClearTimeMs(state, other) + intergreenMs) {
       problems.push(
         `${group}: the right-of-way lease is too close to the conflicting lease of ${other.group}`,
       );
@@ -329,12 +349,23 @@ const validateGrant = (
   return problems;
 };
 
+/** True if a lease can still delay a lease that is granted at `nowMs`. */
+export const isRetained = (
+  state: State,
+  interval: Interval,
+  { intersection, nowMs }: { readonly intersection: string; readonly nowMs: number },
+): boolean => {
+  const served = intersectionOf(state, intersection);
+  const gapMs = served ? computeLongestGapMs(served, interval.group) : 0;
+  return computeClearTimeMs(state, interval) + gapMs > nowMs;
+};
+
 export const grantRights = (state: State, command: GrantCommand): State => {
-  const { intersection, term, nowMs, grants, last } = command;
+  const { intersection, term, grants, last } = command;
   const grantKeys = new Set(grants.map((one) => `${one.group} ${one.fromMs}`));
   const retained = (rightOf(state, intersection)?.intervals ?? []).filter(
     (interval) =>
-      computeClearTimeMs(state, interval) > nowMs &&
+      isRetained(state, interval, command) &&
       (interval.byOrder ||
         interval.term !== term ||
         !grantKeys.has(`${interval.group} ${interval.fromMs}`)),

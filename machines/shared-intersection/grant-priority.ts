@@ -17,29 +17,34 @@
  */
 
 import type { Grant, Interval, RightOfWay } from '../../protocol/cluster/right-of-way.ts';
+import type { Group } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
+import { type Green, maxGreenMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import {
   computeClearTimeMs,
   isEmptyInterval,
   newestTimescaleOf,
 } from '../replicated-state/right-of-way.ts';
 import { type ControllerState, cycleSlack, findPlan, splitsOf } from '../signal-control/splits.ts';
-import { greenEndMs } from '../signal-control/stage-choice.ts';
 import { halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/transit-priority.ts';
 import {
   COMMIT_ALLOWANCE_MS,
-  chooseUniqueStartMs,
+  chooseUniqueDelayMs,
   computeConflictClearMs,
+  computeGreenLimitMs,
   computeNextGreenStartMs,
   createGrantCommand,
+  findLatestLease,
   findUsableGroups,
   type GrantCommand,
   type GrantInput,
   greenKindOf,
   LATE_MS,
+  redAmberMs,
   tailMs,
 } from './grant.ts';
+import { type Cycle, computePlannedEndMs } from './stage-cycle.ts';
 
 /** A priority call from an approaching transit vehicle. */
 export interface TransitCall {
@@ -95,10 +100,10 @@ export const adjustEndForPriority = (
 export const adjustLastStageForPriority = (
   controller: ControllerState,
   last: RightOfWay['last'],
-  transit: TransitCall | undefined,
+  { transit, cycle }: { readonly transit: TransitCall | undefined; readonly cycle: Cycle },
 ): RightOfWay['last'] => {
-  const stage = controller.intersection.stages.find(({ id }) => id === last.stage);
-  if (!transit || !stage || last.call !== undefined) return last;
+  const [{ stage }] = cycle;
+  if (!transit || last.call !== undefined) return last;
   const { fromMs, greenUntilMs, plannedMs } = last;
   if (greenGroupsOf(stage).includes(transit.group)) {
     const untilMs = adjustEndForPriority(
@@ -110,19 +115,23 @@ export const adjustLastStageForPriority = (
   }
   // Shorten the green relative to its planned duration, not its current end time. This code runs
   // repeatedly for the same green, so the reductions would otherwise accumulate.
-  const fullMs = greenEndMs(controller, stage, fromMs);
+  const minEndMs = fromMs + minGreenMs(controller.intersection, stage);
+  const fullMs = computePlannedEndMs(controller, cycle, { startMs: fromMs, minEndMs });
   const untilMs = adjustEndForPriority(controller, { stage, fromMs, untilMs: fullMs }, transit);
   return { ...last, plannedMs: Math.max(greenUntilMs, Math.min(plannedMs, untilMs)) };
 };
 
 /**
  * Adds crossings with a pedestrian call to the most recently scheduled stage, if enough of its
- * green time remains.
+ * green time remains for the walk and the clearance.
  */
 export const admitPedestrians = (
   input: GrantInput,
   last: RightOfWay['last'],
-  walks: readonly string[],
+  {
+    walks,
+    advancesMs,
+  }: { readonly walks: readonly string[]; readonly advancesMs: ReadonlyMap<string, number> },
 ): GrantCommand | undefined => {
   const stage = input.intersection.stages.find(({ id }) => id === last.stage);
   if (!stage || last.call !== undefined) return undefined;
@@ -132,13 +141,32 @@ export const admitPedestrians = (
     const clearTimeMs = Math.max(
       earliestMs,
       computeConflictClearMs(input, green),
-      computeNextGreenStartMs(input, green),
+      computeNextGreenStartMs(input, group),
     );
-    const fromMs = chooseUniqueStartMs(input, [{ group }], clearTimeMs);
-    const untilMs = last.greenUntilMs + tailMs(group);
-    const minDurationMs = ((group.redAmberS ?? 0) + group.minGreenS) * 1000 + LATE_MS;
-    const fits = last.greenUntilMs - fromMs >= minDurationMs && untilMs <= input.limitMs;
-    return walks.includes(group.id) && fits ? [{ ...green, fromMs, untilMs }] : [];
+    const fromMs = clearTimeMs + chooseUniqueDelayMs(input, [{ group, fromMs: clearTimeMs }]);
+    const endMs = Math.min(last.greenUntilMs, last.plannedMs - (advancesMs.get(group.id) ?? 0));
+    const startMs = fromMs + redAmberMs(group);
+    const fits =
+      endMs - startMs >= group.minGreenS * 1000 + LATE_MS &&
+      endMs <= computeGreenLimitMs(input, group);
+    const isAdmitted = walks.includes(group.id) && fits && canJoinStage(input, group, startMs);
+    return isAdmitted ? [{ ...green, fromMs, untilMs: endMs + tailMs(group) }] : [];
   });
   return grants.length > 0 ? createGrantCommand(input, last, grants) : undefined;
+};
+
+/**
+ * True if a green may start at `startMs` beside the scheduled greens. A walk must lead the turns
+ * that yield to it. A turn, or the oncoming traffic of one, starts only with its stage.
+ */
+const canJoinStage = (input: GrantInput, group: Group, startMs: number): boolean => {
+  const { groups, crossings, opposing } = timingTableOf(input.intersection);
+  if (opposing.flat().includes(group.id)) return false;
+  return crossings.every(([turn, crossing]) => {
+    if (turn === group.id) return false;
+    const lease = crossing === group.id ? findLatestLease(input, turn) : undefined;
+    if (!lease || lease.untilMs <= startMs) return true;
+    const turnStartMs = lease.fromMs + (groups.get(turn)?.redAmberMs ?? 0);
+    return turnStartMs >= startMs + (group.leadingIntervalS ?? 0) * 1000;
+  });
 };

@@ -15,7 +15,8 @@ import type {
 import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf, nodesOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import { clearanceMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
+import { clearanceMs } from '../intersection-model/stage-sequence.ts';
+import { computeIntergreenGapMs, computeLongestGapMs } from '../replicated-state/lease-gaps.ts';
 import {
   computeClearTimeMs,
   createOverlapCheck,
@@ -33,11 +34,6 @@ export const LATE_MS = 250;
  * milliseconds.
  */
 export const COMMIT_ALLOWANCE_MS = 1_000;
-/**
- * The leader schedules a stage's green in increments of this many milliseconds. Longer increments
- * need fewer log entries, but make the schedule slower to adapt.
- */
-const GRANT_INCREMENT_MS = 4_000;
 /** Minimum lead time before a preemption's green can start. */
 export const MIN_LEAD_TIME_MS = 300;
 /** Minimum gap between two separate greens of the same signal group. */
@@ -74,6 +70,11 @@ export const minLookaheadMs = (intersection: Intersection, timing: Timing): numb
 export const tailMs = ({ amberS, redClearanceS }: Group): number =>
   (amberS + redClearanceS) * 1000 + LATE_MS;
 
+/** Returns the duration of flashing green. A green cannot be extended once it flashes. */
+export const flashingMs = ({ flashingGreenS = 0 }: Group): number => flashingGreenS * 1000;
+
+export const redAmberMs = ({ redAmberS = 0 }: Group): number => redAmberS * 1000;
+
 export interface GrantInput {
   readonly view: ScheduleView;
   readonly intersection: Intersection;
@@ -107,49 +108,32 @@ export const greenKindOf = (stage: Stage, { id }: Group) => ({
   permissive: !stage.green.includes(id),
 });
 
-/**
- * Returns the right-of-way lease that was granted to the signal group in the latest Raft term, if
- * that lease can be extended. A lease cannot be extended once its green has ended.
- */
-export const findExtendableInterval = (
-  { right, timescale, view: { nowMs } }: GrantInput,
-  green: GreenKind,
-  group: Group,
-): Interval | undefined => {
-  const own = right?.intervals.findLast(
-    ({ group, term, released, byOrder }) =>
-      group === green.group && term === timescale.term && !released && !byOrder,
+/** Returns the last lease of a signal group, among those on a comparable clock. */
+export const findLatestLease = (
+  { right, timescale }: Pick<GrantInput, 'right' | 'timescale'>,
+  group: string,
+): Interval | undefined =>
+  right?.intervals.findLast(
+    (one) =>
+      one.group === group &&
+      !one.byOrder &&
+      !isEmptyInterval(one) &&
+      isRelatedTimescale(timescale, one.term),
   );
-  const isStillGreen =
-    own &&
-    own.permissive === green.permissive &&
-    own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS;
-  return isStillGreen && own.untilMs >= (right?.last.greenUntilMs ?? 0) ? own : undefined;
-};
 
 /**
- * Returns the signal group's current right-of-way lease, if the group is green and its green can
- * continue.
+ * True if a lease is from the latest Raft term, its green is still steady, and no conflicting lease
+ * follows it.
  */
-const findLitInterval = (
-  { right, timescale, view: { nowMs } }: GrantInput,
-  green: GreenKind,
-  group: Group,
-): Interval | undefined =>
-  right?.intervals.find(
-    (own) =>
-      own.group === green.group &&
-      own.term === timescale.term &&
-      own.permissive === green.permissive &&
-      !own.released &&
-      !own.byOrder &&
-      own.fromMs <= nowMs &&
-      own.untilMs - tailMs(group) > nowMs + MIN_LEAD_TIME_MS,
-  );
+export const isExtendable = (input: GrantInput, lease: Interval, group: Group): boolean =>
+  lease.term === input.timescale.term &&
+  !lease.released &&
+  lease.untilMs - tailMs(group) - flashingMs(group) > input.view.nowMs + MIN_LEAD_TIME_MS &&
+  computeConflictClearMs(input, lease) <= Math.max(lease.fromMs, input.view.nowMs);
 
 /**
  * Returns the earliest time at which the right-of-way leases of all conflicting signal groups have
- * expired.
+ * expired and their intergreens have passed.
  */
 export const computeConflictClearMs = (input: GrantInput, green: GreenKind): number => {
   const { view, intersection, right } = input;
@@ -159,26 +143,29 @@ export const computeConflictClearMs = (input: GrantInput, green: GreenKind): num
   );
   return Math.max(
     view.nowMs,
-    ...others.map((interval) => computeClearTimeMs(view.state, interval)),
+    ...others.map(
+      (other) =>
+        computeClearTimeMs(view.state, other) +
+        computeIntergreenGapMs(intersection, other.group, green.group),
+    ),
   );
 };
 
 /**
- * Returns the earliest time at which a signal group can start a new green. There must be a gap
- * after its previous green, because the node would otherwise merge the two greens.
+ * Returns the earliest time at which a signal group can start a new lease. There must be a gap
+ * after its previous lease, because the node would otherwise merge the two greens.
  */
 export const computeNextGreenStartMs = (
   { view, right, timescale }: GrantInput,
-  { group }: GreenKind,
+  { id, minRedS = 0, redClearanceS }: Group,
 ): number => {
-  const own = (right?.intervals ?? []).filter(
-    (one) => one.group === group && !isEmptyInterval(one),
-  );
+  const own = (right?.intervals ?? []).filter((one) => one.group === id && !isEmptyInterval(one));
   // Timestamps from different leaders' clocks cannot be compared directly.
   const isOnNewestTimescale = ({ term }: Interval) => term === timescale.term;
   const greenEndMs = (one: Interval) =>
     isOnNewestTimescale(one) ? one.untilMs + GREEN_GAP_MS : computeClearTimeMs(view.state, one);
-  return Math.max(Number.NEGATIVE_INFINITY, ...own.map(greenEndMs));
+  const minRedGapMs = Math.max(0, minRedS - redClearanceS) * 1000;
+  return Math.max(Number.NEGATIVE_INFINITY, ...own.map(greenEndMs)) + minRedGapMs;
 };
 
 export type GreenKind = Pick<Grant, 'group' | 'permissive'>;
@@ -194,97 +181,26 @@ export const findProtectedStage = (
   stages.find(({ green }) => green.includes(group)) ??
   (groups.some(({ id }) => id === group) ? { id: group, green: [group] } : undefined);
 
-/**
- * Returns the latest time to which the leader can currently extend the green of `groups`. The
- * result is limited by the size of one extension (`GRANT_INCREMENT_MS`), the planned end of the
- * stage, and how far ahead the leader may schedule.
- */
-export const computeGreenEndMs = (
-  { view: { nowMs, timing }, intersection, limitMs }: GrantInput,
-  groups: readonly Group[],
-  { least, planned }: { least: number; planned: number },
-): number => {
-  const maxTailMs = Math.max(0, ...groups.map(tailMs));
-  const lookaheadEndMs = nowMs + minLookaheadMs(intersection, timing) + GRANT_INCREMENT_MS;
-  const targetMs = Math.max(least, Math.min(planned, lookaheadEndMs));
-  return Math.min(targetMs, limitMs - maxTailMs);
-};
+/** Returns the latest end of a signal group's green that the horizon allows. */
+export const computeGreenLimitMs = ({ intersection, limitMs }: GrantInput, group: Group): number =>
+  limitMs - tailMs(group) - computeLongestGapMs(intersection, group.id);
 
 /**
- * Returns a start time that differs from those of all existing right-of-way leases of these signal
- * groups. The start time identifies a lease, so it must not be reused even if the earlier lease was
- * released.
+ * Returns a delay of at least `delayMs` after which no start equals that of an existing lease of its
+ * signal group. The start time identifies a lease, so it must not be reused even if the earlier
+ * lease was released.
  */
-export const chooseUniqueStartMs = (
-  { right, timescale }: GrantInput,
-  lights: readonly { readonly group: Group }[],
-  startMs: number,
-): number => {
-  const isTaken = right?.intervals.some(
-    (one) =>
-      one.fromMs === startMs &&
-      one.term === timescale.term &&
-      lights.some(({ group }) => group.id === one.group),
-  );
-  return isTaken ? startMs + GREEN_GAP_MS : startMs;
-};
-
-export interface StageRequest {
-  readonly stage: Stage;
-  readonly endMs: (startMs: number) => number;
-  readonly groups: readonly Group[];
-  readonly fromMs: number;
-  /** The minimum lead time before the stage can start. */
-  readonly soonMs?: number;
-  /** The id of the preemption that triggered this stage. Such a stage starts immediately. */
-  readonly call?: string;
-  /** The plan and the transit call that determined the stage's duration. */
-  readonly by?: Pick<RightOfWay['last'], 'plan' | 'call'>;
-}
-
-export const grantStage = (
+export const chooseUniqueDelayMs = (
   input: GrantInput,
-  { stage, endMs, groups, fromMs, soonMs = COMMIT_ALLOWANCE_MS, call, by = {} }: StageRequest,
-): GrantCommand | undefined => {
-  const { view, intersection } = input;
-  const lights = groups.map((group) => {
-    const green = greenKindOf(stage, group);
-    const own =
-      call === undefined
-        ? findExtendableInterval(input, green, group)
-        : findLitInterval(input, green, group);
-    return {
-      group,
-      light: green,
-      own,
-      clearMs: Math.max(
-        computeConflictClearMs(input, green),
-        computeNextGreenStartMs(input, green),
-      ),
-    };
-  });
-  const starting = lights.filter(({ own }) => !own);
-  const earliestMs = Math.max(
-    fromMs,
-    view.nowMs + soonMs,
-    ...starting.map(({ clearMs: clear }) => clear),
+  starts: readonly { readonly group: Group; readonly fromMs: number }[],
+  delayMs = 0,
+): number => {
+  const isTaken = input.right?.intervals.some(
+    (one) =>
+      one.term === input.timescale.term &&
+      starts.some(({ group, fromMs }) => one.group === group.id && one.fromMs === fromMs + delayMs),
   );
-  const startMs = chooseUniqueStartMs(input, starting, earliestMs);
-  const redAmberMs = Math.max(0, ...starting.map(({ group }) => (group.redAmberS ?? 0) * 1000));
-  const greenMs = startMs + redAmberMs;
-  const least = greenMs + minGreenMs(intersection, { ...stage }) + LATE_MS;
-  const plannedMs = Math.max(least, endMs(greenMs));
-  const greenUntilMs = computeGreenEndMs(input, groups, { least, planned: plannedMs });
-  if (greenUntilMs < least) return undefined;
-  const cause = { ...by, ...(call !== undefined && { call }) };
-  const grants = lights.map(({ group, light: green, own }) => ({
-    ...green,
-    fromMs: own?.fromMs ?? startMs,
-    untilMs: greenUntilMs + tailMs(group),
-    ...(cause.call !== undefined && { call: cause.call }),
-  }));
-  const last = { stage: stage.id, fromMs: startMs, greenUntilMs, plannedMs, ...cause };
-  return createGrantCommand(input, last, grants);
+  return isTaken ? chooseUniqueDelayMs(input, starts, delayMs + GREEN_GAP_MS) : delayMs;
 };
 
 export const createGrantCommand = (

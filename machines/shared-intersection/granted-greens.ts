@@ -12,13 +12,16 @@ import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
+import { hasPair, opposingPairsOf } from '../../protocol/district/signal-rules.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate } from '../consensus/clock-estimate.ts';
 import type { TimedCall } from '../intersection-model/active-calls.ts';
 import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
 import { createOverlapCheck, maxDriftMs, rightOf } from '../replicated-state/right-of-way.ts';
-import { LATE_MS, MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
-import { buildGroupTimeline, type LitSpan } from './lamp-timeline.ts';
+import { flashingMs, LATE_MS, MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
+import type { LitSpan } from './lamp-timeline.ts';
+import { buildNodeTimelines } from './node-timelines.ts';
+import { findInterruptedLeases } from './preemptions.ts';
 
 /** A lamp sequence is resent if any of its times has shifted by more than this tolerance. */
 export const RESEND_TOLERANCE_MS = 20;
@@ -67,9 +70,9 @@ export const ownGroupsOf = ({
 /**
  * Returns the right-of-way leases that this node must release early for a preemption. The node
  * releases all future greens, because the preemption interrupts the stage sequence, and cuts any
- * conflicting green to its minimum duration. It keeps the leases that were granted for the
- * preemption itself. The leader cannot revoke a lease, because its message to the node could be
- * lost.
+ * interrupted green to its minimum duration. A permissive turn waits for the oncoming green. The
+ * node keeps the leases that were granted for the preemption itself. The leader cannot revoke a
+ * lease, because its message to the node could be lost.
  */
 export const computePreemptionReleases = (
   view: HolderView,
@@ -77,22 +80,41 @@ export const computePreemptionReleases = (
   nowMs: number,
 ): Release[] => {
   const { state, intersection, pendingReleases } = view;
+  const intervals = rightOf(state, intersection.id)?.intervals ?? [];
+  const leases = intervals.flatMap((interval) => {
+    const group = intersection.groups.find(({ id }) => id === interval.group);
+    const clock = estimateTimescale(view, interval.term);
+    if (!group || !clock || interval.byOrder || interval.call === call.id) return [];
+    const { offsetMs } = clock;
+    const startMs = interval.fromMs - offsetMs;
+    const minEndMs = startMs + ((group.redAmberS ?? 0) + group.minGreenS) * 1000 + LATE_MS;
+    const earliestEndMs = Math.max(minEndMs, nowMs + MIN_LEAD_TIME_MS + flashingMs(group));
+    const hasBegun = startMs <= nowMs + MIN_LEAD_TIME_MS;
+    return [{ interval, group, offsetMs, earliestEndMs, hasBegun }];
+  });
+  const current = leases.filter(
+    ({ interval, hasBegun, offsetMs }) => hasBegun && interval.untilMs - offsetMs > nowMs,
+  );
+  const interrupted = findInterruptedLeases(
+    intersection,
+    current.map(({ interval }) => interval),
+    call.group,
+  );
+  const opposing = opposingPairsOf(intersection);
   const mayOverlap = createOverlapCheck(intersection);
-  const own = new Map(ownGroupsOf(view).map((group) => [group.id, group]));
-  return (rightOf(state, intersection.id)?.intervals ?? []).flatMap((interval): Release[] => {
-    const { group: id, term, fromMs, released } = interval;
-    const group = own.get(id);
-    const clock = estimateTimescale(view, term);
-    const isPendingRelease = pendingReleases.some((release) => matchesInterval(release, interval));
-    const isExempt = released || isPendingRelease || interval.byOrder || interval.call === call.id;
-    if (!group || !clock || isExempt) return [];
-    const startMs = fromMs - clock.offsetMs;
-    if (startMs > nowMs + MIN_LEAD_TIME_MS) return [{ group: id, term, fromMs, untilMs: fromMs }];
-    if (mayOverlap(interval, { group: call.group, permissive: false })) return [];
-    const { redAmberS = 0, minGreenS } = group;
-    const minEndMs = startMs + (redAmberS + minGreenS) * 1000 + LATE_MS;
-    const endMs = Math.max(minEndMs, nowMs + MIN_LEAD_TIME_MS) + tailMs(group) + clock.offsetMs;
-    return [{ group: id, term, fromMs, untilMs: Math.min(endMs, interval.untilMs) }];
+  return leases.flatMap(({ interval, group, offsetMs, earliestEndMs, hasBegun }): Release[] => {
+    const { term, fromMs, released, permissive } = interval;
+    const isPending = pendingReleases.some((release) => matchesInterval(release, interval));
+    if (intersection.nodes?.[group.id] !== view.id || released || isPending) return [];
+    if (!hasBegun) return [{ group: group.id, term, fromMs, untilMs: fromMs }];
+    const isConflicting = !mayOverlap(interval, { group: call.group, permissive: false });
+    if (!isConflicting && !interrupted.includes(interval)) return [];
+    const oncoming = current.filter(
+      (one) => permissive && hasPair(opposing, group.id, one.group.id),
+    );
+    const endMs = Math.max(earliestEndMs, ...oncoming.map((one) => one.earliestEndMs));
+    const untilMs = Math.min(endMs + tailMs(group) + offsetMs, interval.untilMs);
+    return [{ group: group.id, term, fromMs, untilMs }];
   });
 };
 
@@ -247,19 +269,16 @@ export const buildGrantedSequence = (
   const ends = intervals.flatMap((interval) => toLocalSpan(view, interval)?.untilMs ?? []);
   const lastMs = Math.max(litMs, ...ends);
   if (lastMs <= nowMs) return null;
-  const timelines: Timelines = {};
-  for (const group of ownGroupsOf(view)) {
+  const inputs = ownGroupsOf(view).map((group) => {
     const own = intervals.filter((interval) => interval.group === group.id && !interval.byOrder);
     const spans = mergeSpans(own.flatMap((interval) => toLocalSpan(view, interval) ?? []));
     const upcoming = spans.filter(({ untilMs }) => untilMs > nowMs);
-    const steps = buildGroupTimeline({
-      group,
-      spans: upcoming,
-      previousSteps: accepted?.[group.id],
-      nowMs,
-    });
+    return { group, spans: upcoming, previousSteps: accepted?.[group.id], nowMs };
+  });
+  const timelines: Timelines = {};
+  for (const [group, steps] of Object.entries(buildNodeTimelines(intersection, inputs))) {
     const endMs = Math.max(lastMs, steps.at(-1)?.untilMs ?? 0) + TAIL_RED_MS;
-    timelines[group.id] = [...steps, { lamp: 'red', untilMs: endMs }];
+    timelines[group] = [...steps, { lamp: 'red', untilMs: endMs }];
   }
   return { timelines, notAfterMs: nowMs + timing.heartbeatTimeoutMs };
 };

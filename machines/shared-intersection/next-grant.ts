@@ -20,36 +20,29 @@
  */
 
 import type { RightOfWay } from '../../protocol/cluster/right-of-way.ts';
-import type { Group, Intersection } from '../../protocol/district/district.ts';
-import { nodesOf } from '../../protocol/district/queries.ts';
+import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import { greenGroupsOf, nodesOf } from '../../protocol/district/queries.ts';
 import { clearanceMs, TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import {
   computeClearTimeMs,
-  createOverlapCheck,
+  isEmptyInterval,
   newestTimescaleOf,
   rightOf,
 } from '../replicated-state/right-of-way.ts';
 import { type ControllerState, findPlan } from '../signal-control/splits.ts';
 import { withoutUncalled } from '../signal-control/stage-change.ts';
-import { greenEndMs, stageOrderOf } from '../signal-control/stage-choice.ts';
 import {
   COMMIT_ALLOWANCE_MS,
-  computeConflictClearMs,
-  computeGreenEndMs,
-  createGrantCommand,
-  findExtendableInterval,
+  findLatestLease,
   findProtectedStage,
   findUsableGroups,
   type GrantCommand,
   type GrantInput,
-  type GreenKind,
-  grantStage,
-  greenKindOf,
+  isExtendable,
   isRelatedTimescale,
-  MIN_LEAD_TIME_MS,
   minLookaheadMs,
   type ScheduleView,
-  tailMs,
 } from './grant.ts';
 import {
   adjustEndForPriority,
@@ -58,6 +51,24 @@ import {
   findUnservedCalls,
   type TransitCall,
 } from './grant-priority.ts';
+import { findInterruptedLeases } from './preemptions.ts';
+import {
+  type Cycle,
+  computeAdvancesMs,
+  computePlannedEndMs,
+  findCycleFrom,
+  listCycleSteps,
+  type StageSpan,
+} from './stage-cycle.ts';
+import {
+  findExtendableGreens,
+  grantGreens,
+  grantStage,
+  restrictStage,
+  type StageTiming,
+  withoutUnusable,
+} from './stage-grant.ts';
+import { computeLatestStageEndMs, type Deadlines, isOmittedStageDue } from './waiting-limit.ts';
 
 /** Deadline for extending a green, in milliseconds before the green ends. */
 const EXTENSION_DEADLINE_MS = 500;
@@ -66,6 +77,8 @@ const EXTENSION_DEADLINE_MS = 500;
  * that the green ends soon after the preemption does.
  */
 const PREEMPTION_HOLD_MS = 10_000;
+/** The timing of a stage outside the cycle: its greens end together, without any yellow trap. */
+const HELD_TIMING: StageTiming = { advancesMs: new Map(), keepsFiledTraps: false };
 
 /** A preemption that requires a green at the intersection. */
 export interface PreemptionRequest {
@@ -86,6 +99,7 @@ export interface GrantRequests {
   readonly transit?: TransitCall | undefined;
   /** The signal groups with a pedestrian call. */
   readonly walks?: readonly string[];
+  readonly deadlines?: Deadlines;
 }
 
 /**
@@ -95,7 +109,7 @@ export interface GrantRequests {
 export const computeNextGrant = (
   view: ScheduleView,
   intersection: Intersection,
-  { caller: preemption, transit, walks = [] }: GrantRequests = {},
+  { caller: preemption, transit, walks = [], deadlines = {} }: GrantRequests = {},
 ): GrantCommand | undefined => {
   const timescale = newestTimescaleOf(view.state);
   if (!timescale || view.nowMs < timescale.startMs) return undefined;
@@ -108,20 +122,59 @@ export const computeNextGrant = (
   const demand: StageDemand = {
     controller: buildControllerState(input, findUnservedCalls(input, walks)),
     transit,
+    deadlines,
   };
   if (!right || !isStageRunning(input, right)) return grantFirstStage(input, demand);
-  const pedestrianGrant = admitPedestrians(input, right.last, demand.controller.walks);
+  const { controller } = demand;
+  const cycle = findCycleFrom(listCycleSteps(controller), right.last.stage);
+  const timing = cycle ? regularTimingOf(intersection, cycle) : HELD_TIMING;
+  const pedestrianGrant = admitPedestrians(input, right.last, {
+    ...timing,
+    walks: controller.walks,
+  });
   if (pedestrianGrant) return pedestrianGrant;
   // Schedule further ahead by a safety margin, because this check runs only periodically and a
   // command takes time to commit.
   const marginMs = COMMIT_ALLOWANCE_MS + view.timing.retryMs;
   const lookaheadEndMs = view.nowMs + minLookaheadMs(intersection, view.timing) + marginMs;
   if (right.last.greenUntilMs >= lookaheadEndMs) return undefined;
-  const last = adjustLastStageForPriority(demand.controller, right.last, transit);
-  const continuing = last.greenUntilMs < last.plannedMs ? findContinuingGroups(input, last) : [];
-  return continuing.length > 0
-    ? extendGrant(input, last, continuing)
-    : grantNextStage(input, last.greenUntilMs, demand);
+  const stage = findStage(intersection, right.last.stage);
+  const greens = stage ? findExtendableGreens(input, stage, timing) : [];
+  const last = cycle
+    ? replanLastStage(input, right.last, {
+        ...demand,
+        cycle,
+        served: greens.map(({ group }) => group.id),
+      })
+    : right.last;
+  if (last.greenUntilMs >= last.plannedMs || greens.length === 0) {
+    return grantNextStage(input, last.greenUntilMs, demand);
+  }
+  return ifExtending(last, grantGreens(input, last, { ...timing, greens }));
+};
+
+const regularTimingOf = (intersection: Intersection, cycle: Cycle): StageTiming => ({
+  advancesMs: computeAdvancesMs(intersection, cycle),
+  keepsFiledTraps: true,
+});
+
+const findStage = (intersection: Intersection, id: string): Stage | undefined =>
+  intersection.stages.find((stage) => stage.id === id) ?? findProtectedStage(intersection, id);
+
+/** Returns the command only if it extends the stage, so that the log does not fill with repeats. */
+const ifExtending = (last: RightOfWay['last'], command: GrantCommand | undefined) =>
+  command && command.last.greenUntilMs > last.greenUntilMs ? command : undefined;
+
+/** Adjusts the planned end of the last scheduled stage for transit priority and the waiting limit. */
+const replanLastStage = (
+  input: GrantInput,
+  last: RightOfWay['last'],
+  demand: StageDemand & { readonly cycle: Cycle; readonly served: readonly string[] },
+): RightOfWay['last'] => {
+  const { controller, transit, cycle } = demand;
+  const adjusted = adjustLastStageForPriority(controller, last, { transit, cycle });
+  const latestMs = Math.max(last.greenUntilMs, computeLatestStageEndMs(input, cycle, demand));
+  return { ...adjusted, plannedMs: Math.min(adjusted.plannedMs, latestMs) };
 };
 
 /**
@@ -171,85 +224,36 @@ const grantPreemption = (
   const stage =
     intersection.stages.find(({ id }) => id === preemption.stage) ??
     findProtectedStage(intersection, preemption.group);
-  const groups = stage ? findUsableGroups(input, stage) : [];
-  const isServed =
-    preemption.stage !== undefined || groups.some(({ id }) => id === preemption.group);
-  if (!stage || groups.length === 0 || !isServed) return 'unserved';
+  const usable = stage && withoutUnusable(input, stage);
+  const isServed = preemption.stage !== undefined || usable?.green.includes(preemption.group);
+  if (!usable || !isServed) return 'unserved';
   if (right && right.last.call === preemption.id && isStageRunning(input, right)) {
     const { last } = right;
     if (last.greenUntilMs >= view.nowMs + PREEMPTION_HOLD_MS / 2) return null;
     const held = { ...last, plannedMs: view.nowMs + PREEMPTION_HOLD_MS };
-    const continuing = findContinuingGroups(input, held);
-    if (continuing.length > 0) return extendGrant(input, held, continuing) ?? null;
+    const greens = findExtendableGreens(input, usable, HELD_TIMING);
+    const isHeld =
+      preemption.stage !== undefined || greens.some(({ group }) => group.id === preemption.group);
+    if (greens.length > 0 && isHeld) {
+      return ifExtending(last, grantGreens(input, held, { ...HELD_TIMING, greens })) ?? null;
+    }
   }
   if (!preemption.isReleaseOverdue && isAwaitingRelease(input, preemption)) return null;
-  const fromMs = view.nowMs;
-  const endMs = (startMs: number) => startMs + PREEMPTION_HOLD_MS;
+  // A walk would delay or interrupt the turns that yield to it.
+  const { crossings } = timingTableOf(intersection);
+  const isWanted = (id: string) =>
+    preemption.stage !== undefined ||
+    id === preemption.group ||
+    crossings.every(([, crossing]) => crossing !== id);
   return (
     grantStage(input, {
-      stage,
-      endMs,
-      groups,
-      fromMs,
-      soonMs: MIN_LEAD_TIME_MS,
+      ...HELD_TIMING,
+      stage: restrictStage(usable, isWanted),
+      endMs: ({ startMs }) => startMs + PREEMPTION_HOLD_MS,
+      fromMs: view.nowMs,
       call: preemption.id,
     }) ?? null
   );
-};
-
-interface ContinuingGroup {
-  readonly group: Group;
-  readonly light: GreenKind;
-  readonly fromMs: number;
-}
-
-/** Returns the signal groups of the most recently scheduled stage whose green can be extended. */
-const findContinuingGroups = (input: GrantInput, last: RightOfWay['last']): ContinuingGroup[] => {
-  const { stages } = input.intersection;
-  const stage =
-    stages.find(({ id }) => id === last.stage) ??
-    findProtectedStage(input.intersection, last.stage);
-  if (!stage) return [];
-  return findUsableGroups(input, stage).flatMap((group) => {
-    const light = greenKindOf(stage, group);
-    const own = findExtendableInterval(input, light, group);
-    if (own) return [{ group, light, fromMs: own.fromMs }];
-    const isLit = input.right?.intervals.some(
-      (interval) =>
-        interval.group === group.id &&
-        !interval.released &&
-        !interval.byOrder &&
-        interval.untilMs >= last.greenUntilMs,
-    );
-    // After a leader change, the new leader extends a green by granting a new right-of-way lease
-    // that overlaps the previous leader's lease.
-    const fromMs = Math.max(last.fromMs, computeConflictClearMs(input, light));
-    return isLit && fromMs < last.greenUntilMs ? [{ group, light, fromMs }] : [];
-  });
-};
-
-/**
- * Returns the command that extends the current stage, or undefined if the stage cannot be extended.
- */
-const extendGrant = (
-  input: GrantInput,
-  last: RightOfWay['last'],
-  continuing: readonly ContinuingGroup[],
-): GrantCommand | undefined => {
-  const groups = continuing.map(({ group }) => group);
-  const greenUntilMs = computeGreenEndMs(input, groups, {
-    least: last.greenUntilMs,
-    planned: last.plannedMs,
-  });
-  if (greenUntilMs <= last.greenUntilMs) return undefined;
-  const { call } = last;
-  const grants = continuing.map(({ group, light, fromMs }) => ({
-    ...light,
-    fromMs,
-    untilMs: greenUntilMs + tailMs(group),
-    ...(call !== undefined && { call }),
-  }));
-  return createGrantCommand(input, { ...last, greenUntilMs }, grants);
 };
 
 /** True if signal group `group` is controlled by a live node whose lamps are working. */
@@ -267,14 +271,18 @@ const isAwaitingRelease = (
   { view, intersection, right, timescale }: GrantInput,
   { id, group }: PreemptionRequest,
 ): boolean => {
-  const mayOverlap = createOverlapCheck(intersection);
-  const preemption = { group, permissive: false };
-  return (right?.intervals ?? []).some((interval) => {
-    if (interval.released || interval.call === id) return false;
-    if (computeClearTimeMs(view.state, interval) <= view.nowMs) return false;
-    const hasBegun = interval.term !== timescale.term || interval.fromMs <= view.nowMs;
-    return !hasBegun || !mayOverlap(interval, preemption);
-  });
+  const leases = (right?.intervals ?? []).filter(
+    (interval) => interval.call !== id && computeClearTimeMs(view.state, interval) > view.nowMs,
+  );
+  const current = leases.filter(
+    (interval) =>
+      !isEmptyInterval(interval) &&
+      (interval.term !== timescale.term || interval.fromMs <= view.nowMs),
+  );
+  const interrupted = findInterruptedLeases(intersection, current, group);
+  return leases.some(
+    (lease) => !lease.released && (!current.includes(lease) || interrupted.includes(lease)),
+  );
 };
 
 /**
@@ -329,6 +337,7 @@ const buildControllerState = (
 interface StageDemand {
   readonly controller: ControllerState;
   readonly transit: TransitCall | undefined;
+  readonly deadlines: Deadlines;
 }
 
 /**
@@ -338,24 +347,45 @@ interface StageDemand {
 const grantNextStage = (
   input: GrantInput,
   fromMs: number,
-  { controller, transit }: StageDemand,
+  { controller, transit, deadlines }: StageDemand,
 ): GrantCommand | undefined => {
-  const { right } = input;
-  const order = stageOrderOf(controller);
+  const { right, intersection } = input;
+  const steps = listCycleSteps(controller);
   const plan = findPlan(controller) && controller.plan;
-  const last = order.findIndex(({ id }) => id === right?.last.stage);
-  for (let k = 1; k <= order.length; k += 1) {
-    const fullStage = order[(last + k) % order.length];
-    const stage = fullStage && withoutUncalled(controller, fullStage);
-    const groups = stage ? findUsableGroups(input, stage) : [];
-    if (!fullStage || !stage || groups.length === 0) continue;
-    const endMs = (startMs: number) => {
-      const untilMs = greenEndMs(controller, fullStage, startMs);
-      return adjustEndForPriority(controller, { stage, fromMs: startMs, untilMs }, transit);
+  const previous = steps.findIndex(({ stage }) => stage.id === right?.last.stage);
+  let isRegular = previous >= 0 && !steps[previous]?.isOmitted;
+  for (let k = 1; k <= steps.length; k += 1) {
+    const cycle = findCycleFrom(steps, steps[(previous + k) % steps.length]?.stage.id ?? '');
+    if (!cycle || (cycle[0].isOmitted && !isOmittedStageDue(cycle, deadlines, fromMs))) continue;
+    const called = withoutUncalled(controller, cycle[0].stage);
+    const stage = called && withoutUnusable(input, withoutEndedWalks(input, called));
+    isRegular &&= Boolean(stage) && !cycle[0].isOmitted;
+    if (!stage) continue;
+    const served = greenGroupsOf(stage);
+    const endMs = (span: StageSpan) => {
+      const untilMs = computePlannedEndMs(controller, cycle, span);
+      return Math.min(
+        adjustEndForPriority(controller, { stage, fromMs: span.startMs, untilMs }, transit),
+        computeLatestStageEndMs(input, cycle, { deadlines, served }),
+      );
     };
-    const hasTransitPriority = transit && groups.some(({ id }) => id === transit.group);
+    const hasTransitPriority = transit && served.includes(transit.group);
     const by = { ...(plan && { plan: plan.id }), ...(hasTransitPriority && { call: transit.id }) };
-    return grantStage(input, { stage, endMs, groups, fromMs, by });
+    const advancesMs = computeAdvancesMs(intersection, cycle);
+    return grantStage(input, { stage, endMs, fromMs, by, advancesMs, keepsFiledTraps: isRegular });
   }
   return undefined;
+};
+
+/** Omits the crossings whose walk has ended in the previous stage and that are still clearing. */
+const withoutEndedWalks = (input: GrantInput, stage: Stage): Stage => {
+  const { intersection, right } = input;
+  const previous = right && findStage(intersection, right.last.stage);
+  if (!right || !previous || previous.id === stage.id) return stage;
+  const ended = intersection.groups.filter((group) => {
+    if (group.kind !== 'pedestrian' || !greenGroupsOf(previous).includes(group.id)) return false;
+    const lease = findLatestLease(input, group.id);
+    return lease && lease.untilMs >= right.last.greenUntilMs && !isExtendable(input, lease, group);
+  });
+  return restrictStage(stage, (id) => !ended.some((group) => group.id === id));
 };

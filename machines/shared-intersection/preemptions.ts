@@ -8,7 +8,9 @@
  * preemption's green is delayed until they expire.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { hasPair, opposingPairsOf } from '../../protocol/district/signal-rules.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import {
   firstActiveCall,
@@ -22,6 +24,7 @@ import {
   createOverlapCheck,
   rightOf,
 } from '../replicated-state/right-of-way.ts';
+import { findProtectedStage } from './grant.ts';
 
 /**
  * Maps each preemption id to the times at which this node first and last received the preemption,
@@ -87,6 +90,37 @@ export const selectPreemption = (
   const first = firstActiveCall(calls, now);
   const served = calls.find(({ id }) => id === rightOf(state, intersection.id)?.last.call);
   return served && served.rank === first?.rank && isCallActive(served, now) ? served : first;
+};
+
+/**
+ * Returns the current leases that a preemption for `group` interrupts: those that conflict with it,
+ * permissive turns that cannot continue in its stage, and the oncoming greens of interrupted turns.
+ * An oncoming green that continued would form a yellow trap, even if it is the requested green.
+ */
+export const findInterruptedLeases = (
+  intersection: Intersection,
+  current: readonly Interval[],
+  group: string,
+): Interval[] => {
+  const mayOverlap = createOverlapCheck(intersection);
+  const opposing = opposingPairsOf(intersection);
+  const { permissive: continuing = [] } = findProtectedStage(intersection, group) ?? {};
+  const isEndingTurn = (lease: Interval) =>
+    lease.permissive &&
+    opposing.some(([turn]) => turn === lease.group) &&
+    (lease.released || !continuing.includes(lease.group));
+  const interrupted = new Set(
+    current.filter(
+      (lease) => !mayOverlap(lease, { group, permissive: false }) || isEndingTurn(lease),
+    ),
+  );
+  // The iteration also visits the leases that it adds.
+  for (const turn of interrupted) {
+    for (const lease of current) {
+      if (turn.permissive && hasPair(opposing, turn.group, lease.group)) interrupted.add(lease);
+    }
+  }
+  return [...interrupted];
 };
 
 /**

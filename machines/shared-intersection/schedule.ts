@@ -50,6 +50,7 @@ import {
   updateCabinetReports,
   updateTransitVehicles,
 } from './requests.ts';
+import { type Deadlines, updateDeadlines } from './waiting-limit.ts';
 
 export interface ScheduleInput {
   readonly id: string;
@@ -91,6 +92,8 @@ export interface Context extends ScheduleInput {
   readonly transits: readonly TransitVehicle[];
   /** The latest report of pedestrian calls and lamp availability from each node. */
   readonly cabinets: CabinetReports;
+  /** The waiting limits of the signal groups of each shared intersection, on this leader's clock. */
+  readonly deadlines: Readonly<Record<string, Deadlines>>;
   readonly ticket: number;
   /**
    * The proposals that await a response, each with its request id and send time. The key is usually
@@ -139,6 +142,20 @@ const createOpenTimescaleCommand = (
   };
 };
 
+/** Returns the deadlines of all shared intersections at `nowMs`, a time on the node's clock. */
+const computeDeadlines = (context: Context, nowMs: number): Context['deadlines'] => {
+  const { state, timescale, timing } = context;
+  if (!timescale || newestTimescaleOf(state)?.term !== timescale.term) return {};
+  const view = { state, timing, nowMs: nowMs + timescale.offsetMs };
+  return Object.fromEntries(
+    sharedIntersectionsOf(state).map((intersection) => {
+      const before = lookUp(context.deadlines, intersection.id) ?? {};
+      const walks = listPedestrianCalls(context, intersection, nowMs);
+      return [intersection.id, updateDeadlines(view, intersection, { before, walks })];
+    }),
+  );
+};
+
 /** Returns the commands to propose now, each paired with its key in `pendingProposals`. */
 const collectProposals = (context: Context, nowMs: number): [string, Command][] => {
   const { state, timescale, timing, id, peers, hasSettled } = context;
@@ -161,7 +178,13 @@ const collectProposals = (context: Context, nowMs: number): [string, Command][] 
     const transit = findTransitCall(context, intersection, nowMs);
     const walks = listPedestrianCalls(context, intersection, nowMs);
     const request = preemption ?? findStageOrderRequest(state, intersection);
-    const grant = computeNextGrant(view, intersection, { caller: request, transit, walks });
+    const deadlines = lookUp(context.deadlines, intersection.id) ?? {};
+    const grant = computeNextGrant(view, intersection, {
+      caller: request,
+      transit,
+      walks,
+      deadlines,
+    });
     const clearCommands = createClearCommands(context, { intersection, view, preemption, nowMs });
     return [...clearCommands, ...(grant ? [[intersection.id, grant] as [string, Command]] : [])];
   });
@@ -255,6 +278,7 @@ export const scheduleMachine = setup({
       return {
         timescale: { term, offsetMs, startedAtMs, related },
         present: {},
+        deadlines: {},
         pendingProposals: {},
       };
     }),
@@ -279,13 +303,14 @@ export const scheduleMachine = setup({
     }),
     propose: enqueueActions(({ context, event, enqueue }) => {
       let { ticket, pendingProposals } = context;
-      for (const [subject, command] of collectProposals(context, event.at)) {
+      const deadlines = computeDeadlines(context, event.at);
+      for (const [subject, command] of collectProposals({ ...context, deadlines }, event.at)) {
         if (isPending(context, subject, event.at)) continue;
         ticket += 1;
         pendingProposals = { ...pendingProposals, [subject]: { ticket, atMs: event.at } };
         enqueue.emit({ type: 'replica.request', owner: 'schedule', ticket, command });
       }
-      enqueue.assign({ ticket, pendingProposals });
+      enqueue.assign({ ticket, pendingProposals, deadlines });
     }),
     startProposalTimer: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
@@ -305,6 +330,7 @@ export const scheduleMachine = setup({
     preemptionsReceivedAt: {},
     transits: [],
     cabinets: {},
+    deadlines: {},
     ticket: 0,
     pendingProposals: {},
   }),
@@ -324,7 +350,7 @@ export const scheduleMachine = setup({
     'clock.jumped': '.following',
   },
   states: {
-    following: { entry: assign({ timescale: null }) },
+    following: { entry: assign({ timescale: null, deadlines: {} }) },
     /** This node is the leader, but the district has no shared intersections. */
     idle: {
       always: { guard: 'hasSharedIntersections', target: 'scheduling' },

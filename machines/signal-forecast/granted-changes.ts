@@ -5,6 +5,7 @@
  */
 
 import { rightOf } from '../replicated-state/right-of-way.ts';
+import { tailMs } from '../shared-intersection/grant.ts';
 import type { Context as Holder } from '../shared-intersection/holder.ts';
 import type { Change, Changes } from './forecast-types.ts';
 import { extractGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
@@ -37,11 +38,12 @@ export const forecastGrantedChanges = (
     nextMs: isPreempted ? at : greenUntilMs - clock.offsetMs,
     isCalled: call !== undefined,
   };
+  const greens = nextGreens(extractGreenIntervals(sentTimelines), at);
   return new Map(
-    [...nextGreens(extractGreenIntervals(sentTimelines), at)].map(([group, green]) => [
-      group,
-      forecastGroup(green, last),
-    ]),
+    (intersection?.groups ?? []).flatMap((group): [string, Changes][] => {
+      const green = greens.get(group.id);
+      return green ? [[group.id, forecastGroup(green, tailMs(group), last)]] : [];
+    }),
   );
 };
 
@@ -54,8 +56,15 @@ interface LastStage {
   readonly nextMs: number;
 }
 
-const forecastGroup = ({ fromMs, untilMs }: NextGreen, last: LastStage): Changes => {
-  const isLast = untilMs !== undefined && untilMs >= last.endMs - END_TOLERANCE_MS;
+const forecastGroup = (
+  { fromMs, untilMs }: NextGreen,
+  clearanceMs: number,
+  last: LastStage,
+): Changes => {
+  // A green can be extended for as long as its lease reaches the end of the last stage.
+  const isLast = untilMs !== undefined && untilMs + clearanceMs >= last.endMs - END_TOLERANCE_MS;
+  // A green that ends before its stage, such as a walk, has already reached its planned end.
+  const plannedMs = (untilMs ?? 0) < last.endMs - END_TOLERANCE_MS ? 0 : last.plannedMs;
   const unknown = { latestMs: null, likelyMs: null, confidence: 0 };
   return {
     start: fromMs === undefined ? { earliestMs: last.nextMs, ...unknown } : exactChange(fromMs),
@@ -66,7 +75,7 @@ const forecastGroup = ({ fromMs, untilMs }: NextGreen, last: LastStage): Changes
           ? {
               earliestMs: untilMs,
               latestMs: null,
-              likelyMs: last.isCalled ? null : Math.max(untilMs, last.plannedMs),
+              likelyMs: last.isCalled ? null : Math.max(untilMs, plannedMs),
               confidence: PLANNED_CONFIDENCE,
             }
           : exactChange(untilMs),

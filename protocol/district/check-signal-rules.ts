@@ -4,6 +4,7 @@
  * engineer who states it expects it to be enforced.
  */
 import type { Problem } from '../assert.ts';
+import { checkSharedRules } from './check-shared-rules.ts';
 import type { Group, Intersection } from './district.ts';
 import { hasPair } from './signal-rules.ts';
 
@@ -17,6 +18,7 @@ export const checkSignalRules = (intersection: Intersection): Problem[] => [
   ),
   ...checkIntergreens(intersection),
   ...checkTrapPairs(intersection),
+  ...checkSharedRules(intersection),
 ];
 
 const checkGroup = (group: Group): [field: keyof Group, message: string][] => {

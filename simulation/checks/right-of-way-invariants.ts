@@ -7,7 +7,7 @@
  * amber together.
  */
 import { LATE_MS, tailMs } from '../../machines/shared-intersection/grant.ts';
-import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
@@ -33,7 +33,7 @@ const REACTION_MS = 1_500;
 export const rightOfWayInvariants = {
   'never two greens':
     'conflicting signal groups of an intersection are never lit together or within the clearance ' +
-    'time, even across cabinets; a flashing-amber override conflicts with all lit lamps except flashing amber',
+    'time or the intergreen, even across cabinets; a flashing-amber override conflicts with all lit lamps except flashing amber',
   'greens have a right':
     'a signal group of a shared intersection is green or amber only during a committed right-of-way lease, within the clock error bound',
   'greens are kept':
@@ -73,6 +73,8 @@ interface GroupLamp {
    * was.
    */
   unlitSinceMs: number;
+  /** The end of the signal group's last green, or negative infinity if it has had none. */
+  greenEndMs: number;
 }
 
 interface SharedIntersection {
@@ -95,7 +97,6 @@ export interface RightOfWayCounts {
 type ViolationHandler = (invariant: RightOfWayInvariant, node: string, message: string) => void;
 
 const isLit = (lamp: Lamp): boolean => lamp !== 'red' && lamp !== 'flashingRed' && lamp !== 'dark';
-const isGreen = (lamp: Lamp): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
 export class RightOfWayChecker {
   readonly counts: RightOfWayCounts = { grants: 0, releases: 0, greens: 0 };
@@ -182,7 +183,8 @@ export class RightOfWayChecker {
       groupLamp.lamp = lamp;
       if (isLit(before) && !isLit(lamp)) groupLamp.unlitSinceMs = this.#now();
       if (isLit(lamp) && !isLit(before)) this.#checkLit(state, groupLamp, node);
-      if (isGreen(lamp) && !isGreen(before)) this.counts.greens += 1;
+      if (isGreen(lamp) && !isGreen(before)) this.#checkGreenStarted(state, groupLamp, node);
+      if (isGreen(before) && !isGreen(lamp)) groupLamp.greenEndMs = this.#now();
       if (isGreen(before) && !isGreen(lamp)) this.#checkGreenEnded(state, groupLamp, node);
     }
   }
@@ -273,6 +275,18 @@ export class RightOfWayChecker {
       this.#onViolation('greens have a right', node, `${id} is lit without a right of way`);
   }
 
+  #checkGreenStarted(state: SharedIntersection, groupLamp: GroupLamp, node: string): void {
+    this.counts.greens += 1;
+    const { id } = groupLamp.group;
+    for (const [one, other] of state.conflicts) {
+      const requiredS = state.intersection.intergreensS?.[other.group.id]?.[id];
+      const elapsedMs = this.#now() - other.greenEndMs;
+      if (one !== groupLamp || requiredS === undefined || elapsedMs >= requiredS * 1000) continue;
+      const message = `${id} turned green ${elapsedMs.toFixed(1)} ms after the green of ${other.group.id}; the intergreen is ${requiredS} s`;
+      this.#onViolation('never two greens', node, message);
+    }
+  }
+
   /** Checks that a green that has just changed to amber ended at the right time. */
   #checkGreenEnded(
     { intersection, rights }: SharedIntersection,
@@ -315,7 +329,12 @@ const createIntersectionState = (intersection: Intersection): SharedIntersection
   const lamps = new Map<string, GroupLamp>(
     intersection.groups.map((group) => [
       group.id,
-      { group, lamp: 'flashingRed', unlitSinceMs: Number.NEGATIVE_INFINITY },
+      {
+        group,
+        lamp: 'flashingRed',
+        unlitSinceMs: Number.NEGATIVE_INFINITY,
+        greenEndMs: Number.NEGATIVE_INFINITY,
+      },
     ]),
   );
   const conflicts = intersection.conflicts.flatMap(([first, second]) => {

@@ -267,6 +267,32 @@ const rightsTurned = rightsModel({
   counts: { states: 1_027_100, transitions: 2_878_269, depth: 31 },
 });
 
+/** Checks an entry of the intergreen matrix that exceeds the amber and the red clearance. */
+const rightsIntergreen = rightsModel({
+  name: 'rights-intergreen',
+  title: 'two nodes at one intersection, an intergreen matrix, clock drift',
+  termMax: 1,
+  entriesMax: 3,
+  candidates: [],
+  gains: [1900, 2100],
+  timeSyncMs: 40_000,
+  maxGreenS: 1,
+  gapS: 2,
+  called: 'north',
+  bounds: {
+    crashes: 0,
+    drops: 1,
+    duplicates: 0,
+    timeouts: 0,
+    beats: 0,
+    requests: 0,
+    letters: 2,
+    stalls: 1,
+    ticks: 6,
+  },
+  counts: { states: 0, transitions: 0, depth: 0 },
+});
+
 /** Checks an operator override to flashing amber, followed by a return to normal operation. */
 const rightsOrdered = rightsModel({
   name: 'rights-ordered',
@@ -336,6 +362,7 @@ export const models: readonly Model[] = [
   rightsRestarted,
   rightsCalled,
   rightsTurned,
+  rightsIntergreen,
   rightsOrdered,
   rightsResumed,
 ];

@@ -18,13 +18,16 @@ export type Lamps = Readonly<Record<string, LitIntervals>>;
  * dark lamps. All other keys are signal group ids.
  */
 const OVERRIDE_KEY = ' by order';
+/** The key for the rest of an intergreen after the amber has ended. It counts as lit. */
+const INTERGREEN_KEY = ' intergreen';
 
 /**
  * Creates the model of a node's lamps. Each lamp driver's clock has a constant offset from its
- * node's clock.
+ * node's clock. `gapMsByGroup` is the time by which a group's intergreen outlasts its amber.
  */
 export const createLampEnvironment = (
   skewMsByNode: Readonly<Record<string, number>>,
+  gapMsByGroup: Readonly<Record<string, number>> = {},
 ): Environment => ({
   receives: ['lamps.show'],
   initial: {},
@@ -33,7 +36,11 @@ export const createLampEnvironment = (
     const { ticket } = event;
     const emits = ticket === undefined ? [] : [{ type: 'lamps.accepted' as const, ticket }];
     const skewMs = skewMsByNode[node] ?? 0;
-    if (!event.flash) return { environment: computeLitIntervals(event, skewMs), emits };
+    const clearing = (environment as Lamps)[INTERGREEN_KEY];
+    if (!event.flash) {
+      const kept = clearing && { [INTERGREEN_KEY]: clearing };
+      return { environment: { ...computeLitIntervals(event, skewMs), ...kept }, emits };
+    }
     const { lamps, untilMs } = event.flash;
     const flashing: LitIntervals = lamps === 'red' ? [] : [[Number.NEGATIVE_INFINITY, untilMs]];
     const flash = shiftIntervals({ [OVERRIDE_KEY]: flashing }, skewMs - event.at);
@@ -42,8 +49,24 @@ export const createLampEnvironment = (
     const { [OVERRIDE_KEY]: _, ...lit } = environment as Lamps;
     return { environment: { ...lit, ...flash }, emits };
   },
-  advance: (environment, by) => shiftIntervals(environment as Lamps, -by),
+  advance: (environment, by) =>
+    shiftIntervals(withIntergreens(environment as Lamps, gapMsByGroup, by), -by),
 });
+
+/** Adds the intergreen of each amber that ends within the next `ms` milliseconds. */
+export const withIntergreens = (
+  lamps: Lamps,
+  gapMsByGroup: Readonly<Record<string, number>>,
+  ms: number,
+): Lamps => {
+  const added = Object.entries(gapMsByGroup).flatMap(([group, gapMs]) =>
+    (lamps[group] ?? []).flatMap(([, untilMs]) =>
+      untilMs <= ms ? [[untilMs, untilMs + gapMs] as const] : [],
+    ),
+  );
+  if (added.length === 0) return lamps;
+  return { ...lamps, [INTERGREEN_KEY]: [...(lamps[INTERGREEN_KEY] ?? []), ...added] };
+};
 
 const computeLitIntervals = (
   { timelines, at }: BusEvent & ShowLampsRequest,

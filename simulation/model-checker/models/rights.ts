@@ -33,6 +33,7 @@ import {
   type LitIntervals,
   litWithin,
   overrideWithin,
+  withIntergreens,
 } from './lamp-model.ts';
 import { createOracleLog, logMachine } from './oracle-log.ts';
 
@@ -62,6 +63,7 @@ const timing = {
   clockDriftPpmMax: 26_000,
 };
 
+const AMBER_S = 0.5;
 const nodes = ['a', 'b'];
 const [WEST, NORTH] = ['west', 'north'];
 
@@ -70,13 +72,13 @@ const [WEST, NORTH] = ['west', 'north'];
  * west group is a turning movement that is protected in its own stage and yields to the north group
  * in the next stage.
  */
-const createIntersection = ({ maxGreenS, turns = false }: Options): Intersection => {
+const createIntersection = ({ maxGreenS, turns = false, gapS }: Options): Intersection => {
   const group = (id: string): Group => ({
     id,
     kind: 'vehicle',
     minGreenS: 1,
     maxGreenS,
-    amberS: 0.5,
+    amberS: AMBER_S,
     redClearanceS: 0,
   });
   return {
@@ -86,6 +88,7 @@ const createIntersection = ({ maxGreenS, turns = false }: Options): Intersection
     groups: [group(WEST), group(NORTH)],
     conflicts: [[WEST, NORTH]],
     yields: turns ? [[WEST, NORTH]] : [],
+    ...(gapS !== undefined && { intergreensS: { [WEST]: { [NORTH]: AMBER_S + gapS } } }),
     stages: [
       { id: 'one', green: [WEST] },
       { id: 'two', green: [NORTH], ...(turns && { permissive: [WEST] }) },
@@ -120,7 +123,9 @@ const incarnationOf = (disk: Readonly<Record<string, unknown>>): number =>
   (disk['life'] as number | undefined) ?? 1;
 const peerOf = (node: string) => (node === 'a' ? 'b' : 'a');
 
-const createSetup = ({ gains, timeSyncMs }: Options, base: State): NodeSetup => ({
+const gapsOf = (gapS: number | undefined) => (gapS === undefined ? {} : { [WEST]: gapS * 1000 });
+
+const createSetup = ({ gains, timeSyncMs, gapS }: Options, base: State): NodeSetup => ({
   machines: {
     log: logMachine,
     timekeeper: timekeeperMachine,
@@ -159,7 +164,7 @@ const createSetup = ({ gains, timeSyncMs }: Options, base: State): NodeSetup => 
   },
   markCrash: (disk) => ({ ...disk, life: incarnationOf(disk) + 1 }),
   incarnationOf,
-  environment: createLampEnvironment({ a: SKEW_MS, b: -SKEW_MS }),
+  environment: createLampEnvironment({ a: SKEW_MS, b: -SKEW_MS }, gapsOf(gapS)),
 });
 
 const holderOf = (view: NodeView) => view.contextOf('holder') as Holder | undefined;
@@ -277,6 +282,8 @@ interface Options {
    * group turns green.
    */
   readonly turns?: boolean;
+  /** The time by which the intergreen from west to north outlasts the amber, in seconds. */
+  readonly gapS?: number;
   /**
    * The signal group that preemption requests ask for. Used only if the model allows client
    * requests.
@@ -312,6 +319,9 @@ const describeLimits = ({ gains, maxGreenS, called, turns, ...options }: Options
   ...(turns
     ? ['signal group west is a turn that is protected in its own stage, then yields to north']
     : []),
+  ...(options.gapS === undefined
+    ? []
+    : [`west counts as lit until its intergreen of ${AMBER_S + options.gapS} s has passed`]),
   'both nodes stay cluster members and have completed the wait after joining; clocks never jump',
 ];
 
@@ -344,7 +354,7 @@ export const rightsModel = (options: Options): Model => {
     stepProperties: [],
     summary: (view): Summary => {
       const tickMs = view.local.node === 'a' ? TICK_MS : Math.max(...gains);
-      const lamps = lampsOf(view);
+      const lamps = withIntergreens(lampsOf(view), gapsOf(options.gapS), tickMs);
       return { lit: litWithin(lamps, tickMs), overridden: overrideWithin(lamps, tickMs) };
     },
     // Neither node is guaranteed to act before the next tick. Check that their current lamp

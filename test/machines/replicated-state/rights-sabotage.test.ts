@@ -90,7 +90,7 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
     by: 'if (false)',
   },
   'conflicting greens appear if a right-of-way lease is pruned as soon as it ends': {
-    replace: 'computeClearTimeMs(state, interval) > nowMs &&',
+    replace: 'isRetained(state, interval, command) &&',
     by: 'interval.untilMs > nowMs + 0 * computeClearTimeMs(state, interval) &&',
   },
   'conflicting greens appear if a permissive green can be extended as a protected green': {

@@ -305,7 +305,11 @@ describe('when cluster time is lost', () => {
     runner.send(accepted(1));
     runner.pass(9_000);
     runner.send(voided);
-    expect(lastTimelineOfN(runner)?.slice(0, 2)).toEqual(['green 10000', 'amber 13000']);
+    expect(lastTimelineOfN(runner)?.slice(0, 3)).toEqual([
+      'red 2000',
+      'green 10000',
+      'amber 13000',
+    ]);
   });
 
   test('when a node loses clock synchronisation, a green that has just started still lasts for its minimum time', () => {
@@ -313,7 +317,7 @@ describe('when cluster time is lost', () => {
     runner.send(accepted(1));
     runner.pass(2_000);
     runner.send(voided);
-    expect(lastTimelineOfN(runner)?.slice(0, 2)).toEqual(['green 6000', 'amber 9000']);
+    expect(lastTimelineOfN(runner)?.slice(0, 3)).toEqual(['red 2000', 'green 6000', 'amber 9000']);
   });
 
   test('when a node loses clock synchronisation, it resends the shortened lamp sequence until the driver accepts it', () => {
@@ -323,7 +327,7 @@ describe('when cluster time is lost', () => {
     runner.send(voided);
     runner.send(refused);
     expect(shows(runner.pass(timing.retryMs))).toHaveLength(1);
-    expect(lastTimelineOfN(runner)?.[1]).toBe(`amber ${13_000 + timing.retryMs}`);
+    expect(lastTimelineOfN(runner)?.[2]).toBe(`amber ${13_000 + timing.retryMs}`);
   });
 
   test('an interrupted green resumes only after its amber has ended, even if the clock is synchronised again', () => {

@@ -1,6 +1,7 @@
 /** Tests how the leader maintains the schedule of shared intersections. */
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
+import { minLookaheadMs } from '../../../machines/shared-intersection/grant.ts';
 import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
@@ -8,6 +9,7 @@ import { MachineRunner, only } from '../machine-runner.ts';
 import { isPlain } from '../table.ts';
 import {
   committed,
+  crossing,
   NODES,
   replicatedState,
   restored,
@@ -129,11 +131,14 @@ describe('a leader', () => {
     const runner = scheduling({ ...newest(), plan });
     let command = commandOf(runner.pass(timing.retryMs));
     let grants = 0;
-    for (; command && grants < 50; grants += 1)
+    let aheadMs = 0;
+    for (; command?.kind === 'right.grant' && grants < 50; grants += 1) {
+      aheadMs = command.last.greenUntilMs - command.nowMs;
       command = commandOf(runner.send(committed(command)));
+    }
     expect(grants).toBeGreaterThan(1);
     expect(grants).toBeLessThan(50);
-    expect(requests(runner.pass(timing.retryMs))).toEqual([]);
+    expect(aheadMs).toBeGreaterThanOrEqual(minLookaheadMs(crossing, timing) + timing.retryMs);
   });
 
   test('keeps the schedule far enough ahead throughout a five-minute run', () => {

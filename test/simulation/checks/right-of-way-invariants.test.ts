@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts';
 import { Invariants } from '../../../simulation/checks/invariants.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
@@ -16,9 +17,13 @@ const DARK_MS = 4_250;
  * Creates the invariant checker with a manually advanced clock and two nodes, n1n and n1e. The
  * clock of n1n defines cluster time.
  */
-const setUp = () => {
+const setUp = (rules: Partial<Intersection> = {}) => {
   let nowMs = 0;
-  const watched = new Invariants(createSharedDistrict([4]).intersections, () => nowMs);
+  const intersections = createSharedDistrict([4]).intersections.map((one) => ({
+    ...one,
+    ...rules,
+  }));
+  const watched = new Invariants(intersections, () => nowMs);
   const node = (id: string): ObservedNode => ({
     id,
     store: id,
@@ -102,6 +107,23 @@ test('the invariant checker detects a green that starts during the clearance of 
   show(19_900, { E: 'green' });
   expect(found()).toEqual(['never two greens']);
 });
+
+test.each([
+  [23_749, ['never two greens']],
+  [23_750, []],
+])(
+  'an intergreen of 8 s from 15,750 ms is checked at a green that starts at %i ms',
+  (atMs, expected) => {
+    const { grant, show, found } = setUp({ intergreensS: { N: { E: 8 } } });
+    grant('N', 1_000, 20_000);
+    grant('E', 20_400, 40_000);
+    show(1_000, { N: 'green' });
+    show(20_000 - DARK_MS, { N: 'amber' });
+    show(23_000 - DARK_MS, {});
+    show(atMs, { E: 'green' });
+    expect(found()).toEqual(expected);
+  },
+);
 
 test('the invariant checker detects a green before, after or without a right-of-way lease', () => {
   for (const [fromMs, endMs] of [

@@ -10,6 +10,7 @@ const testNames = {
     'conflicting groups are never lit together, even after a node releases a right-of-way lease and restarts',
   'rights-turned':
     'a protected turn ends its green before the traffic that it must yield to gets green',
+  'rights-intergreen': 'a green waits for the intergreen of another cabinet’s green',
   'rights-ordered': 'no cabinet flashes during an override while another cabinet shows green',
   'rights-resumed':
     'no cabinet flashes while another shows green, even if a node learns late that the override has ended',

@@ -215,6 +215,9 @@ export const checks = {
   'a protected turn that becomes permissive': (models: CopiedModels) =>
     rightsWith(models, { turns: true, entriesMax: 3, within: { ticks: 6 } }),
 
+  'an intergreen matrix': (models: CopiedModels) =>
+    rightsWith(models, { gapS: 2, maxGreenS: 1, entriesMax: 3, within: { ticks: 6 } }),
+
   'rights of way released before a crash': (models: CopiedModels) =>
     rightsWith(models, {
       called: 'west',

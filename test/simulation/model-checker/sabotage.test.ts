@@ -269,6 +269,13 @@ const cases: Readonly<Record<string, Case>> = {
       check: 'rights of way with clock drift',
       found: TWO_GREENS,
     },
+  'the model checker finds a violation if leases ignore the intergreen matrix': {
+    file: 'machines/replicated-state/lease-gaps.ts',
+    replace: 'Math.max(0, statedS - includedS) * 1000',
+    by: 'Math.max(0, statedS - includedS) * 0',
+    check: 'an intergreen matrix',
+    found: TWO_GREENS,
+  },
   'the model checker finds a violation if a protected turn is treated as permissive': {
     file: RIGHTS,
     replace: 'table.allows(a.group, a.permissive, b.group, b.permissive)',
