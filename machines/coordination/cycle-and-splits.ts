@@ -11,7 +11,6 @@
  * therefore found by a search that serves all lane groups, and that weights each stage by how
  * effective its green is for each lane group.
  */
-import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import {
   computeLaneGroups,
@@ -19,7 +18,7 @@ import {
   type LaneGroup,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
-import { changeMs } from '../intersection-model/stage-sequence.ts';
+import { computeChangesS, computeMinSplitsS } from './minimum-splits.ts';
 
 /**
  * Minimum cycle length. In shorter cycles, the delay caused by one slow-starting vehicle outweighs
@@ -51,12 +50,14 @@ interface StageTimes {
   readonly minS: number;
 }
 
-const computeStageTimes = (intersection: Intersection, stages: readonly Stage[]): StageTimes[] =>
-  stages.map((stage, k) => {
-    const next = stages[(k + 1) % stages.length] ?? stage;
-    const changeS = changeMs(intersection, stage, next) / 1000;
-    return { stage, changeS, minS: Math.max(stageSecondsMin(intersection, stage), changeS) };
+const computeStageTimes = (intersection: Intersection, stages: readonly Stage[]): StageTimes[] => {
+  const changesS = computeChangesS(intersection, stages);
+  const minSplitsS = computeMinSplitsS(intersection, stages);
+  return stages.map((stage, k) => {
+    const changeS = changesS[k] ?? 0;
+    return { stage, changeS, minS: Math.max(minSplitsS[k] ?? 0, changeS) };
   });
+};
 
 const sumOf = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
 

@@ -19,7 +19,13 @@ import {
 } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import type { GreenWindow } from './bandwidth.ts';
-import { computeGreenWindows, computeStageWindows, type StageWindow } from './green-windows.ts';
+import {
+  computeGreenWindows,
+  computeStageGreenS,
+  computeStageWindows,
+  type StageWindow,
+} from './green-windows.ts';
+import { findCommonCycleS } from './own-cycle.ts';
 
 /** Measured flows, keyed by intersection and then by signal group. */
 export type MeasuredFlows = ReadonlyMap<string, Flows>;
@@ -32,6 +38,7 @@ const DEGREE_MAX = 3;
 interface PlannedIntersection {
   readonly intersection: Intersection;
   readonly plan: IntersectionPlan;
+  readonly cycleS: number;
   readonly windows: readonly StageWindow[];
   readonly flows: Flows;
 }
@@ -54,6 +61,7 @@ export const estimateDelayS = (
       intersection,
       flows,
       plan: one,
+      cycleS: one.cycleS ?? plan.cycleS,
       windows: computeStageWindows(intersection, one.splits),
     });
   }
@@ -65,7 +73,7 @@ export const estimateDelayS = (
   }
   let [totalDelayS, vehicles] = [0, 0];
   for (const target of planned.values()) {
-    const { intersection, windows, flows } = target;
+    const { intersection, windows, flows, cycleS } = target;
     const stages = windows.map(({ stage }) => stage);
     for (const laneGroup of computeLaneGroups(intersection, stages, flows)) {
       if (laneGroup.perHour <= 0) continue;
@@ -76,11 +84,9 @@ export const estimateDelayS = (
         target,
         feeders,
         planned,
-        cycleS: plan.cycleS,
       });
       totalDelayS +=
-        laneGroup.perHour *
-        estimateLaneGroupDelayS(laneGroup, { windows, cycleS: plan.cycleS, onGreen });
+        laneGroup.perHour * estimateLaneGroupDelayS(laneGroup, { windows, cycleS, onGreen });
       vehicles += laneGroup.perHour;
     }
   }
@@ -91,7 +97,7 @@ const feeds = ({ toGroups }: Link, { groups }: LaneGroup) =>
   toGroups?.some((group) => groups.includes(group)) === true;
 
 const estimateLaneGroupDelayS = (
-  { perHour, ratio, greenWeights }: LaneGroup,
+  { groups: [group = ''], perHour, ratio, greenWeights }: LaneGroup,
   {
     windows,
     cycleS,
@@ -99,7 +105,8 @@ const estimateLaneGroupDelayS = (
   }: { windows: readonly StageWindow[]; cycleS: number; onGreen: number | null },
 ): number => {
   const greenS = windows.reduce(
-    (sum, window) => sum + (greenWeights.get(window.stage.id) ?? 0) * window.greenS,
+    (sum, window) =>
+      sum + (greenWeights.get(window.stage.id) ?? 0) * computeStageGreenS(window, group),
     -START_UP_LOSS_S,
   );
   const share = Math.min(1, Math.max(greenS / cycleS, 1e-3));
@@ -124,21 +131,21 @@ const estimateArrivalsOnGreen = (
     target,
     feeders,
     planned,
-    cycleS,
   }: {
     target: PlannedIntersection;
     feeders: readonly Link[];
     planned: ReadonlyMap<string, PlannedIntersection>;
-    cycleS: number;
   },
 ): number | null => {
   let [onGreen, totalWeight] = [0, 0];
-  const targetGreens = findLongestGreens(target, groups, cycleS);
   for (const { from, fromGroups = [], lengthM, speedMps } of feeders) {
     const source = planned.get(from);
-    for (const group of source ? fromGroups : []) {
-      const weight = source?.flows.get(group)?.perHour ?? 0;
-      if (!source || weight <= 0) continue;
+    const cycleS = source && findCommonCycleS(source.cycleS, target.cycleS);
+    if (!source || cycleS === undefined) continue;
+    const targetGreens = findLongestGreens(target, groups, cycleS);
+    for (const group of fromGroups) {
+      const weight = source.flows.get(group)?.perHour ?? 0;
+      if (weight <= 0) continue;
       for (const green of findLongestGreens(source, [group], cycleS)) {
         const platoon = { ...green, fromS: green.fromS + lengthM / speedMps };
         const onGreenS = targetGreens.reduce(
@@ -154,19 +161,25 @@ const estimateArrivalsOnGreen = (
 };
 
 /**
- * Returns the green windows of the signal group with the most green time, relative to the
- * district's cycle.
+ * Returns the green windows of the signal group with the most green time, during `periodS`, which
+ * is a multiple of the intersection's cycle.
  */
 const findLongestGreens = (
-  { windows, plan }: PlannedIntersection,
+  { windows, plan, cycleS }: PlannedIntersection,
   groups: readonly string[],
-  cycleS: number,
+  periodS: number,
 ): GreenWindow[] => {
   const lengthOf = (greens: readonly GreenWindow[]) =>
     greens.reduce((sum, one) => sum + one.lengthS, 0);
   const all = groups.map((group) => computeGreenWindows(windows, group, cycleS));
   const longest = all.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a), []);
-  return longest.map(({ fromS, lengthS }) => ({ fromS: fromS + plan.offsetS, lengthS }));
+  const startsS = Array.from(
+    { length: Math.round(periodS / cycleS) },
+    (_, k) => plan.offsetS + k * cycleS,
+  );
+  return startsS.flatMap((startS) =>
+    longest.map(({ fromS, lengthS }) => ({ fromS: fromS + startS, lengthS })),
+  );
 };
 
 /** Returns the number of seconds per cycle in which two green windows overlap. */

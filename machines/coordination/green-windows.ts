@@ -6,19 +6,19 @@
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { changeMs, findContinuingGroups } from '../intersection-model/stage-sequence.ts';
+import { type PlannedChange, timePlannedChange } from '../intersection-model/planned-change.ts';
 import type { GreenWindow } from './bandwidth.ts';
 
 export interface StageWindow {
   readonly stage: Stage;
   readonly fromS: number;
-  /** The stage's green time, excluding the change interval that follows. */
-  readonly greenS: number;
-  /** The signal groups that stay green into the next stage. */
-  readonly continuingGroups: ReadonlySet<string>;
+  readonly splitS: number;
+  /** The changes into and out of the stage. */
+  readonly entry: PlannedChange;
+  readonly exit: PlannedChange;
 }
 
-/** Returns the stages of a plan in cycle order, each with its start time and green time. */
+/** Returns the stages of a plan in cycle order, each with its start time and its changes. */
 export const computeStageWindows = (
   intersection: Intersection,
   splits: IntersectionPlan['splits'],
@@ -27,39 +27,44 @@ export const computeStageWindows = (
     const definition = intersection.stages.find(({ id }) => id === stage);
     return definition ? [{ stage: definition, splitS }] : [];
   });
-  let fromS = 0;
+  let untilS = 0;
   return found.map(({ stage, splitS }, index) => {
+    const previous = found.at(index - 1)?.stage ?? stage;
     const next = found[(index + 1) % found.length]?.stage ?? stage;
-    const greenS = splitS - changeMs(intersection, stage, next) / 1000;
-    const window: StageWindow = {
+    const fromS = untilS;
+    untilS += splitS;
+    return {
       stage,
       fromS,
-      greenS,
-      continuingGroups: findContinuingGroups(intersection, { from: stage, to: next }),
+      splitS,
+      entry: timePlannedChange(intersection, previous, stage),
+      exit: timePlannedChange(intersection, stage, next),
     };
-    fromS += splitS;
-    return window;
   });
 };
 
-/** Returns the green windows of signal group `group` in one cycle. */
+/**
+ * Returns the green time that a stage adds to one of its signal groups. It is negative if the
+ * group's intergreen is longer than the split, and so begins in an earlier stage.
+ */
+export const computeStageGreenS = ({ splitS, entry, exit }: StageWindow, group: string): number =>
+  splitS - ((entry.entriesMs.get(group) ?? 0) + (exit.exitsMs.get(group) ?? 0)) / 1000;
+
+/** Returns the green windows of signal group `group` in one cycle of `cycleS`. */
 export const computeGreenWindows = (
   windows: readonly StageWindow[],
   group: string,
   cycleS: number,
 ): GreenWindow[] => {
-  const windowAt = (index: number) =>
-    windows[(index + windows.length) % windows.length] as StageWindow;
-  const staysGreen = (index: number) => windowAt(index).continuingGroups.has(group);
-  if (windows.length > 0 && windows.every((_, index) => staysGreen(index))) {
-    return [{ fromS: 0, lengthS: cycleS }];
-  }
+  const isServed = ({ stage }: StageWindow) => greenGroupsOf(stage).includes(group);
+  const ends = ({ exit }: StageWindow) => exit.exitsMs.has(group);
+  if (windows.some(isServed) && !windows.some(ends)) return [{ fromS: 0, lengthS: cycleS }];
   return windows.flatMap((window, index) => {
-    if (!greenGroupsOf(window.stage).includes(group) || staysGreen(index - 1)) return [];
-    let last = index;
-    while (staysGreen(last)) last += 1;
-    const end = windowAt(last);
-    const wrapS = last >= windows.length ? cycleS : 0;
-    return [{ fromS: window.fromS, lengthS: end.fromS + end.greenS + wrapS - window.fromS }];
+    const entryMs = window.entry.entriesMs.get(group);
+    if (entryMs === undefined) return [];
+    const ahead = [...windows.slice(index), ...windows.slice(0, index)];
+    const run = ahead.slice(0, ahead.findIndex(ends) + 1);
+    const lengthS = run.reduce((sum, one) => sum + computeStageGreenS(one, group), 0);
+    return [{ fromS: window.fromS + entryMs / 1000, lengthS: Math.max(0, lengthS) }];
   });
 };

@@ -2,15 +2,22 @@
  * Computes a signal plan for the intersections of a district. All intersections share one cycle
  * length, which the busiest intersection determines. Splits are computed from measured flows or,
  * without measurements, in proportion to each intersection's own program. Offsets create green
- * bands along corridors (`offsets.ts`). Stages that the traffic does not need are omitted.
+ * bands along corridors (`offsets.ts`). Stages that the traffic does not need are omitted,
+ * unless that would create a yellow trap.
+ *
+ * A computed plan may replace a configured one. An intersection then keeps what only an engineer
+ * can decide: its coordinated groups and fixed force-offs with their stage order, and its own cycle.
  */
 
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
+import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
+import { resolvePlanStages } from '../../protocol/district/plan-windows.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { findStageTraps, opposingPairsOf } from '../../protocol/district/signal-rules.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
+import { ALL_RED } from '../intersection-model/transition.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import { type Corridor, findCorridors } from './corridors.ts';
 import {
@@ -23,12 +30,17 @@ import {
 } from './cycle-and-splits.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
-import { computePlanOffsets, type SplitIntersection } from './offsets.ts';
+import { computeChangesS, computeMinSplitsS } from './minimum-splits.ts';
+import { computePlanOffsets } from './offsets.ts';
+import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 
 /** Default green time for a stage that has neither measured flows nor a program. */
 const GREEN_DEFAULT_S = 20;
 /** Maximum cycle length that is accepted from imported programs. */
 const PROGRAM_CYCLE_MAX_S = 180;
+
+/** The range of cycle lengths that a plan can state. */
+const PLAN_CYCLE_S = { min: 5, max: 600 };
 
 const NO_FLOWS: MeasuredFlows = new Map();
 
@@ -46,9 +58,14 @@ const CYCLE_SEARCH_INTERSECTIONS_MAX = 64;
 
 /**
  * Builds a plan for all intersections in `state`. The plan is empty if the district has no
- * intersections.
+ * intersections. `replaced` is the plan whose settings the intersections keep.
  */
-export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO_FLOWS): Plan => {
+export const buildPlan = (
+  state: State,
+  id: string,
+  measured: MeasuredFlows = NO_FLOWS,
+  replaced?: Plan,
+): Plan => {
   const intersections = [...intersectionsOf(state)].sort((a, b) => (a.id < b.id ? -1 : 1));
   const corridors = findCorridors(
     intersections,
@@ -56,8 +73,11 @@ export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO
   );
   const tasks = intersections.map((intersection): PlanningTask => {
     const flows = measured.get(intersection.id);
-    const stages = flows ? selectNeededStages(intersection, flows) : stagesOf(intersection);
-    return { intersection, stages, flows };
+    const kept = replaced && findKeptSettings(replaced, intersection);
+    const stages =
+      (kept && resolvePlanStages(intersection, kept.planned)) ??
+      (flows ? selectNeededStages(intersection, flows) : stagesOf(intersection));
+    return { intersection, stages, flows, kept };
   });
   const planWith = (cycleS: number): Plan => ({
     id,
@@ -68,11 +88,12 @@ export const buildPlan = (state: State, id: string, measured: MeasuredFlows = NO
   const plan = planWith(bestS);
   let best = { plan, delayS: estimateDelayS(state, plan, measured) };
   const floorS = Math.max(CYCLE_MIN_S, computeMinCycle(tasks));
+  const ceilingS = Math.min(CYCLE_MAX_S, computeMaxCycle(tasks));
   const shouldTryAlternatives =
     best.delayS !== null && intersections.length <= CYCLE_SEARCH_INTERSECTIONS_MAX;
   for (const factor of shouldTryAlternatives ? ALTERNATIVE_CYCLE_FACTORS : []) {
     const cycleS = Math.round(bestS * factor);
-    if (cycleS === bestS || cycleS < floorS || cycleS > CYCLE_MAX_S) continue;
+    if (cycleS === bestS || cycleS < floorS || cycleS > ceilingS) continue;
     const other = planWith(cycleS);
     const delayS = estimateDelayS(state, other, measured);
     if (delayS !== null && delayS < (best.delayS ?? 0)) best = { plan: other, delayS };
@@ -85,49 +106,93 @@ interface PlanningTask {
   readonly intersection: Intersection;
   readonly stages: readonly Stage[];
   readonly flows: Flows | undefined;
+  /** The intersection's entry in the replaced plan, and the common cycle of that plan. */
+  readonly kept: { readonly planned: IntersectionPlan; readonly commonS: number } | undefined;
 }
+
+/** Returns an intersection's entry in a plan, if it has settings to keep and is still valid. */
+const findKeptSettings = (plan: Plan, intersection: Intersection): PlanningTask['kept'] => {
+  const planned = plan.intersections.find(({ id }) => id === intersection.id);
+  if (!planned || !(planned.coordinated || planned.fixedForceOffs || planned.cycleS))
+    return undefined;
+  const isValid = checkPlan({ ...plan, intersections: [planned] }, [intersection]).length === 0;
+  return isValid ? { planned, commonS: plan.cycleS } : undefined;
+};
+
+/** Returns the own cycle of an intersection, unless it has none or its minimums do not fit. */
+const computeOwnCycleS = (task: PlanningTask, toS: number): number | undefined => {
+  const { kept } = task;
+  if (kept?.planned.cycleS === undefined) return undefined;
+  const ownS = rescaleOwnCycleS(kept.planned.cycleS, { fromS: kept.commonS, toS });
+  return ownS >= computeMinCycle([task]) && ownS <= PLAN_CYCLE_S.max ? ownS : undefined;
+};
 
 const planIntersections = (
   tasks: readonly PlanningTask[],
   corridors: readonly Corridor[],
   cycleS: number,
 ): IntersectionPlan[] => {
-  const planned = tasks.map((task): SplitIntersection => {
-    const { intersection, stages, flows } = task;
+  const planned = tasks.map((task) => {
+    const { intersection, stages, flows, kept } = task;
+    const ownS = computeOwnCycleS(task, cycleS);
     const targets = flows
-      ? computeWebsterSplits(intersection, stages, { flows, cycleS })
+      ? computeWebsterSplits(intersection, stages, { flows, cycleS: ownS ?? cycleS })
       : computeDefaultSplits(task);
-    const splits = fitToCycle(targets, cycleS);
-    return { intersection, splits, windows: computeStageWindows(intersection, splits), flows };
+    const splits = fitToCycle(targets, ownS ?? cycleS);
+    const { coordinated, fixedForceOffs } = kept?.planned ?? {};
+    const settings = {
+      ...(ownS !== undefined && { cycleS: ownS }),
+      ...(coordinated && { coordinated }),
+      ...(fixedForceOffs && { fixedForceOffs }),
+    };
+    return {
+      intersection,
+      splits,
+      windows: computeStageWindows(intersection, splits),
+      flows,
+      settings,
+    };
   });
   const offsets = computePlanOffsets(planned, corridors, cycleS);
-  return planned.map(({ intersection: { id }, splits }) => ({
+  return planned.map(({ intersection: { id }, splits, settings }) => ({
     id,
-    offsetS: offsets.get(id) ?? 0,
+    ...settings,
+    offsetS: (offsets.get(id) ?? 0) % (settings.cycleS ?? cycleS),
     splits,
   }));
 };
 
-/** Computes the common cycle length, in whole seconds. */
+/** Computes the common cycle length, in whole seconds. It stays within every waiting limit. */
 const computeCommonCycle = (tasks: readonly PlanningTask[]): number => {
   const targetCycles = tasks.map((task) => {
-    const { intersection, stages, flows } = task;
-    return flows
+    const { intersection, stages, flows, kept } = task;
+    const targetS = flows
       ? computeWebsterCycle(intersection, stages, flows)
       : sumSplits(computeDefaultSplits(task));
+    const ownS = kept?.planned.cycleS;
+    if (!kept || ownS === undefined) return targetS;
+    return findCommonCycleS(ownS, kept.commonS) ? (targetS * kept.commonS) / ownS : 0;
   });
   return Math.max(
-    Math.min(PROGRAM_CYCLE_MAX_S, Math.ceil(Math.max(5, ...targetCycles))),
+    Math.min(computeMaxCycle(tasks), Math.ceil(Math.max(PLAN_CYCLE_S.min, ...targetCycles))),
     computeMinCycle(tasks),
   );
 };
+
+const computeMaxCycle = (tasks: readonly PlanningTask[]): number =>
+  Math.floor(
+    Math.min(
+      ...tasks.map(({ intersection }) => intersection.maxWaitS ?? Infinity),
+      PROGRAM_CYCLE_MAX_S,
+    ),
+  );
 
 /** Computes the shortest cycle that gives every stage of every intersection its minimum split. */
 const computeMinCycle = (tasks: readonly PlanningTask[]): number => {
   const minCycles = tasks.map((task) =>
     computeDefaultSplits(task).reduce((sum, { minS }) => sum + minS, 0),
   );
-  return Math.ceil(Math.max(5, ...minCycles));
+  return Math.ceil(Math.max(PLAN_CYCLE_S.min, ...minCycles));
 };
 
 const sumSplits = (targets: readonly TargetSplit[]) =>
@@ -139,12 +204,14 @@ const sumSplits = (targets: readonly TargetSplit[]) =>
  */
 const computeDefaultSplits = ({ intersection, stages }: PlanningTask): TargetSplit[] => {
   const greens = programGreensOf(intersection);
-  return stages.map((stage) => {
-    const minS = stageSecondsMin(intersection, stage);
+  const changesS = computeChangesS(intersection, stages);
+  const minSplitsS = computeMinSplitsS(intersection, stages);
+  return stages.map((stage, k) => {
+    const minS = minSplitsS[k] ?? 0;
     const greenS = greens.get(stage.id) ?? computeDefaultGreenS(intersection, stage);
     return {
       stage: stage.id,
-      splitS: Math.max(minS, greenS + computeChangeS(intersection, stage)),
+      splitS: Math.max(minS, greenS + (changesS[k] ?? 0)),
       minS,
     };
   });
@@ -154,12 +221,6 @@ const litGroupsOf = (intersection: Intersection, stage: Stage) => {
   const ids = new Set(greenGroupsOf(stage));
   return intersection.groups.filter(({ id }) => ids.has(id));
 };
-
-const computeChangeS = (intersection: Intersection, stage: Stage) =>
-  Math.max(
-    0,
-    ...litGroupsOf(intersection, stage).map((group) => group.amberS + group.redClearanceS),
-  );
 
 const computeDefaultGreenS = (intersection: Intersection, stage: Stage) =>
   Math.min(GREEN_DEFAULT_S, ...litGroupsOf(intersection, stage).map(({ maxGreenS }) => maxGreenS));
@@ -210,10 +271,10 @@ export const stagesOf = (intersection: Intersection): Stage[] => {
 };
 
 /**
- * Returns the intersection's stages without the redundant ones. A stage is redundant if two
+ * Returns the intersection's stages without the redundant ones. A stage is redundant if three
  * conditions hold. Each of its signal groups is also green in another stage (protected, if it is
- * protected in this one), and redistributing its time to the other stages does not increase the
- * degree of saturation.
+ * protected in this one), the change between its neighbours forms no yellow trap, and
+ * redistributing its time to the other stages does not increase the degree of saturation.
  */
 export const selectNeededStages = (intersection: Intersection, flows: Flows): Stage[] => {
   const isServed = (stage: Stage, others: readonly Stage[]) =>
@@ -229,6 +290,10 @@ export const selectNeededStages = (intersection: Intersection, flows: Flows): St
   for (const stage of stages) {
     const others = stages.filter((one) => one !== stage);
     if (others.length === 0 || !isServed(stage, others)) continue;
+    const index = stages.indexOf(stage);
+    const neighbours = [others.at(index - 1) ?? stage, others[index % others.length] ?? stage];
+    if (findStageTraps(opposingPairsOf(intersection), [...neighbours, ALL_RED]).length > 0)
+      continue;
     const saturationWithout = computeSaturation(intersection, others, flows);
     if (saturationWithout > saturation) continue;
     [stages, saturation] = [others, saturationWithout];

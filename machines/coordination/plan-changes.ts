@@ -5,11 +5,13 @@
  * Values that the operator did not specify are adjusted to fit. If the cycle or a split changes,
  * the other stages share the remaining time in their previous proportions, and none falls below its
  * minimum. Offsets keep their value in seconds, because an offset usually reflects the travel time
- * from a neighbouring intersection.
+ * from a neighbouring intersection. A half cycle stays half of the common cycle, and the settings
+ * of actuated coordination are kept.
  */
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
+import { rescaleOwnCycleS } from './own-cycle.ts';
 import { fitToCycle } from './plan-builder.ts';
 import { planNameOf } from './plan-selection.ts';
 
@@ -39,10 +41,12 @@ export const applyPlanChanges = (
     cycleS,
     intersections: plan.intersections.map((planned) => {
       const requested = offsets.findLast(({ intersection }) => intersection === planned.id);
-      const offsetS = requested?.offsetS ?? planned.offsetS % cycleS;
+      const ownS =
+        planned.cycleS && rescaleOwnCycleS(planned.cycleS, { fromS: plan.cycleS, toS: cycleS });
+      const offsetS = requested?.offsetS ?? planned.offsetS % (ownS ?? cycleS);
       const description = intersections.find(({ id }) => id === planned.id);
-      const splits = applySplitChanges(planned, { changes, cycleS, description });
-      return { id: planned.id, offsetS, splits };
+      const splits = applySplitChanges(planned, { changes, cycleS: ownS ?? cycleS, description });
+      return { ...planned, ...(ownS !== undefined && { cycleS: ownS }), offsetS, splits };
     }),
   };
 };
@@ -78,19 +82,22 @@ const applySplitChanges = (
   }
   const targets = others.map(({ stage, splitS }) => {
     const found = description?.stages.find((one) => one.id === stage);
-    return { stage, splitS, minS: description && found ? stageSecondsMin(description, found) : 0 };
+    // A shorter split relies on its neighbours for its minimum greens, and keeps its length.
+    const standAloneS = description && found ? stageSecondsMin(description, found) : 0;
+    return { stage, splitS, minS: Math.min(splitS, standAloneS) };
   });
   const minS = targets.reduce((sum, one) => sum + one.minS, 0);
   // If the minimum splits do not fit in the cycle, the splits that the operator did not specify are
-  // all scaled down below their minimums. Plan validation then reports an error for each of them.
+  // all scaled down below their minimums. Plan validation then reports those that are too short.
   const fitted =
     remainingS < minS
-      ? targets.map((one) => ({ ...one, splitS: roundToTenth((one.minS * remainingS) / minS) }))
+      ? fitToCycle(
+          targets.map((one) => ({ ...one, splitS: one.minS, minS: 0 })),
+          remainingS,
+        )
       : fitToCycle(targets, remainingS);
   return splits.map(({ stage }) => ({
     stage,
     splitS: requestedSplitOf(stage) ?? fitted.find((one) => one.stage === stage)?.splitS ?? 0,
   }));
 };
-
-const roundToTenth = (seconds: number) => Math.round(seconds * 10) / 10;

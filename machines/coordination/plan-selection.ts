@@ -217,7 +217,10 @@ export const isTimedChangeDue = (planning: PlanningState): boolean => {
 const selectInitialPlan = (planning: PlanningState): Plan => {
   const { filed, state, term, count } = planning;
   const untimed = filed.filter(({ hours }) => !hours);
-  return findFirstFittingPlan(untimed, planning) ?? buildPlan(state, `t${term}.${count}`);
+  return (
+    findFirstFittingPlan(untimed, planning) ??
+    buildPlan(state, `t${term}.${count}`, new Map(), untimed[0])
+  );
 };
 
 /** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
@@ -256,7 +259,7 @@ export const findBetterPlan = (
   const measured = collectMeasuredFlows(planning);
   if (!plan || measured.size === 0 || isOperatorPlan(plan, state) || findDuePlan(planning))
     return null;
-  const candidate = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured);
+  const candidate = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured, plan);
   const currentDelayS = estimateDelayS(state, plan, measured);
   const candidateDelayS = estimateDelayS(state, candidate, measured);
   return currentDelayS !== null &&

@@ -12,9 +12,8 @@ export interface PlannedChange {
   readonly exitsMs: ReadonlyMap<string, number>;
   /** For each green that starts, the time from the boundary to its start. It can be negative. */
   readonly entriesMs: ReadonlyMap<string, number>;
-  /** The shortest and the longest exit time. Crossings count only if no other green ends. */
+  /** The shortest exit time. Crossings count only if no other green ends. */
   readonly shortestMs: number;
-  readonly longestMs: number;
 }
 
 /** A time before the boundary that exceeds every minimum green and every intergreen. */
@@ -53,6 +52,5 @@ const computePlannedChange = (
   const { groups } = timingTableOf(intersection);
   const vehicles = [...exitsMs].filter(([id]) => !groups.get(id)?.isCrossing);
   const counted = (vehicles.length > 0 ? vehicles : [...exitsMs]).map(([, ms]) => ms);
-  const longestMs = Math.max(0, ...counted);
-  return { exitsMs, entriesMs, shortestMs: Math.min(longestMs, ...counted), longestMs };
+  return { exitsMs, entriesMs, shortestMs: counted.length > 0 ? Math.min(...counted) : 0 };
 };

@@ -12,9 +12,9 @@
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import { newestTimescaleOf, rightOf } from '../replicated-state/right-of-way.ts';
+import { limitMsOf } from '../signal-control/waiting-limit.ts';
 import { findLatestLease, LATE_MS, type ScheduleView, tailMs } from './grant.ts';
 import { type Cycle, type CycleStep, computeChangeMs } from './stage-cycle.ts';
 
@@ -31,7 +31,8 @@ export const updateDeadlines = (
 ): Deadlines => {
   const timescale = newestTimescaleOf(state);
   const right = rightOf(state, intersection.id);
-  const limitMs = (intersection.maxWaitS ?? DEFAULT_MAX_WAIT_S) * 1000;
+  const plan = state.plan ?? null;
+  const limitMs = limitMsOf({ intersection, plan, offsetMs: 0, current: null, calls: [], walks });
   return Object.fromEntries(
     intersection.groups.flatMap((group) => {
       const { id, onCall } = group;

@@ -35,7 +35,7 @@ export interface Deadline {
  * Returns the waiting limit. A plan or program whose cycle is longer than the limit runs as filed;
  * reading the file warns about it.
  */
-const limitMsOf = (state: ControllerState): number => {
+export const limitMsOf = (state: ControllerState): number => {
   const limitMs = (state.intersection.maxWaitS ?? DEFAULT_MAX_WAIT_S) * 1000;
   const isSensorControlled = state.expected && state.intersection.control !== 'coordinated';
   const cycleMs = isSensorControlled && !state.program ? 0 : cycleMsOf(state);

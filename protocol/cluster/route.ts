@@ -83,7 +83,9 @@ export const planRouteLegs = (
 
 /**
  * Returns the worst-case time that an intersection needs to turn any signal group green, in
- * seconds. This is twice the longest minimum stage duration (minimum green plus clearance).
+ * seconds. This is twice the longest minimum stage duration (minimum green plus intergreen), plus
+ * the longest stated minimum red.
  */
 const computeMaxChangeS = (intersection: Intersection): number =>
-  2 * Math.max(...intersection.stages.map((stage) => stageSecondsMin(intersection, stage)));
+  2 * Math.max(...intersection.stages.map((stage) => stageSecondsMin(intersection, stage))) +
+  Math.max(...intersection.groups.map(({ minRedS = 0 }) => minRedS));

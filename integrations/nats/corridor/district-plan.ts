@@ -147,9 +147,18 @@ export const deriveDistrictPlan = (
       if (!shiftsS.has(next)) shiftsS.set(next, shiftS);
     }
   }
-  const applyShift = ({ id: one, offsetS, splits }: IntersectionPlan): IntersectionPlan => ({
+  const applyShift = ({
     id: one,
-    offsetS: normaliseOffset(offsetS + (shiftsS.get(one) ?? 0) + aheadMs / 1000, cycleS),
+    offsetS,
+    splits,
+    ...settings
+  }: IntersectionPlan): IntersectionPlan => ({
+    id: one,
+    ...settings,
+    offsetS: normaliseOffset(
+      offsetS + (shiftsS.get(one) ?? 0) + aheadMs / 1000,
+      settings.cycleS ?? cycleS,
+    ),
     splits: corridorTimings.get(one)?.splits ?? splits,
   });
   return { id, cycleS, intersections: rescaled.map(applyShift) };

@@ -110,11 +110,10 @@ describe('at any point of the cycle', { tags: 'long' }, () => {
 describe('the waiting limit', () => {
   const limited = { ...timed, maxWaitS: 90 };
 
-  test('shortens the greens of a plan whose cycle is too long', () => {
-    const long = planOf({ lead: 15, ns: 110, ew: 25 });
-    expect(longestRedS(new ScheduledLamps(timed, long).run(500), 'E')).toBeGreaterThan(120);
-    const lamps = new ScheduledLamps(limited, long).run(400);
-    expect(longestRedS(lamps, 'E')).toBeLessThanOrEqual(90);
+  test('shortens the greens of the other stages', () => {
+    expect(longestRedS(new ScheduledLamps(timed).run(250), 'E')).toBeGreaterThan(55);
+    const lamps = new ScheduledLamps({ ...timed, maxWaitS: 55 }).run(250);
+    expect(longestRedS(lamps, 'E')).toBeLessThanOrEqual(55);
     expect(lamps.problems()).toEqual([]);
   });
 

@@ -183,6 +183,7 @@ interface RightsOptions {
   readonly gains?: readonly number[];
   readonly maxGreenS?: number;
   readonly turns?: boolean;
+  readonly gapS?: number;
   readonly entriesMax?: number;
   readonly orders?: 'given' | 'standing';
   readonly timeSyncMs?: number;
