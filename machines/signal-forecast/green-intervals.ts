@@ -1,84 +1,66 @@
 /**
- * Computes the green intervals of each signal group over a series of stages. The intervals are
- * derived from the sequences that the lamp driver would receive, so the rules for stage changes are
- * not duplicated here.
+ * Collects the green intervals of each signal group, from a series of stages or from a sequence that
+ * was sent to the lamp driver.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
-import { buildSequence, type Green } from '../intersection-model/stage-sequence.ts';
-
-/** A green and its successor. `current` is null if the next green starts from all-red. */
-export interface Transition {
-  readonly current: Green | null;
-  readonly next: Green;
-}
+import type { GreenTime } from '../intersection-model/green-times.ts';
+import type { Green } from '../intersection-model/stage-sequence.ts';
 
 /** One green interval of a signal group. Timestamps are in milliseconds on the node's clock. */
 export interface GreenInterval {
   readonly fromMs: number;
+  /** Infinite while the end is unknown. */
   readonly untilMs: number;
-  /** True if the green may continue after `untilMs`, because the following stage is unknown. */
-  readonly isOpen?: boolean;
 }
 
 /** The green intervals of each signal group, in time order. */
 export type GreenIntervals = ReadonlyMap<string, readonly GreenInterval[]>;
 
 /**
- * Computes the green intervals of each signal group from a series of stage changes. Most greens
- * appear twice: as the incoming green (`next`) of one change, and as the outgoing green (`current`)
- * of the following change. If the two end times differ, the end time of the outgoing green applies.
+ * Computes the green intervals of each signal group from a series of stages. Each stage repeats the
+ * recent greens, and its times replace those of the stages before it.
  */
-export const computeGreenIntervals = (
-  intersection: Intersection,
-  transitions: readonly Transition[],
-): GreenIntervals => {
-  const intervals = new Map<string, GreenInterval[]>(intersection.groups.map(({ id }) => [id, []]));
-  transitions.forEach(({ current, next }, k) => {
-    const last = transitions[k + 1]?.current ?? next;
-    const window = {
-      fromMs: k === 0 ? Number.NEGATIVE_INFINITY : (current?.untilMs ?? next.fromMs),
-    };
-    const { timelines } = buildSequence(intersection, { current, next: last });
-    for (const [group, steps] of Object.entries(timelines)) {
-      const found = intervals.get(group);
-      if (found) addGreens(found, steps, { ...window, untilMs: last.untilMs });
+export const computeGreenIntervals = (series: readonly Pick<Green, 'times'>[]): GreenIntervals => {
+  const all = new Map<string, readonly GreenTime[]>();
+  for (const { times } of series) {
+    for (const [group, greens] of Object.entries(times)) {
+      const sinceMs = greens[0]?.fromMs ?? Number.NEGATIVE_INFINITY;
+      const earlier = all.get(group)?.filter(({ fromMs }) => fromMs < sinceMs) ?? [];
+      all.set(group, [...earlier, ...greens]);
     }
-  });
-  const endMs = transitions.at(-1)?.next.untilMs;
-  for (const greens of intervals.values()) {
-    const last = greens.at(-1);
-    if (last && last.untilMs === endMs) greens[greens.length - 1] = { ...last, isOpen: true };
   }
-  return intervals;
+  return new Map([...all].map(([group, greens]) => [group, mergeTouching(greens)]));
 };
 
 /** Extracts the green intervals from the timed signal states that were sent to a lamp driver. */
 export const extractGreenIntervals = (timelines: ShowLampsRequest['timelines']): GreenIntervals =>
   new Map(
     Object.entries(timelines).map(([group, steps]) => {
-      const greens: GreenInterval[] = [];
-      addGreens(greens, steps, { fromMs: Number.NEGATIVE_INFINITY, untilMs: Infinity });
-      return [group, greens];
+      const greens = steps.flatMap(({ lamp, untilMs }, k) =>
+        isGreen(lamp)
+          ? [{ fromMs: steps[k - 1]?.untilMs ?? Number.NEGATIVE_INFINITY, untilMs }]
+          : [],
+      );
+      return [group, mergeTouching(greens)];
     }),
   );
 
-const addGreens = (
-  greens: GreenInterval[],
-  steps: ShowLampsRequest['timelines'][string],
-  window: GreenInterval,
-): void => {
-  let beginMs = Number.NEGATIVE_INFINITY;
-  for (const { lamp, untilMs: endMs } of steps) {
-    const fromMs = Math.max(beginMs, window.fromMs);
-    const untilMs = Math.min(endMs, window.untilMs);
-    beginMs = Math.max(beginMs, endMs);
-    if (!isGreen(lamp) || untilMs <= fromMs) continue;
-    const last = greens.at(-1);
-    if (last && fromMs <= last.untilMs) greens[greens.length - 1] = { ...last, untilMs };
-    else greens.push({ fromMs, untilMs });
+/** Merges the parts of one green, such as a protected and a permissive part. */
+const mergeTouching = (
+  parts: readonly Pick<GreenTime, 'fromMs' | 'untilMs'>[],
+): GreenInterval[] => {
+  const greens: GreenInterval[] = [];
+  for (const part of parts) {
+    const previous = greens.at(-1);
+    const isTouching = previous !== undefined && part.fromMs <= previous.untilMs;
+    const fromMs = isTouching ? previous.fromMs : part.fromMs;
+    greens[greens.length - (isTouching ? 1 : 0)] = {
+      fromMs,
+      untilMs: part.untilMs ?? Number.POSITIVE_INFINITY,
+    };
   }
+  return greens;
 };
 
 /** The next start and the next end of a signal group's green. */
@@ -97,7 +79,7 @@ export const nextGreens = (intervals: GreenIntervals, at: number): ReadonlyMap<s
       group,
       {
         fromMs: greens.find(({ fromMs }) => fromMs > at)?.fromMs,
-        untilMs: greens.find(({ untilMs, isOpen }) => untilMs > at && !isOpen)?.untilMs,
+        untilMs: greens.find(({ untilMs }) => untilMs > at && Number.isFinite(untilMs))?.untilMs,
       },
     ]),
   );

@@ -1,63 +1,64 @@
 /**
- * Computes the latest start of green for each signal group with waiting traffic under actuated or
- * adaptive control. Two rules provide this bound. First, a signal group that exceeds its maximum
- * waiting time is served next. Second, if there is a conflicting call, actuated control ends a
- * green at its maximum duration and then serves the next stage in sequence.
- *
- * The bound for a signal group holds only while the sensors detect traffic waiting there.
+ * Computes the latest start of green for each signal group when sensors choose the stages. Two
+ * rules provide this bound. First, the waiting limit applies under every control. Second, if there
+ * is a conflicting call, actuated control ends a green at its maximum duration and then serves the
+ * next stage in sequence. The second bound holds only while the sensors detect the waiting traffic.
  */
 import type { Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
-import type { StageTable } from '../signal-control/planner-input.ts';
+import { lampIn } from '../intersection-model/green-times.ts';
+import type { Green } from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { GREEN_DELAY_MS_MAX, sensorControlMode } from '../signal-control/sensor-control.ts';
 import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
+import { computeLatenessMs, findDeadlines } from '../signal-control/waiting-limit.ts';
 import { MAX_RED_S, MAX_WAIT_AT_RED_S } from '../vehicle-detection/traffic-estimate.ts';
 import type { ForecastInput } from './forecast-types.ts';
 
 /** Latest start of green, keyed by signal group. A group without an entry has no upper bound. */
 export type LatestStarts = ReadonlyMap<string, number>;
 
+/** Returns the latest starts after `last`, which is the last green that was sent. */
 export const computeLatestStarts = (
   input: ForecastInput,
+  last: Green,
   at: number,
-  table: StageTable,
 ): LatestStarts => {
-  const { expected } = input;
+  const { intersection, expected } = input;
+  const { groups } = timingTableOf(intersection);
+  const timings = [...groups.values()];
   const stepMs = (expected?.stepS ?? 1) * 1000 + COMMAND_LEAD_MS;
-  const changeMs = Math.max(...table.changeS.flat()) * 1000 + GREEN_DELAY_MS_MAX + stepMs;
-  const overdue = computeOverdueTimes(input, at);
-  const turnMs = Math.max(...table.minGreenS) * 1000 + changeMs;
-  // Signal groups that exceed their maximum waiting time are served in first-come, first-served
-  // order. Add the duration of one more stage, because a stage may have just started.
-  const latest = new Map(overdue.map(({ group, fromMs }, k) => [group, fromMs + (k + 2) * turnMs]));
+  const leadMs = 1000 * Math.max(...timings.map(({ group }) => group.leadingIntervalS ?? 0));
+  const changeMs =
+    Math.max(...timings.map(({ longestMs }) => longestMs)) + leadMs + GREEN_DELAY_MS_MAX + stepMs;
+  const turnMs = Math.max(...timings.map(({ minGreenMs }) => minGreenMs)) + changeMs;
+  const latest = new Map<string, number>();
+  // If the limit can no longer be kept, the groups are served in the order of their deadlines.
+  for (const [k, { group, atMs }] of findDeadlines(input, last.times, at).entries()) {
+    if (groups.get(group)?.group.skipWhenEmpty) continue;
+    latest.set(group, Math.max(atMs + stepMs, Math.max(at, last.fromMs) + (k + 1) * turnMs));
+  }
   if (sensorControlMode(input) !== 'actuated') return latest;
-  const firstMs = overdue[0]?.fromMs ?? Number.POSITIVE_INFINITY;
+  const overdueMs = computeFirstOverdueMs(input, at);
   for (const [group, atMs] of computeMaxOutStarts(input, at, changeMs)) {
-    // The latest start times derived from the stage sequence hold only until a signal group exceeds
-    // its maximum wait, because that group is then served out of sequence.
-    if (atMs < firstMs) latest.set(group, Math.min(atMs, latest.get(group) ?? atMs));
+    // A signal group that has waited too long is served out of sequence.
+    const isInSequence =
+      atMs < overdueMs &&
+      computeLatenessMs(input, last, { atMs: at, untilMs: atMs + turnMs }) === 0;
+    if (isInSequence) latest.set(group, Math.min(atMs, latest.get(group) ?? atMs));
   }
   return latest;
 };
 
-/**
- * Returns the time at which each signal group with waiting traffic will exceed its maximum waiting
- * time, earliest first.
- */
-const computeOverdueTimes = ({ intersection, waits = [] }: ForecastInput, at: number) =>
-  waits
-    .flatMap(({ group, waitAtRedS, redS, stuckS }) => {
-      const { recall } = intersection.groups.find(({ id }) => id === group) ?? {};
-      const remainingS = Math.min(
-        waitAtRedS > 0 && stuckS === 0 ? MAX_WAIT_AT_RED_S - waitAtRedS : Number.POSITIVE_INFINITY,
-        recall && redS > 0 ? MAX_RED_S - redS : Number.POSITIVE_INFINITY,
-      );
-      return Number.isFinite(remainingS)
-        ? [{ group, fromMs: at + Math.max(0, remainingS) * 1000 }]
-        : [];
-    })
-    .sort((a, b) => a.fromMs - b.fromMs);
+/** Returns the first time at which the sensors can report a signal group as overdue. */
+const computeFirstOverdueMs = ({ intersection, waits = [] }: ForecastInput, at: number): number => {
+  const remainingS = waits.map(({ group, waitAtRedS, redS, hasMissingVehicle }) => {
+    const { recall, kind } = intersection.groups.find(({ id }) => id === group) ?? {};
+    const isLimitedByRed = recall || kind === 'pedestrian' || hasMissingVehicle;
+    return Math.min(MAX_WAIT_AT_RED_S - waitAtRedS, isLimitedByRed ? MAX_RED_S - redS : Infinity);
+  });
+  return at + Math.min(...remainingS) * 1000;
+};
 
 /**
  * Returns the time at which actuated control serves each waiting signal group if all preceding
@@ -80,13 +81,19 @@ const computeMaxOutStarts = (
   ]);
   const index = stages.findIndex(({ id }) => id === last.stage.id);
   const order: Stage[] = [...stages.slice(index + 1), ...stages.slice(0, Math.max(0, index))];
+  // Each signal group counts its own maximum, so a stage can last as long as the longest one.
+  const longestMs = (stage: Stage) =>
+    1000 *
+    Math.max(
+      ...intersection.groups.map(({ id, maxGreenS }) => (lampIn(stage, id) ? maxGreenS : 0)),
+    );
   const starts = new Map<string, number>();
-  let startMs = Math.max(at, last.fromMs + maxGreenMs(intersection, last.stage)) + changeMs;
+  let startMs = Math.max(at, last.fromMs + longestMs(last.stage)) + changeMs;
   for (const stage of order) {
     for (const group of greenGroupsOf(stage)) {
       if (called.has(group) && !lit.has(group) && !starts.has(group)) starts.set(group, startMs);
     }
-    startMs += maxGreenMs(intersection, stage) + changeMs;
+    startMs += longestMs(stage) + changeMs;
   }
   return [...starts];
 };

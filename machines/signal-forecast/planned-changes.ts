@@ -1,9 +1,9 @@
 /**
  * Forecasts the signals of an intersection that follows a plan or a program. The current state
- * determines the future signals apart from three uncertainties: the error in cluster time, the end
- * of a preemption, and vehicles still inside the intersection. The forecast simulates the
- * controller several times with different assumptions about these. The bounds are the earliest and
- * latest times over all simulations.
+ * determines the future signals apart from four uncertainties: the error in cluster time, the end
+ * of a preemption, push buttons, and vehicles still inside the intersection. The forecast simulates
+ * the controller several times with different assumptions about these. The bounds are the earliest
+ * and latest times over all simulations.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import { activePreemption, type Call } from '../signal-control/preemption-calls.ts';
@@ -43,7 +43,7 @@ export const forecastPlannedChanges = (
   input: ForecastInput,
   at: number,
 ): ((group: Intersection['groups'][number]) => Changes) => {
-  const { intersection, program, offsetMs, calls, expected, timing } = input;
+  const { intersection, program, offsetMs, calls, expected, timing, current } = input;
   // Simulate two cycles: each signal group turns green within the first, and that green ends within
   // the second.
   const count = 2 * (program ? program.steps.length : splitsOf(input).length) + 2;
@@ -54,14 +54,10 @@ export const forecastPlannedChanges = (
       heldUntilMs: afterCall(HELD_LEADS.likely),
       length: 'planned',
       delayMs: 0,
+      recalled: [],
     } as const;
-    return nextGreens(
-      computeGreenIntervals(
-        intersection,
-        rollOutPlan(shifted, { ...defaults, ...assumptions }, count),
-      ),
-      at,
-    );
+    const rollout = rollOutPlan(shifted, { ...defaults, ...assumptions }, count);
+    return nextGreens(computeGreenIntervals([...(current ? [current] : []), ...rollout]), at);
   };
   const afterCall =
     (leads: number) =>
@@ -71,16 +67,20 @@ export const forecastPlannedChanges = (
   // The controller never postpones a green for vehicles inside the intersection while it follows
   // the exact timings of a fixed-time program.
   const delayMs = expected && !program ? GREEN_DELAY_MS_MAX : 0;
+  const recalled = intersection.groups.flatMap(({ id, onCall }) =>
+    onCall && !program ? [id] : [],
+  );
   const likely = simulate({});
   const rollouts = [
     likely,
     ...(isPreempted
       ? [
           simulate({ length: 'min', heldUntilMs: () => 0 }),
-          simulate({ length: 'max', heldUntilMs: afterCall(HELD_LEADS.max), delayMs }),
+          simulate({ length: 'max', heldUntilMs: afterCall(HELD_LEADS.max), delayMs, recalled }),
         ]
       : [simulate({}, CLOCK_UNCERTAINTY_MS), simulate({}, -CLOCK_UNCERTAINTY_MS)]),
     ...(delayMs > 0 ? [simulate({ delayMs })] : []),
+    ...(recalled.length > 0 ? [simulate({ recalled }), simulate({ recalled, delayMs })] : []),
   ];
   const confidence = isPreempted ? PREEMPTED_CONFIDENCE : delayMs > 0 ? DELAYED_CONFIDENCE : 100;
   return ({ id }) => {

@@ -4,14 +4,14 @@
  * decisions unless a new event occurs.
  */
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { hasGreenAfter, openGreenOf, postponeStarts } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { stepBounds } from '../signal-control/own-program.ts';
 import { activePreemption, activePriority, type Call } from '../signal-control/preemption-calls.ts';
-import { isServedBy } from '../signal-control/preemption-stage.ts';
+import { canServe } from '../signal-control/preemption-stage.ts';
 import { type GreenBounds, splitBounds, splitsOf } from '../signal-control/splits.ts';
 import { applyPriority, decideNext } from '../signal-control/stage-choice.ts';
 import type { ForecastInput } from './forecast-types.ts';
-import type { Transition } from './green-intervals.ts';
 
 /**
  * Assumed values for the unknowns in a simulation of the upcoming greens, such as the end time of a
@@ -31,22 +31,25 @@ export interface Assumptions {
    * milliseconds.
    */
   readonly delayMs: number;
+  /** Signal groups that are called again as soon as they have been served. */
+  readonly recalled: readonly string[];
 }
 
-/** Simulates the controller and returns its next `count` stage changes. */
+/** Simulates the controller and returns its next `count` greens. */
 export const rollOutPlan = (
   input: ForecastInput,
   assumptions: Assumptions,
   count: number,
-): Transition[] => {
-  const rollout: Transition[] = [];
+): Green[] => {
+  const rollout: Green[] = [];
   let state = input;
   while (rollout.length < count) {
+    state = { ...state, walks: [...new Set([...state.walks, ...assumptions.recalled])] };
     const served = findServedCall(state, assumptions);
-    const transition = nextTransition(state, assumptions, served);
-    if (!transition) break;
-    rollout.push(transition);
-    state = stateAtStart(withoutCall(state, served), transition.next);
+    const next = nextGreen(state, assumptions, served);
+    if (!next) break;
+    rollout.push(next);
+    state = stateAtStart(withoutCall(state, served), next);
   }
   return rollout;
 };
@@ -60,19 +63,19 @@ const findServedCall = (
   // preemption would have cancelled the next green before it became final.
   if (!current || next) return undefined;
   const call = activePreemption(calls, Math.max(atMs, current.fromMs));
-  return call && isServedBy(current.stage, call) ? call : undefined;
+  return call && canServe(current, call) ? call : undefined;
 };
 
 const withoutCall = (state: ForecastInput, call: Call | undefined): ForecastInput =>
   call ? { ...state, calls: state.calls.filter((other) => other !== call) } : state;
 
-const nextTransition = (
+const nextGreen = (
   state: ForecastInput,
   assumptions: Assumptions,
   served: Call | undefined,
-): Transition | null => {
+): Green | null => {
   const { current, next, timing } = state;
-  if (next) return { current, next: applyDelay(next, assumptions) };
+  if (next) return applyDelay(state, next, assumptions);
   if (!current) return null;
   if (served) {
     const held = {
@@ -84,37 +87,50 @@ const nextTransition = (
     const callEndMs = Math.max(assumptions.atMs, assumptions.heldUntilMs(served));
     const other = activePreemption(after.calls, callEndMs) ?? null;
     const decision = decideNext(after, other, other ? callEndMs : held.untilMs);
-    return { current: decision.current, next: applyAssumptions(after, decision.next, assumptions) };
+    return applyAssumptions(after, decision.next, assumptions);
   }
   const startMs = Math.max(assumptions.atMs, current.fromMs);
   const call = activePreemption(state.calls, startMs) ?? null;
   const dueMs = Math.max(startMs, current.untilMs - timing.sequenceLeadMs);
   const decision = decideNext(state, call, call ? startMs : dueMs);
-  return { current: decision.current, next: applyAssumptions(state, decision.next, assumptions) };
+  return applyAssumptions(state, decision.next, assumptions);
 };
 
 /** Returns the controller state at the start of the green `next`. */
 const stateAtStart = (state: ForecastInput, next: Green): ForecastInput => {
   const lit = new Set(greenGroupsOf(next.stage));
   const calls = state.calls.filter(({ kind, group }) => kind !== 'transit' || !lit.has(group));
-  const walks = state.walks.filter((group) => !lit.has(group));
-  const after = { ...state, calls, walks, current: next, next: null };
+  const callMsOf = (group: string) => state.walkCallsMs?.[group] ?? state.current?.fromMs ?? 0;
+  const walks = state.walks.filter((group) => !hasGreenAfter(next.times, group, callMsOf(group)));
+  const walkCallsMs = Object.fromEntries(walks.map((group) => [group, callMsOf(group)]));
+  const after = { ...state, calls, walks, walkCallsMs, current: next, next: null };
   const transit = activePriority(calls, next.fromMs);
   if (!transit || activePreemption(calls, next.fromMs)) return after;
   return { ...after, current: applyPriority(after, { current: next, call: transit }, next.fromMs) };
 };
 
-const applyDelay = (next: Green, { delayMs }: Assumptions): Green => ({
-  ...next,
-  fromMs: next.fromMs + delayMs,
-  untilMs: next.untilMs + delayMs,
-});
+/** Postpones the vehicle greens of a stage for as long as the controller still can. */
+const applyDelay = (
+  { intersection }: ForecastInput,
+  next: Green,
+  assumptions: Assumptions,
+): Green => {
+  const remainingMs = assumptions.delayMs - (next.postponedMs ?? 0);
+  if (remainingMs <= 0) return next;
+  const period = { atMs: assumptions.atMs, untilMs: next.fromMs + remainingMs };
+  const times = postponeStarts(intersection, next.times, period);
+  const isPostponed = Object.keys(times).some(
+    (group) => openGreenOf(times, group)?.fromMs !== openGreenOf(next.times, group)?.fromMs,
+  );
+  if (!isPostponed) return next;
+  return { ...next, times, fromMs: period.untilMs, untilMs: next.untilMs + remainingMs };
+};
 
 const applyAssumptions = (state: ForecastInput, next: Green, assumptions: Assumptions): Green => {
   const { length } = assumptions;
   const bounds = length === 'planned' ? null : boundsOf(state, next);
-  if (!bounds || length === 'planned') return applyDelay(next, assumptions);
-  return applyDelay({ ...next, untilMs: next.fromMs + bounds[length] }, assumptions);
+  const untilMs = bounds ? next.fromMs + bounds[length] : next.untilMs;
+  return applyDelay(state, { ...next, untilMs }, assumptions);
 };
 
 /**

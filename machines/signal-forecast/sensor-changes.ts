@@ -1,28 +1,23 @@
 /**
- * Forecasts the signals of an intersection under sensor control. Changes that were already sent to
- * the lamp driver occur as sent. After them any stage may follow. The earliest time of a change
- * therefore follows from minimum greens, ambers and red clearances, and a latest time is known only
- * for signal groups with waiting traffic.
+ * Forecasts the signals of an intersection whose stages depend on sensors. Changes that were already
+ * sent to the lamp driver occur as sent. After them any stage may follow, so the earliest time of a
+ * change follows from the timing rules alone, and the latest time from the waiting limit.
  */
-import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import {
-  findContinuingGroups,
-  minGreenMs,
-  RED_REVERT_MS,
-} from '../intersection-model/stage-sequence.ts';
-import { buildStageTable, type StageTable, stageTableOf } from '../signal-control/planner-input.ts';
+import type { Group } from '../../protocol/district/district.ts';
+import type { Green } from '../intersection-model/stage-sequence.ts';
+import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
 import { activePreemption } from '../signal-control/preemption-calls.ts';
-import { isServedBy } from '../signal-control/preemption-stage.ts';
-import {
-  GREEN_DELAY_MS_MAX,
-  sensorControlMode,
-  TIMER_SLACK_MS,
-} from '../signal-control/sensor-control.ts';
+import { GREEN_DELAY_MS_MAX, sensorControlMode } from '../signal-control/sensor-control.ts';
 import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
+import {
+  blockingGroupsOf,
+  computeEarliestEndMs,
+  computeEarliestStartMs,
+} from './earliest-changes.ts';
 import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, nextGreens } from './green-intervals.ts';
 import { computeLatestStarts } from './latest-starts.ts';
+import { rollOutPlan } from './planned-rollout.ts';
 import { rollOutSensorControl } from './sensor-rollout.ts';
 
 /**
@@ -44,7 +39,24 @@ const CONFIDENCES = {
     { withinS: 25, start: 25, end: 16 },
     { withinS: Number.POSITIVE_INFINITY, start: 5, end: 3 },
   ],
+  coordinated: [{ withinS: Number.POSITIVE_INFINITY, start: 30, end: 30 }],
 } as const;
+
+/** Returns the most likely greens after `last`, which is the last green that was sent. */
+const predictGreens = (input: ForecastInput, last: Green, at: number) => {
+  if (sensorControlMode(input)) return rollOutSensorControl(input, last, at);
+  // Under actuated coordination, assume that every green runs until its force-off.
+  const current = { ...last, untilMs: Math.max(at + COMMAND_LEAD_MS, last.fromMs) };
+  const assumptions = {
+    atMs: at,
+    heldUntilMs: () => at,
+    length: 'planned',
+    delayMs: 0,
+    recalled: [],
+  } as const;
+  const count = 2 * input.intersection.stages.length;
+  return rollOutPlan({ ...input, current, next: null, expected: null }, assumptions, count);
+};
 
 export const forecastSensorChanges = (
   input: ForecastInput,
@@ -53,133 +65,73 @@ export const forecastSensorChanges = (
   const { intersection, current, next } = input;
   const last = next ?? current;
   if (!last) return () => ({ start: null, end: null });
-  const table = tableWith(intersection, last.stage);
-  const stageIndex = table.stages.indexOf(last.stage);
-  const endMs = earliestEndMs(input, at);
-  const lit = new Set(greenGroupsOf(last.stage));
-  const sent = nextGreens(
-    computeGreenIntervals(
-      intersection,
-      next ? [{ current, next }] : [{ current: null, next: last }],
-    ),
-    at,
-  );
-  // Actuated and adaptive control are suspended during a preemption.
+  const outlook = {
+    intersection,
+    times: last.times,
+    atMs: Math.min(at + COMMAND_LEAD_MS, last.untilMs),
+  };
+  const intervals = computeGreenIntervals([last]);
+  const sent = nextGreens(intervals, at);
+  // Sensors have no effect during a preemption.
   const isPreempted = activePreemption(input.calls, at) !== undefined;
-  const rollout = isPreempted ? [] : rollOutSensorControl(input, at, endMs);
-  const likely = nextGreens(computeGreenIntervals(intersection, rollout), at);
-  const latest = isPreempted ? new Map<string, number>() : computeLatestStarts(input, at, table);
-  const confidences = CONFIDENCES[sensorControlMode(input) ?? 'adaptive'];
-  const estimate = (edge: 'start' | 'end', likelyMs: number | undefined) => ({
-    likelyMs: likelyMs ?? null,
+  const rollout = isPreempted ? [] : predictGreens(input, last, at);
+  const likely = nextGreens(computeGreenIntervals([last, ...rollout]), at);
+  const latest = isPreempted ? new Map<string, number>() : computeLatestStarts(input, last, at);
+  const confidences = CONFIDENCES[sensorControlMode(input) ?? 'coordinated'];
+  const estimate = (
+    edge: 'start' | 'end',
+    earliestMs: number,
+    latestMs: number | null,
+    likelyMs?: number,
+  ): Change => ({
+    earliestMs,
+    latestMs,
+    likelyMs:
+      likelyMs === undefined
+        ? null
+        : Math.min(Math.max(likelyMs, earliestMs), latestMs ?? Infinity),
     confidence:
       confidences.find(({ withinS }) => (likelyMs ?? 0) - at <= withinS * 1000)?.[edge] ?? 0,
   });
-  return (group) => {
-    const { id, minGreenS } = group;
-    const sentGreen = sent.get(id);
-    const isStartSent = next !== null && sentGreen?.fromMs !== undefined;
-    const isLit = lit.has(id) && !isStartSent;
-    const startMs = endMs + minTimeToGreenMs({ intersection, table, stageIndex }, group, isLit);
-    const start: Change = isStartSent
-      ? sentChange(sentGreen.fromMs, GREEN_DELAY_MS_MAX)
-      : {
-          earliestMs: startMs,
-          latestMs: isLit ? null : (latest.get(id) ?? null),
-          ...estimate('start', likely.get(id)?.fromMs),
-        };
-    if (sentGreen?.untilMs !== undefined) return { start, end: sentChange(sentGreen.untilMs, 0) };
-    const conflictingStartsMs = findConflictingGroups(table, id).flatMap(
-      (conflicting) => latest.get(conflicting) ?? [],
-    );
-    const end: Change = {
-      earliestMs: lit.has(id) ? endMs : start.earliestMs + minGreenS * 1000,
-      latestMs:
-        lit.has(id) && conflictingStartsMs.length > 0 ? Math.min(...conflictingStartsMs) : null,
-      ...estimate('end', likely.get(id)?.untilMs),
-    };
-    return { start, end };
+  const forecastStart = (timing: GroupTiming): Change => {
+    const { id, isCrossing, redAmberMs } = timing;
+    const fromMs = sent.get(id)?.fromMs;
+    if (fromMs === undefined) {
+      const earliestMs = computeEarliestStartMs(outlook, timing);
+      return estimate('start', earliestMs, latest.get(id) ?? null, likely.get(id)?.fromMs);
+    }
+    // Vehicles inside the intersection can postpone a green until its red-amber begins.
+    const canBePostponed = next !== null && !isCrossing && fromMs - redAmberMs > at;
+    const postponedMs = last.fromMs + GREEN_DELAY_MS_MAX - (last.postponedMs ?? 0);
+    const latestMs = canBePostponed ? Math.max(fromMs, postponedMs) : fromMs;
+    return { earliestMs: fromMs, latestMs, likelyMs: fromMs, confidence: 100 };
   };
-};
-
-/**
- * Returns the forecast for a change that was already sent to the lamp driver and can still be
- * delayed by up to `delayMs`.
- */
-const sentChange = (atMs: number, delayMs: number): Change => ({
-  earliestMs: atMs,
-  latestMs: atMs + delayMs,
-  likelyMs: atMs,
-  confidence: 100,
-});
-
-/** Returns the earliest end time of the last green that was sent to the lamp driver. */
-const earliestEndMs = (
-  { intersection, current, next, calls }: ForecastInput,
-  at: number,
-): number => {
-  const last = next ?? current;
-  if (!last) return at;
-  const call = activePreemption(calls, at);
-  // A preemption green can be extended but never shortened.
-  if (call && isServedBy(last.stage, call)) return last.untilMs;
-  return Math.max(
-    last.fromMs + minGreenMs(intersection, last.stage) + TIMER_SLACK_MS,
-    last.extendedUntilMs ?? 0,
-    at + COMMAND_LEAD_MS,
-  );
-};
-
-/**
- * Returns the stage table used by the adaptive planner. If `stage` is a temporary stage created to
- * serve a call, it is added to the table.
- */
-const tableWith = (intersection: Intersection, stage: Stage): StageTable => {
-  const table = stageTableOf(intersection);
-  if (table.stages.includes(stage)) return table;
-  return buildStageTable(intersection, [...table.stages, stage]);
-};
-
-interface StagePosition {
-  readonly intersection: Intersection;
-  readonly table: StageTable;
-  /** Index of the last stage that was sent to the lamp driver. */
-  readonly stageIndex: number;
-}
-
-/**
- * Returns the minimum time until a signal group next turns green, measured from the end of the last
- * stage that was sent to the lamp driver.
- */
-const minTimeToGreenMs = (
-  { intersection, table: { stages, changeS, minGreenS }, stageIndex }: StagePosition,
-  { id, amberS }: Group,
-  isLit: boolean,
-): number => {
-  const from = stages[stageIndex] as Stage;
-  const revertS = amberS + RED_REVERT_MS / 1000;
-  const candidatesS = stages.map((to, k) => {
-    if (k === stageIndex) return Number.POSITIVE_INFINITY;
-    const changesS = changeS[stageIndex]?.[k] ?? 0;
-    const isServed = greenGroupsOf(to).includes(id);
-    if (!isLit) return isServed ? changesS : Number.POSITIVE_INFINITY;
-    // A signal group that is currently green must turn red before its next green can start. It
-    // turns red in this stage change or in a later one.
-    const isContinuing = isServed && findContinuingGroups(intersection, { from, to }).has(id);
-    return isServed && !isContinuing
-      ? changesS
-      : changesS + (minGreenS[k] ?? 0) + (isContinuing ? revertS : 0);
-  });
-  return Math.min(...candidatesS) * 1000;
-};
-
-/** Returns the signal groups that are never green in the same stage as `group`. */
-const findConflictingGroups = ({ stages, groups }: StageTable, group: string): string[] => {
-  const together = new Set(
-    stages
-      .map(greenGroupsOf)
-      .filter((lit) => lit.includes(group))
-      .flat(),
-  );
-  return [...groups.keys()].filter((id) => !together.has(id));
+  const forecastEnd = (timing: GroupTiming, start: Change): Change => {
+    const { id, isCrossing, minGreenMs } = timing;
+    const untilMs = sent.get(id)?.untilMs;
+    const lastEndMs = intervals.get(id)?.at(-1)?.untilMs ?? at;
+    const likelyMs = likely.get(id)?.untilMs;
+    if (lastEndMs <= at) return estimate('end', start.earliestMs + minGreenMs, null, likelyMs);
+    const earliestMs = Math.min(computeEarliestEndMs(outlook, timing), untilMs ?? Infinity);
+    if (untilMs !== undefined) {
+      return {
+        earliestMs: isCrossing ? earliestMs : untilMs,
+        latestMs: untilMs,
+        likelyMs: untilMs,
+        confidence: 100,
+      };
+    }
+    const blockedMs = Math.min(
+      ...(blockingGroupsOf(intersection).get(id) ?? []).flatMap(
+        (other) => latest.get(other.id) ?? [],
+      ),
+    );
+    return estimate('end', earliestMs, Number.isFinite(blockedMs) ? blockedMs : null, likelyMs);
+  };
+  return ({ id }) => {
+    const timing = timingTableOf(intersection).groups.get(id);
+    if (!timing) return { start: null, end: null };
+    const start = forecastStart(timing);
+    return { start, end: forecastEnd(timing, start) };
+  };
 };

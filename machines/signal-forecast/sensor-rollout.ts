@@ -8,32 +8,28 @@
  * each until its queue has discharged. That was no more accurate.
  */
 import type { Green } from '../intersection-model/stage-sequence.ts';
+import { endWalksAtMinimum } from '../intersection-model/walks.ts';
 import { planAhead } from '../signal-control/adaptive-planner.ts';
-import { COMMAND_LEAD_MS, changeStage } from '../signal-control/stage-change.ts';
+import { COMMAND_LEAD_MS, changeStage, type StartedGreen } from '../signal-control/stage-change.ts';
 import type { ForecastInput } from './forecast-types.ts';
-import type { Transition } from './green-intervals.ts';
 
-/**
- * Returns the stage changes of the adaptive planner's best plan. `earliestEndMs` is the earliest
- * end time of the last green that was sent to the lamp driver.
- */
+/** Returns the greens that follow `last` in the adaptive planner's best plan. */
 export const rollOutSensorControl = (
-  { intersection, current, next, expected, walks }: ForecastInput,
+  { intersection, expected, walks }: ForecastInput,
+  last: Green,
   at: number,
-  earliestEndMs: number,
-): Transition[] => {
-  const last = next ?? current;
-  if (!last || !expected) return [];
+): StartedGreen[] => {
+  if (!expected) return [];
   const [first, ...upcoming] = planAhead({ intersection, stage: last.stage, expected, walks });
-  const beginMs = Math.max(at, next?.fromMs ?? at) + COMMAND_LEAD_MS;
-  const endMs = beginMs + (first?.untilS ?? 0) * 1000;
-  let previous: Green = { ...last, untilMs: Math.max(earliestEndMs, endMs) };
-  const rollout: Transition[] = next ? [{ current, next: previous }] : [];
+  let atMs = Math.max(at, last.fromMs) + COMMAND_LEAD_MS + (first?.untilS ?? 0) * 1000;
+  const rollout: StartedGreen[] = [];
   for (const { stage, fromS, untilS } of upcoming) {
-    const started = changeStage(intersection, previous, stage, { atMs: previous.untilMs }).next;
-    const green = { ...started, untilMs: started.fromMs + (untilS - fromS) * 1000 };
-    rollout.push({ current: previous, next: green });
-    previous = green;
+    const { next } = changeStage(intersection, rollout.at(-1) ?? last, stage, {
+      atMs,
+      calls: walks,
+    });
+    rollout.push({ ...next, times: endWalksAtMinimum(intersection, next, atMs) });
+    atMs = next.fromMs + (untilS - fromS) * 1000;
   }
   return rollout;
 };

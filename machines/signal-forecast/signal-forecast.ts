@@ -9,7 +9,9 @@
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import { sensorControlMode } from '../signal-control/sensor-control.ts';
+import { findCycle } from '../signal-control/actuated-coordination.ts';
+import { activePreemption } from '../signal-control/preemption-calls.ts';
+import { isSensorDriven } from '../signal-control/sensor-control.ts';
 import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { forecastPlannedChanges } from './planned-changes.ts';
 import { forecastSensorChanges } from './sensor-changes.ts';
@@ -29,10 +31,9 @@ const SCHEDULED_PREEMPTION_CONFIDENCE = 50;
 
 export const forecastSignals = (input: ForecastInput, at: number): GroupForecast[] => {
   const { intersection, shown, calls } = input;
-  const changesOf = (sensorControlMode(input) ? forecastSensorChanges : forecastPlannedChanges)(
-    input,
-    at,
-  );
+  // A plan that runs signal group by signal group skips the windows that a preemption has covered.
+  const isOpen = isSensorDriven(input) || (activePreemption(calls, at) && findCycle(input));
+  const changesOf = (isOpen ? forecastSensorChanges : forecastPlannedChanges)(input, at);
   const scheduled = calls.filter(({ kind, fromMs }) => kind !== 'transit' && fromMs > at);
   const callMs = Math.min(...scheduled.map(({ fromMs }) => fromMs));
   return intersection.groups.map((group) => {

@@ -14,10 +14,37 @@ import {
   type ForecastOutcome,
   isWithinBounds,
 } from '../../tools/bench/forecasts/forecast-evaluation.ts';
+import { timed } from '../machines/shared-intersection/timed-intersection.ts';
 
 const createDistrictWith = (control: Control): District => {
   const plain = createDistrict(3);
   return { ...plain, intersections: plain.intersections.map((one) => ({ ...one, control })) };
+};
+
+/** Two intersections that state every timing rule. The second has a tight waiting limit. */
+const createTimedDistrict = (control: Control, isActuated: boolean): District => {
+  const { nodes: _, ...single } = timed;
+  const intersections = [{}, { maxWaitS: 80 }].map((limit, k) => ({
+    ...single,
+    ...limit,
+    id: `x${k + 1}`,
+    node: `n${k + 1}`,
+    position: [300 * k, 0] as [number, number],
+    control,
+  }));
+  const splits = [
+    { stage: 'lead', splitS: 14 },
+    { stage: 'ns', splitS: 36 },
+    { stage: 'ew', splitS: 25 },
+  ];
+  const planned = intersections.map(({ id }, k) => ({
+    id,
+    offsetS: 20 * k,
+    splits,
+    ...(isActuated && { coordinated: ['N', 'S'] }),
+  }));
+  const plans = [{ id: 'p', cycleS: 75, intersections: planned }];
+  return { ...createDistrict(2), intersections, links: [], plans };
 };
 
 /**
@@ -58,6 +85,35 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
     expect(widths.length).toBeGreaterThan(400);
     expect(Math.max(...widths)).toBeLessThanOrEqual(300);
   });
+
+  test.each<[Control, boolean, boolean]>([
+    ['fixed', false, false],
+    ['coordinated', false, false],
+    ['coordinated', true, false],
+    ['coordinated', true, true],
+    ['actuated', true, false],
+    ['adaptive', true, false],
+  ])(
+    'with timing rules under %s control (sensors: %s, actuated coordination: %s)',
+    async (control, isSensing, isActuated) => {
+      const district = createTimedDistrict(control, isActuated);
+      const { known, wrong } = classifyForecasts(
+        await evaluateForecasts({ ...run, minutes: 5, district, isSensing }),
+      );
+      expect(wrong).toEqual([]);
+      expect(known.length).toBeGreaterThan(200);
+    },
+    120_000,
+  );
+
+  test('at a shared intersection with timing rules', async () => {
+    const district = { ...createSharedDistrict([3]), intersections: [timed] };
+    const { known, wrong } = classifyForecasts(
+      await evaluateForecasts({ ...run, minutes: 5, district, isSensing: false }),
+    );
+    expect(wrong).toEqual([]);
+    expect(known.length).toBeGreaterThan(50);
+  }, 120_000);
 
   test('at an intersection that two nodes share', async () => {
     const forecasts = await evaluateForecasts({

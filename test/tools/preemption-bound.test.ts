@@ -8,18 +8,23 @@ import { expect, test } from 'vitest';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { preemptionBoundMs } from '../../tools/bench/preemption/bound.ts';
 import { exceedsBound, simulatePreemptions } from '../../tools/bench/preemption/simulated-calls.ts';
+import { junction } from '../protocol/district/junction.ts';
 
 const district = readDistrict(shippedDistrict);
 
 test('the preemption bounds of the shipped district match the documentation', () => {
   expect(district.intersections.map(preemptionBoundMs)).toEqual([
-    20_400, 16_400, 16_400, 20_400, 18_400, 20_400,
+    14_400, 11_400, 11_400, 14_400, 12_400, 14_400,
   ]);
 });
 
-test('the bound includes red-amber and one second of red in both stage changes', () => {
-  const timing = { minGreenS: 5, maxGreenS: 20, amberS: 3, redClearanceS: 0, redAmberS: 2 };
-  expect(preemptionBoundMs({ groups: [{ id: 'a', kind: 'vehicle', ...timing }] })).toBe(17_400);
+test.each([
+  ['the pedestrian clearance', junction(), 5_000 + 11_000],
+  ['red-amber, twice', junction({}, { side: { redAmberS: 2 } }), 7_000 + 13_000],
+  ['the matrix', junction({ intergreensS: { side: { main: 14 } } }), 5_000 + 14_000],
+  ['a minimum red', junction({}, { main: { minRedS: 12 } }), 5_000 + 15_000],
+])('the bound includes %s', (_, intersection, greenAndChangeMs) => {
+  expect(preemptionBoundMs(intersection)).toBe(greenAndChangeMs + 400);
 });
 
 test.each([
