@@ -8,7 +8,7 @@
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { greenGroupsOf, streetOf } from '../../protocol/district/queries.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { type BandStop, type GreenWindow, maximiseBandwidth } from './bandwidth.ts';
 import type { Corridor } from './corridors.ts';
@@ -147,7 +147,8 @@ const buildBandStops = (
 
 /**
  * Returns the green window for traffic that arrives on link `before` and leaves on link `after`. If
- * several signal groups serve that traffic, uses the one with the highest flow.
+ * several signal groups serve that traffic, uses the one with the highest flow. At the start of a
+ * corridor, straight traffic is preferred if the flows are equal or unknown.
  */
 const findThroughGreen = (
   id: string,
@@ -158,20 +159,37 @@ const findThroughGreen = (
     cycleS,
   }: { intersections: IntersectionsById; offsets: ReadonlyMap<string, number>; cycleS: number },
 ): GreenWindow => {
-  const { windows = [], flows } = intersections.get(id) ?? {};
+  const { windows = [], flows, intersection } = intersections.get(id) ?? {};
   const first = windows[0] ? greenGroupsOf(windows[0].stage) : [];
   const from = before?.toGroups;
   const into = after?.fromGroups;
   const groups = from && into ? from.filter((group) => into.includes(group)) : (from ?? into);
+  const straight = !from && into && intersection ? findStraightGroups(intersection, into) : [];
   const greens = (groups ?? first).flatMap((group) =>
     computeGreenWindows(windows, group, cycleS).map((green) => ({
       green,
       flow: flows?.get(group)?.perHour ?? 0,
+      straightness: Number(straight.includes(group)),
     })),
   );
   const best = greens.reduce(
-    (a, b) => (b.flow > a.flow || (b.flow === a.flow && b.green.lengthS > a.green.lengthS) ? b : a),
-    { green: { fromS: 0, lengthS: 0 }, flow: -1 },
+    (a, b) =>
+      (b.flow - a.flow || b.straightness - a.straightness || b.green.lengthS - a.green.lengthS) > 0
+        ? b
+        : a,
+    { green: { fromS: 0, lengthS: 0 }, flow: -1, straightness: 0 },
   );
   return { ...best.green, fromS: best.green.fromS + (offsets.get(id) ?? 0) };
+};
+
+/** Returns the signal groups that go straight on into the street that all of `feeding` lead to. */
+const findStraightGroups = ({ groups }: Intersection, feeding: readonly string[]): string[] => {
+  const feeders = groups.filter(({ id }) => feeding.includes(id));
+  const isCommon = (street: string) =>
+    feeders.every(({ movements }) => movements?.some(({ to }) => streetOf(to) === street));
+  return feeders
+    .filter(({ movements }) =>
+      movements?.some(({ direction, to }) => direction === 's' && isCommon(streetOf(to))),
+    )
+    .map(({ id }) => id);
 };

@@ -6,9 +6,10 @@
  */
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { hasPair } from '../../protocol/district/signal-rules.ts';
 import { guardedPairsOf } from '../intersection-model/ending-groups.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { LATE_MS, tailMs } from './grant.ts';
+import { redAmberMs, tailMs } from './grant.ts';
 import { buildGroupTimeline, type TimelineInput } from './lamp-timeline.ts';
 
 type Timelines = ShowLampsRequest['timelines'];
@@ -50,16 +51,26 @@ const endGreenAt = (input: TimelineInput, endMs: number): TimelineInput => {
   return { ...input, spans };
 };
 
-/** Omits a walk that has missed its start, because its leading interval can no longer be kept. */
-const withoutLateWalk = ({ yields }: Intersection, input: TimelineInput): TimelineInput => {
+/** Holds back a walk that has missed its start, for as long as it cannot lead the yielding turns. */
+const withoutLateWalk = (
+  { yields }: Intersection,
+  input: TimelineInput,
+  all: readonly TimelineInput[],
+): TimelineInput => {
   const { group, spans, previousSteps, nowMs } = input;
-  const isLeading =
-    group.leadingIntervalS !== undefined && yields.some(([, to]) => to === group.id);
   // After a restart, the node cannot know whether the lamp driver already shows the walk.
-  if (!isLeading || !previousSteps) return input;
+  if (group.leadingIntervalS === undefined || !previousSteps) return input;
   const lamp = previousSteps.find(({ untilMs }) => untilMs > nowMs)?.lamp ?? 'red';
-  if (lamp !== 'red') return input;
-  return { ...input, spans: spans.filter(({ fromMs }) => fromMs + LATE_MS >= nowMs) };
+  if (lamp !== 'red' || spans.every(({ fromMs }) => fromMs >= nowMs)) return input;
+  const ledUntilMs = nowMs + redAmberMs(group) + group.leadingIntervalS * 1000;
+  const isTooLate = all.some(
+    (turn) =>
+      hasPair(yields, turn.group.id, group.id) &&
+      listGreens(buildGroupTimeline(turn)).some(
+        ({ fromMs, untilMs }) => fromMs < ledUntilMs && untilMs > nowMs,
+      ),
+  );
+  return isTooLate ? { ...input, spans: spans.filter(({ fromMs }) => fromMs >= nowMs) } : input;
 };
 
 /** Returns the timeline of each signal group, without the red that follows its last amber. */
@@ -67,7 +78,9 @@ export const buildNodeTimelines = (
   intersection: Intersection,
   groups: readonly TimelineInput[],
 ): Timelines => {
-  const inputs = new Map(groups.map((one) => [one.group.id, withoutLateWalk(intersection, one)]));
+  const inputs = new Map(
+    groups.map((one) => [one.group.id, withoutLateWalk(intersection, one, groups)]),
+  );
   const pairs = guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsFiledTraps: true });
   // End the oncoming green with the turn. If its minimum green prevents that, hold the turn.
   for (const remedy of ['endOncoming', 'holdTurn'] as const) {

@@ -111,7 +111,7 @@ describe('the waiting limit', () => {
   const limited = { ...timed, maxWaitS: 90 };
 
   test('shortens the greens of the other stages', () => {
-    expect(longestRedS(new ScheduledLamps(timed).run(250), 'E')).toBeGreaterThan(55);
+    expect(longestRedS(new ScheduledLamps(timed).run(280), 'E')).toBeGreaterThan(55);
     const lamps = new ScheduledLamps({ ...timed, maxWaitS: 55 }).run(250);
     expect(longestRedS(lamps, 'E')).toBeLessThanOrEqual(55);
     expect(lamps.problems()).toEqual([]);

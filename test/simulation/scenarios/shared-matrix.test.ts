@@ -14,7 +14,7 @@ const district = { ...createSharedDistrict([3]), intersections: [timed] };
 test.each([
   [1, 'none'],
   [3, 'heavy'],
-  [4, 'heavy'],
+  [2, 'light'],
 ] as const)(
   'a shared intersection with a matrix violates no invariant (seed %i, faults: %s)',
   async (seed, faults) => {

@@ -104,7 +104,7 @@ export const lateGreen = async ({ createSimulation }: SimulationModule) => {
   await until(group);
   // Delay the preemption call, so that the node releases its right of way while the leader is still
   // waiting for that release.
-  await city.run(city.now() + 2_800);
+  await city.run(city.now() + 2_500);
   const call = { id: 'fire', intersection: 'x1', group: 'E', forS: 30 };
   city.place(id).propose({ kind: 'preempt.call', ...call });
   await city.run(city.now() + 20_000);
