@@ -67,7 +67,7 @@ export const callsAndLeaderChanges = async ({ createSimulation }: SimulationModu
     city.place(asked).propose({ kind: 'preempt.call', ...call });
     // By the end of this wait the leader is granting many rights of way, so some of them are still
     // being replicated when it is isolated.
-    await city.run(city.now() + 4_500);
+    await city.run(city.now() + 7_000);
     const leader = leaderOf(city);
     if (leader === undefined) continue;
     city.partition([[leader]]);
