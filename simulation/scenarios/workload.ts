@@ -5,13 +5,18 @@
 
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/coordination/plan-builder.ts';
+import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../district/simulation.ts';
 
 /** The id prefix of the plans and preemption calls that the workload generates. */
 export const WORKLOAD_PREFIX = 'load.';
 
-/** Proposes a plan through a random running node every `intervalMs`. */
+/**
+ * Proposes a plan through a random running node every `intervalMs`. The proposal repeats the
+ * district file's default plan if there is one, so that the signals show the configured timing.
+ */
 export const proposePlans = (simulation: Simulation, intervalMs: number): void => {
   const rng = simulation.random('load');
   let count = 0;
@@ -25,7 +30,11 @@ export const proposePlans = (simulation: Simulation, intervalMs: number): void =
     const state = replicaOf(simulation, leaderOf(simulation) ?? proposer)?.state;
     if (!state || state.members.length === 0) return;
     count += 1;
-    const plan = buildPlan(state, `${WORKLOAD_PREFIX}${count}`);
+    const id = `${WORKLOAD_PREFIX}${count}`;
+    const configured = simulation.district.plans.find(
+      (one) => !one.hours && checkPlan(one, intersectionsOf(state)).length === 0,
+    );
+    const plan = configured ? { ...configured, id } : buildPlan(state, id);
     simulation.place(proposer).propose({ kind: 'plan.adopt', plan });
   };
   simulation.at(simulation.now() + intervalMs, propose);
