@@ -21,8 +21,9 @@ import { rollOutPlan } from './planned-rollout.ts';
 import { rollOutSensorControl } from './sensor-rollout.ts';
 
 /**
- * Probability, in percent, that a change occurs within two seconds of the planner's prediction, by
- * forecast horizon. Measured on the bundled arterial and on SUMO's cologne8 scenario.
+ * Probability, in percent, that a change occurs within two seconds of the likely time, by
+ * forecast horizon. Measured on the bundled arterial and, except for actuated coordination, on
+ * SUMO's cologne8 scenario.
  */
 const CONFIDENCES = {
   adaptive: [
@@ -39,7 +40,13 @@ const CONFIDENCES = {
     { withinS: 25, start: 25, end: 16 },
     { withinS: Number.POSITIVE_INFINITY, start: 5, end: 3 },
   ],
-  coordinated: [{ withinS: Number.POSITIVE_INFINITY, start: 30, end: 30 }],
+  coordinated: [
+    { withinS: 6, start: 85, end: 85 },
+    { withinS: 10, start: 85, end: 78 },
+    { withinS: 15, start: 60, end: 70 },
+    { withinS: 25, start: 45, end: 65 },
+    { withinS: Number.POSITIVE_INFINITY, start: 25, end: 55 },
+  ],
 } as const;
 
 /** Returns the most likely greens after `last`, which is the last green that was sent. */

@@ -185,7 +185,7 @@ const rights = rightsModel({
     stalls: 1,
     ticks: 5,
   },
-  counts: { states: 1_022_651, transitions: 2_870_206, depth: 31 },
+  counts: { states: 1_159_755, transitions: 3_187_034, depth: 31 },
 });
 
 /** Either node may crash at any time, and either may be the leader afterwards. */
@@ -210,7 +210,7 @@ const rightsRestarted = rightsModel({
     stalls: 0,
     ticks: 5,
   },
-  counts: { states: 590_316, transitions: 1_869_766, depth: 38 },
+  counts: { states: 600_002, transitions: 1_895_306, depth: 38 },
 });
 
 /** Checks the case in which a node releases its right-of-way lease early, crashes and restarts. */
@@ -264,7 +264,7 @@ const rightsTurned = rightsModel({
     stalls: 1,
     ticks: 5,
   },
-  counts: { states: 1_027_100, transitions: 2_878_269, depth: 31 },
+  counts: { states: 1_185_878, transitions: 3_258_344, depth: 31 },
 });
 
 /** Checks an entry of the intergreen matrix that exceeds the amber and the red clearance. */
@@ -290,7 +290,7 @@ const rightsIntergreen = rightsModel({
     stalls: 1,
     ticks: 6,
   },
-  counts: { states: 0, transitions: 0, depth: 0 },
+  counts: { states: 28_087, transitions: 59_691, depth: 27 },
 });
 
 /** Checks an operator override to flashing amber, followed by a return to normal operation. */
@@ -316,7 +316,7 @@ const rightsOrdered = rightsModel({
     stalls: 0,
     ticks: 5,
   },
-  counts: { states: 665_332, transitions: 2_445_283, depth: 46 },
+  counts: { states: 666_268, transitions: 2_448_538, depth: 46 },
 });
 
 /**
@@ -345,7 +345,7 @@ const rightsResumed = rightsModel({
     stalls: 3,
     ticks: 5,
   },
-  counts: { states: 928_691, transitions: 2_938_438, depth: 35 },
+  counts: { states: 932_535, transitions: 2_945_689, depth: 35 },
 });
 
 export const models: readonly Model[] = [
