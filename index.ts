@@ -34,8 +34,8 @@ export { newIncarnation, newStoreId, openLevelStore } from './runtime/store/leve
 
 export type { SocketAddress } from './cabinet/address.ts';
 export { CabinetError, cabinetSocket, sensorSocket } from './cabinet/address.ts';
-export type { Bulb, Bulbs, Switch } from './cabinet/bulbs.ts';
-export { bulbsOfHead, switchesFor } from './cabinet/bulbs.ts';
+export type { Bulb, Bulbs, ExtraBulb, Switch } from './cabinet/bulbs.ts';
+export { allBulbsOfHead, bulbsOfHead, switchesFor } from './cabinet/bulbs.ts';
 export { fileHardware } from './cabinet/file-hardware.ts';
 export type { Hardware } from './cabinet/hardware.ts';
 export { memoryHardware } from './cabinet/hardware.ts';

@@ -11,6 +11,11 @@
  */
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../machines/node.ts';
+import {
+  type DriverFeature,
+  describeMissingFeatures,
+  findNeededFeatures,
+} from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { BusEvent, Fact, Flash, Only, ShowLampsRequest } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
@@ -25,16 +30,19 @@ export interface LampHandlers {
    * clock offset changes.
    *
    * @param clockSync `boundMs` is the maximum error of the node's estimate of the driver's clock.
+   * `features` lists the optional displays and timing rules that the driver supports (default:
+   * none). If the intersection needs another one, the node sends no commands.
    */
-  ready(clockSync: { boundMs: number }): void;
+  ready(clockSync: { boundMs: number; features?: readonly string[] }): void;
   /**
    * Reports that the connection to the driver was lost. The node sends no commands until the next
    * `ready` call.
    *
    * @param reason A human-readable explanation.
-   * @param code Set if the driver's intersection configuration differs from the node's.
+   * @param code Set if the driver's intersection configuration differs from the node's, or if the
+   * driver lacks a feature that the intersection needs.
    */
-  lost(reason: string, code?: 'descriptionMismatch'): void;
+  lost(reason: string, code?: 'descriptionMismatch' | 'missingFeatures'): void;
   /**
    * Reports the lamp states of all signal groups. Call this handler once when the driver is ready,
    * and then on every change. The node sends no lamp sequence before the first call.
@@ -93,12 +101,19 @@ export interface LampPort {
  * Connects one incarnation of a node to the lamp driver of its intersection. The function must not
  * call a handler before it returns.
  *
- * @param identity The node's id and incarnation, and the id and digest of its intersection.
+ * @param identity The node's id and incarnation, the id and digest of its intersection, and the
+ * driver features that the intersection needs, if any.
  * @param handlers The callbacks through which the driver reports to the node.
  * @returns The connection through which the node sends commands.
  */
 export type OpenLamps = (
-  identity: { node: string; intersection: string; incarnation: number; digest: string },
+  identity: {
+    node: string;
+    intersection: string;
+    incarnation: number;
+    digest: string;
+    neededFeatures?: readonly DriverFeature[];
+  },
   handlers: LampHandlers,
 ) => LampPort;
 
@@ -117,11 +132,13 @@ export const lampsActor = (
   fromCallback<BusEvent, NodeInput>(({ input, receive }) => {
     const { id: node, incarnation, intersection } = input;
     if (!intersection) return () => {};
+    const neededFeatures = findNeededFeatures(intersection);
     const identity = {
       node,
       incarnation,
       intersection: intersection.id,
       digest: digestOf(intersection),
+      ...(neededFeatures.length > 0 && { neededFeatures }),
     };
     /**
      * True once the node has confirmed that no other node uses its id. Lamp commands must wait for
@@ -136,16 +153,23 @@ export const lampsActor = (
       deliver({ type: 'lamps.ready', boundMs: ready.boundMs });
       inputs.resendForced();
     };
+    const lost: LampHandlers['lost'] = (reason, code) => {
+      ready = undefined;
+      inputs.clearPhysicalInputs();
+      deliver({ type: 'lamps.lost', reason, ...(code && { code }) });
+    };
     const port = open(identity, {
       ready: (clockSync) => {
+        const missing = describeMissingFeatures(
+          intersection.id,
+          neededFeatures,
+          clockSync.features,
+        );
+        if (missing !== undefined) return lost(missing, 'missingFeatures');
         ready = clockSync;
         emitReady();
       },
-      lost: (reason, code) => {
-        ready = undefined;
-        inputs.clearPhysicalInputs();
-        deliver({ type: 'lamps.lost', reason, ...(code && { code }) });
-      },
+      lost,
       shown: (lamps) => {
         deliver({ type: 'lamps.shown', lamps });
         inputs.onLampsShown(lamps);

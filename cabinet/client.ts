@@ -42,8 +42,9 @@ export interface LampsClientHandlers {
   /**
    * Called once the driver has accepted this node and the clock offset is known. `digest` is the
    * hash of the intersection configuration that the driver validates commands against.
+   * `features` is empty unless the client asked for them and the driver answered.
    */
-  readonly onRegistered: (line: LampsEntered) => void;
+  readonly onRegistered: (line: LampsEntered, features: readonly string[]) => void;
   /**
    * Called after each clock synchronisation except the first, because the clock offset estimate may
    * have become more accurate.
@@ -75,6 +76,11 @@ export interface LampsClientOptions {
   readonly node: string;
   readonly intersection: string;
   readonly incarnation: number;
+  /**
+   * If true, the client asks the driver for its features. Drivers of earlier releases report the
+   * request as a malformed line, so it is sent only if the answer matters.
+   */
+  readonly needsFeatures?: boolean;
   /** Returns the node's monotonic time in milliseconds. */
   readonly now: () => number;
   readonly handlers: LampsClientHandlers;
@@ -130,6 +136,8 @@ class LampsConnection implements LampsClient {
    * known.
    */
   #pendingRegistration: LampsEntered | undefined;
+  #features: readonly string[] = [];
+  #isAwaitingFeatures = false;
   #isClosed = false;
   #failures = 0;
   #retryTimer: NodeJS.Timeout | undefined;
@@ -190,7 +198,7 @@ class LampsConnection implements LampsClient {
   }
 
   #connect(): void {
-    const { address, node, intersection, incarnation } = this.#options;
+    const { address, node, intersection, incarnation, needsFeatures = false } = this.#options;
     const socket = connect(address);
     this.#socket = socket;
     this.#clocks = new ClockComparison();
@@ -199,6 +207,9 @@ class LampsConnection implements LampsClient {
       reason = message;
     });
     socket.on('connect', () => {
+      this.#features = [];
+      this.#isAwaitingFeatures = needsFeatures;
+      if (needsFeatures) this.#write({ type: 'lamps.features', intersection });
       this.#write({ type: 'lamps.enter', node, intersection, incarnation });
       this.#syncClock(INITIAL_SYNC_COUNT);
     });
@@ -223,7 +234,12 @@ class LampsConnection implements LampsClient {
 
   #receive(line: LineFromDriver): void {
     const { handlers, now } = this.#options;
-    if (line.type === 'lamps.time') {
+    // The first reply on a connection answers the request for features, if there was one.
+    const isFeaturesReply = this.#isAwaitingFeatures;
+    this.#isAwaitingFeatures = false;
+    if (isFeaturesReply && line.type === 'lamps.refused') return;
+    if (line.type === 'lamps.features') this.#features = line.features;
+    else if (line.type === 'lamps.time') {
       this.#clocks.recordResponse(line, now());
       if (this.#isRegistered) handlers.onClockSync();
       else this.#completeRegistration();
@@ -242,7 +258,7 @@ class LampsConnection implements LampsClient {
     this.#pendingRegistration = undefined;
     this.#isRegistered = true;
     this.#failures = 0;
-    this.#options.handlers.onRegistered(registration);
+    this.#options.handlers.onRegistered(registration, this.#features);
   }
 
   #syncClock(initialSyncsLeft: number): void {

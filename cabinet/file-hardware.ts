@@ -17,12 +17,12 @@ import {
 import { dirname, join } from 'node:path';
 import type { Intersection } from '../protocol/district/district.ts';
 import { CabinetError } from './address.ts';
-import { type Bulb, bulbsOfHead, switchesFor } from './bulbs.ts';
-import type { Hardware } from './hardware.ts';
+import { allBulbsOfHead, type Bulb, type ExtraBulb, switchesFor } from './bulbs.ts';
+import type { AnyHardware, Hardware } from './hardware.ts';
 
 interface BulbFiles {
   readonly group: string;
-  readonly bulb: Bulb;
+  readonly bulb: Bulb | ExtraBulb;
   readonly value: string;
   readonly sensed: string;
 }
@@ -38,7 +38,13 @@ interface BulbFiles {
  * @throws {@link CabinetError} if the intersection's directory exists but a bulb file is missing,
  * because the driver would otherwise assume that an unwired bulb is lit.
  */
-export const fileHardware = (folder: string, intersection: Intersection): Hardware => {
+export function fileHardware(folder: string, intersection: Intersection): Hardware;
+/** The same hardware, typed with its extra bulbs. */
+export function fileHardware<Extra extends ExtraBulb>(
+  folder: string,
+  intersection: Intersection,
+): Hardware<Extra>;
+export function fileHardware(folder: string, intersection: Intersection): AnyHardware {
   const bulbFiles = resolveBulbFiles(folder, intersection);
   const intersectionDirectory = join(folder, encodeFileName(intersection.id));
   if (!existsSync(intersectionDirectory)) createFiles(bulbFiles);
@@ -50,12 +56,16 @@ export const fileHardware = (folder: string, intersection: Intersection): Hardwa
     );
   }
   return createFileBackend(intersection, bulbFiles);
-};
+}
 
-const createFileBackend = ({ groups }: Intersection, bulbFiles: readonly BulbFiles[]): Hardware => {
+const createFileBackend = (
+  { groups }: Intersection,
+  bulbFiles: readonly BulbFiles[],
+): AnyHardware => {
   /** The last state written to each bulb. A failed write is retried on the next call. */
   const switched = new Map<BulbFiles, boolean>();
   return {
+    extraBulbs: ['yellowArrow'],
     files: bulbFiles.map(({ value }) => value),
     light: (requested) => {
       const errors: string[] = [];
@@ -85,7 +95,7 @@ const createFileBackend = ({ groups }: Intersection, bulbFiles: readonly BulbFil
 
 const resolveBulbFiles = (folder: string, { id, groups }: Intersection): BulbFiles[] =>
   groups.flatMap((group) =>
-    bulbsOfHead(group).map((bulb) => {
+    allBulbsOfHead(group).map((bulb) => {
       const groupDirectory = join(folder, encodeFileName(id), encodeFileName(group.id));
       const value = join(groupDirectory, bulb, 'value');
       const sensed = join(groupDirectory, `${bulb}-sensed`, 'value');

@@ -3,14 +3,15 @@
  * switches bulbs and reads back which ones are actually lit. The driver never assumes that a bulb
  * is lit just because it was switched on.
  */
-import type { Intersection } from '../protocol/district/district.ts';
-import { type Bulbs, switchesFor } from './bulbs.ts';
+import type { Group, Intersection } from '../protocol/district/district.ts';
+import { type Bulbs, type ExtraBulb, switchesFor } from './bulbs.ts';
 
 /**
  * The bulbs of one intersection. Implement this interface to connect your own hardware, and verify
- * it with `checkHardware`.
+ * it with `checkHardware`. Hardware with flashing yellow arrows implements
+ * `Hardware<'yellowArrow'>` and declares `extraBulbs`.
  */
-export interface Hardware {
+export interface Hardware<Extra extends ExtraBulb = never> {
   /**
    * Switches all bulbs, in the order returned by `switchesFor`.
    *
@@ -18,14 +19,19 @@ export interface Hardware {
    * @throws If a switch operation fails. Before throwing, the implementation must attempt every
    * operation that stops traffic, and must not light any further bulb that lets traffic proceed.
    */
-  light(requested: Bulbs): void;
+  light(requested: Bulbs<Extra>): void;
   /**
    * Reads back the state of the bulbs.
    *
    * @returns The bulbs that are actually lit.
    * @throws If the state cannot be read.
    */
-  sense(): Bulbs;
+  sense(): Bulbs<Extra>;
+  /**
+   * The bulbs beyond red, amber and green that this hardware can switch and read back. A driver
+   * does not start if a signal head needs a bulb that is not declared here.
+   */
+  readonly extraBulbs?: readonly ExtraBulb[];
   /**
    * Paths of existing files that control the outputs, such as the device file of a relay board. A
    * running lamp driver keeps these files open and locked, so that no other driver on this host can
@@ -34,15 +40,37 @@ export interface Hardware {
   readonly files?: readonly string[];
 }
 
+/** Hardware with or without extra bulbs. */
+export type AnyHardware = Hardware<ExtraBulb>;
+
+/** Returns a message for the operator if a signal head needs a bulb that the hardware lacks. */
+export const describeMissingBulbs = (
+  groups: readonly Group[],
+  { extraBulbs = [] }: AnyHardware,
+): string | undefined => {
+  const arrows = groups.filter(({ head }) => head === 'flashingYellowArrow').map(({ id }) => id);
+  if (arrows.length === 0 || extraBulbs.includes('yellowArrow')) return undefined;
+  return (
+    `the hardware has no bulb for the flashing yellow arrow of ${arrows.join(', ')}; ` +
+    "wire it and declare `extraBulbs: ['yellowArrow']`"
+  );
+};
+
 /**
  * Creates an in-memory `Hardware` whose output feedback always matches the commanded state.
  *
  * @param intersection - The intersection whose bulbs to simulate.
  * @returns Hardware that reads back the bulbs that were last switched on.
  */
-export const memoryHardware = ({ groups }: Intersection): Hardware => {
-  let lit: Bulbs = {};
+export function memoryHardware(intersection: Intersection): Hardware;
+/** The same hardware, typed with its extra bulbs. */
+export function memoryHardware<Extra extends ExtraBulb>(
+  intersection: Intersection,
+): Hardware<Extra>;
+export function memoryHardware({ groups }: Intersection): AnyHardware {
+  let lit: Bulbs<ExtraBulb> = {};
   return {
+    extraBulbs: ['yellowArrow'],
     light: (requested) => {
       const on = switchesFor(groups, requested).filter(({ isOn }) => isOn);
       lit = Object.fromEntries(
@@ -54,4 +82,4 @@ export const memoryHardware = ({ groups }: Intersection): Hardware => {
     },
     sense: () => lit,
   };
-};
+}

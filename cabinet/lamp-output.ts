@@ -6,9 +6,17 @@
 
 import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../protocol/district/district.ts';
-import { type Bulbs, bulbsFor, describeMismatch, isFlashing, perceiveLamp } from './bulbs.ts';
+import {
+  type Bulbs,
+  bulbsFor,
+  describeMismatch,
+  type ExtraBulb,
+  isFlashing,
+  perceiveLamp,
+  resolveDisplayedLamp,
+} from './bulbs.ts';
 import type { DriverClock } from './driver-timer.ts';
-import type { Hardware } from './hardware.ts';
+import type { AnyHardware } from './hardware.ts';
 
 /** Duration of the on phase, and of the off phase, of a flashing lamp. */
 export const FLASH_HALF_PERIOD_MS = 500;
@@ -28,7 +36,7 @@ export const FAULT_THRESHOLD_MS = 200;
 export interface LampOutputOptions {
   readonly intersection: Intersection;
   readonly clock: DriverClock;
-  readonly hardware: Hardware;
+  readonly hardware: AnyHardware;
   /**
    * Called when the output feedback differs from the commanded state. If the feedback can be read,
    * `lamps` contains the signal indications that road users actually see.
@@ -45,7 +53,9 @@ interface Fault {
 export class LampOutput {
   readonly #options: LampOutputOptions;
   #lamps: Lamps = {};
-  #lit: Bulbs = {};
+  /** The lamp states that select the bulbs. See `resolveDisplayedLamp`. */
+  #displayed: Lamps = {};
+  #lit: Bulbs<ExtraBulb> = {};
   #flashFromMs = 0;
   #mismatchSinceMs: number | undefined;
   /** The most recent fault, and the time at which it was last observed. */
@@ -63,6 +73,12 @@ export class LampOutput {
   show(lamps: Lamps, nowMs: number): void {
     if (!this.#isFlashing()) this.#flashFromMs = nowMs;
     this.#lamps = lamps;
+    this.#displayed = Object.fromEntries(
+      this.#options.intersection.groups.map((group) => {
+        const lamp = lamps[group.id] ?? 'red';
+        return [group.id, resolveDisplayedLamp(lamp, this.#displayed[group.id], group)];
+      }),
+    );
     this.#update(nowMs);
   }
 
@@ -91,6 +107,7 @@ export class LampOutput {
     this.#options.clock.clearTimeout(this.#timer);
     const { groups } = this.#options.intersection;
     this.#lamps = Object.fromEntries(groups.map(({ id }) => [id, 'red' as const]));
+    this.#displayed = this.#lamps;
     this.#detectFault(this.#options.clock.now());
   }
 
@@ -145,7 +162,7 @@ export class LampOutput {
    * Returns the indication that road users actually see for a signal group, based on the output
    * feedback. It equals the commanded state if there is no fault.
    */
-  #perceivedLamp(group: string, sensed: Bulbs): Lamp {
+  #perceivedLamp(group: string, sensed: Bulbs<ExtraBulb>): Lamp {
     const bulbs = sensed[group] ?? [];
     const lit = this.#lit[group] ?? [];
     const isAsRequested = bulbs.length === lit.length && lit.every((bulb) => bulbs.includes(bulb));
@@ -158,7 +175,7 @@ export class LampOutput {
     this.#lit = Object.fromEntries(
       this.#options.intersection.groups.map((group) => [
         group.id,
-        bulbsFor(this.#lamps[group.id] ?? 'red', group, isOnPhase),
+        bulbsFor(this.#displayed[group.id] ?? 'red', group, isOnPhase),
       ]),
     );
     this.#options.hardware.light(this.#lit);
@@ -166,7 +183,7 @@ export class LampOutput {
 
   #isFlashing(): boolean {
     return this.#options.intersection.groups.some((group) =>
-      isFlashing(this.#lamps[group.id] ?? 'red', group),
+      isFlashing(this.#displayed[group.id] ?? 'red', group),
     );
   }
 

@@ -6,9 +6,9 @@
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
-import { type Bulbs, bulbsFor, describeMismatch } from './bulbs.ts';
+import { type Bulbs, bulbsFor, describeMismatch, type ExtraBulb } from './bulbs.ts';
 import type { DriverClock } from './driver-timer.ts';
-import type { Hardware } from './hardware.ts';
+import { type AnyHardware, describeMissingBulbs } from './hardware.ts';
 import { hostClock } from './host-clock.ts';
 import { FAULT_THRESHOLD_MS } from './lamp-output.ts';
 
@@ -17,6 +17,7 @@ import { FAULT_THRESHOLD_MS } from './lamp-output.ts';
  * uses. The `dark` state also covers the off phase of flashing.
  */
 const LAMPS: readonly Lamp[] = ['redAmber', 'green', 'amber', 'dark', 'red'];
+const ARROW_LAMPS: readonly Lamp[] = ['greenPermissive', ...LAMPS];
 /** Polling interval while waiting for the output feedback to match the commanded state. */
 const POLL_INTERVAL_MS = 10;
 
@@ -39,18 +40,20 @@ const POLL_INTERVAL_MS = 10;
  */
 export const checkHardware = async (
   { groups }: Pick<Intersection, 'groups'>,
-  hardware: Hardware,
+  hardware: AnyHardware,
   clock: DriverClock = hostClock,
 ): Promise<readonly string[]> => {
+  const missing = describeMissingBulbs(groups, hardware);
+  if (missing !== undefined) return [missing];
   const allRed: Bulbs = Object.fromEntries(groups.map(({ id }) => [id, ['red' as const]]));
   const problems: string[] = [];
-  const runStep = async (requested: Bulbs, label: string) => {
+  const runStep = async (requested: Bulbs<ExtraBulb>, label: string) => {
     const problem = await verifyBulbs(groups, requested, hardware, clock);
     if (problem !== undefined) problems.push(`${label}: ${problem}`);
   };
   await runStep(allRed, 'all red');
   for (const group of groups) {
-    for (const lamp of LAMPS) {
+    for (const lamp of group.head === 'flashingYellowArrow' ? ARROW_LAMPS : LAMPS) {
       await runStep({ ...allRed, [group.id]: bulbsFor(lamp, group, true) }, `${group.id} ${lamp}`);
     }
   }
@@ -60,8 +63,8 @@ export const checkHardware = async (
 
 const verifyBulbs = async (
   groups: readonly Group[],
-  requested: Bulbs,
-  hardware: Hardware,
+  requested: Bulbs<ExtraBulb>,
+  hardware: AnyHardware,
   clock: DriverClock,
 ): Promise<string | undefined> => {
   const untilMs = clock.now() + FAULT_THRESHOLD_MS;

@@ -5,6 +5,7 @@
  * reading is disconnected.
  */
 import { createServer, type Server, type Socket } from 'node:net';
+import { DRIVER_FEATURES } from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { LampsClear } from '../protocol/cabinet/lamp-driver-lines.ts';
 import {
@@ -22,7 +23,7 @@ import {
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
-import type { SocketAddress } from './address.ts';
+import { CabinetError, type SocketAddress } from './address.ts';
 import {
   authoriseClear,
   authoriseCommand,
@@ -31,7 +32,7 @@ import {
 } from './connected-client.ts';
 import { createDriver, type Driver } from './driver.ts';
 import type { DriverClock } from './driver-timer.ts';
-import type { Hardware } from './hardware.ts';
+import { type AnyHardware, describeMissingBulbs } from './hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware-lock.ts';
 import { CabinetInputs } from './inputs.ts';
 import { LampOutput } from './lamp-output.ts';
@@ -70,7 +71,7 @@ export interface CabinetOptions {
    * Returns the hardware of an intersection, or undefined if the intersection has no hardware on
    * this host. Throws a `CabinetError` if some of its outputs are missing.
    */
-  readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
+  readonly hardwareOf?: (intersection: Intersection) => AnyHardware | undefined;
   /**
    * Called on every lamp change with the new lamp states and two timestamps: `t` (Unix time) and
    * `nowMs` (monotonic time).
@@ -162,6 +163,8 @@ class CabinetServer implements Cabinet {
       const { id } = intersection;
       const hardware = hardwareOf?.(intersection);
       if (!hardware) continue;
+      const missing = describeMissingBulbs(intersection.groups, hardware);
+      if (missing !== undefined) throw new CabinetError(`${id}: ${missing}`);
       this.#files.push(...(hardware.files ?? []));
       const onFault = (reason: string, lamps: Lamps = {}) => {
         // Check for conflicting lamps first, so that a conflict is recorded as the cause of the
@@ -261,6 +264,8 @@ class CabinetServer implements Cabinet {
     const driver = this.drivers.get(line.intersection);
     if (!driver)
       this.#reject(client, `this driver does not serve intersection ${line.intersection}`);
+    else if (line.type === 'lamps.features')
+      this.#send(client, { ...line, features: [...DRIVER_FEATURES] });
     else if (line.type === 'lamps.enter') this.#register(client, line, driver);
     else if (line.type === 'lamps.sequence' || line.type === 'lamps.flash') {
       this.#handleCommand(client, line, driver);

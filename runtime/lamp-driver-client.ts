@@ -4,6 +4,7 @@
 import type { LampHandlers, OpenLamps } from '../actors/lamps.ts';
 import type { SocketAddress } from '../cabinet/address.ts';
 import { connectLamps } from '../cabinet/client.ts';
+import { describeMissingFeatures } from '../protocol/cabinet/driver-features.ts';
 import type { LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../protocol/cabinet/latch-refusal.ts';
 import type { ShowLampsRequest } from '../protocol/cluster/event.ts';
@@ -43,7 +44,7 @@ export interface LampDriverAddress {
 export const lampsAt =
   ({ door: address, shown, now = () => performance.now() }: LampDriverAddress): OpenLamps =>
   (identity, handlers) => {
-    const { node, intersection, incarnation, digest } = identity;
+    const { node, intersection, incarnation, digest, neededFeatures = [] } = identity;
     const readiness = new Readiness(handlers);
     let counter = 0;
     let hasLeft = false;
@@ -69,14 +70,20 @@ export const lampsAt =
       node,
       intersection,
       incarnation,
+      needsFeatures: neededFeatures.length > 0,
       now,
       handlers: {
-        onRegistered: (line) => {
+        onRegistered: (line, features) => {
           if (checkSuperseded(line.last)) return;
-          if (line.digest === digest) readiness.markReady(client.clockOffset()?.boundMs ?? 0);
+          // An older driver cannot have the same digest, so report the more specific cause first.
+          const missing = describeMissingFeatures(intersection, neededFeatures, features);
+          if (missing !== undefined) readiness.markMismatched(missing, 'missingFeatures');
+          else if (line.digest === digest)
+            readiness.markReady(client.clockOffset()?.boundMs ?? 0, features);
           else
             readiness.markMismatched(
               'the lamp driver has a different description of the intersection',
+              'descriptionMismatch',
             );
         },
         onClockSync: () =>
@@ -131,13 +138,15 @@ class Readiness {
    * node.
    */
   #boundMs = 0;
+  #features: readonly string[] = [];
 
   constructor(handlers: LampHandlers) {
     this.#handlers = handlers;
   }
 
-  markReady(measuredMs: number): void {
+  markReady(measuredMs: number, features: readonly string[]): void {
     if (this.#reported === 'ready') return;
+    this.#features = features;
     this.#reported = 'ready';
     this.#reportReady(measuredMs);
   }
@@ -162,18 +171,19 @@ class Readiness {
   }
 
   /**
-   * Reports that the lamp driver and the node have different intersection configurations. The
-   * mismatch is reported even if the driver has already been reported as unavailable.
+   * Reports that the lamp driver and the node have different intersection configurations or
+   * features. The mismatch is reported even if the driver has already been reported as unavailable.
    */
-  markMismatched(reason: string): void {
-    if (this.#reported === 'rejected') return;
+  markMismatched(reason: string, code: 'descriptionMismatch' | 'missingFeatures'): void {
+    if (this.#reported === 'rejected' && code === 'descriptionMismatch') return;
     this.#reported = 'rejected';
-    this.#handlers.lost(reason, 'descriptionMismatch');
+    this.#handlers.lost(reason, code);
   }
 
   #reportReady(measuredMs: number): void {
     this.#boundMs = addMargin(measuredMs);
-    this.#handlers.ready({ boundMs: this.#boundMs });
+    const features = this.#features;
+    this.#handlers.ready({ boundMs: this.#boundMs, ...(features.length > 0 && { features }) });
   }
 }
 

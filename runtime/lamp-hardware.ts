@@ -1,7 +1,7 @@
 /** Selects the built-in hardware backend of a lamp driver: none, memory or files. */
 
 import { fileHardware } from '../cabinet/file-hardware.ts';
-import { type Hardware, memoryHardware } from '../cabinet/hardware.ts';
+import { type AnyHardware, memoryHardware } from '../cabinet/hardware.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 
 /** The output backend of a lamp driver. */
@@ -13,7 +13,7 @@ export type LampsKind =
 export const createHardware = (
   driver: LampsKind,
   intersection: Intersection,
-): Hardware | undefined => {
+): AnyHardware | undefined => {
   if (driver.kind === 'files') return fileHardware(driver.folder, intersection);
   return driver.kind === 'memory' ? memoryHardware(intersection) : undefined;
 };

@@ -4,6 +4,7 @@
  * `greenwave lamps` and by drivers with custom hardware (`docs/lamp-driver.md`).
  */
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
+import type { ExtraBulb } from '../cabinet/bulbs.ts';
 import type { OperatorAuthenticator } from '../cabinet/connected-client.ts';
 import type { Driver } from '../cabinet/driver.ts';
 import type { DriverClock } from '../cabinet/driver-timer.ts';
@@ -40,7 +41,7 @@ export interface LampsOptions {
    * states are only passed to a callback (`shown`). The function should throw a `CabinetError` if
    * the hardware lacks a required lamp.
    */
-  readonly hardwareOf?: (intersection: Intersection) => Hardware | undefined;
+  readonly hardwareOf?: (intersection: Intersection) => Hardware<ExtraBulb> | undefined;
   /**
    * The Unix socket to listen on when driving a single intersection. Defaults to the path that
    * `cabinetSocket` returns.

@@ -100,7 +100,7 @@ export interface ExitReason {
    * The category of the exit:
    * - `failed`: the node failed.
    * - `duplicate`: another node is using the same id.
-   * - `refused`: the store, the network or a key cannot be used.
+   * - `refused`: the store, the network, a key or the lamp driver cannot be used.
    */
   readonly why: 'failed' | 'duplicate' | 'refused';
   /** A human-readable explanation of why the node exited. */
@@ -204,6 +204,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       missing.record(event);
       statusCollector.record(event);
       if (event.type === 'membership.duplicate') ended({ why: 'duplicate', reason: event.reason });
+      if (event.type === 'lamps.lost' && event.code === 'missingFeatures')
+        ended({ why: 'refused', reason: `${id} cannot run: ${event.reason}` });
     });
     began?.(node, openedStore);
     current = node;

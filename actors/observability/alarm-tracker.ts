@@ -81,7 +81,7 @@ export class AlarmTracker {
         }
         return;
       case 'lamps.lost':
-        if (event.code === 'descriptionMismatch') {
+        if (event.code !== undefined) {
           this.end('lampsLost', intersection);
           this.raise('lampsMismatched', event.reason, intersection);
         } else this.raise('lampsLost', event.reason, intersection);

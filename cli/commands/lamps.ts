@@ -80,7 +80,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     notes: [
       'With `--driver files:DIR`, each lamp output is a GPIO-style file: ' +
         'DIR/INTERSECTION/GROUP/BULB/value contains 1 for on and 0 for off. BULB is the lamp ' +
-        'colour: red, amber or green (red or green for pedestrians). DIR/INTERSECTION is ' +
+        'colour: red, amber or green (red or green for pedestrians), or yellowArrow for a ' +
+        'flashing yellow arrow. DIR/INTERSECTION is ' +
         'created if it does not exist. To drive real pins, make BULB a symbolic link to ' +
         '/sys/class/gpio/gpioN. To read output feedback from a separate input pin, create a ' +
         'symbolic link named BULB-sensed in the same way.',

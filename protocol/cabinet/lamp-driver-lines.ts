@@ -14,11 +14,15 @@ import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { processMetricsSchema } from '../host-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
+import { DRIVER_FEATURES } from './driver-features.ts';
 import { lampSchema } from './lamp.ts';
 import { LATCHED_PREFIX } from './latch-refusal.ts';
 
-/** Maximum size of one line in either direction, in bytes. */
-export const LAMP_LINE_BYTES_MAX = 65_536;
+/**
+ * Maximum size of one line in either direction, in bytes. It fits three greens for each of the
+ * maximum number of signal groups.
+ */
+export const LAMP_LINE_BYTES_MAX = 131_072;
 /** Maximum number of lamp states per signal group in a single command to the lamp driver. */
 export const TIMELINE_STEPS_MAX = 64;
 
@@ -125,6 +129,15 @@ export const enterSchema = Type.Object(
   { ...closed, description: 'Registers a node as a controller of this intersection.' },
 );
 export type LampsEnter = Static<typeof enterSchema>;
+
+export const featuresRequestSchema = Type.Object(
+  { type: Type.Literal('lamps.features'), intersection: idSchema },
+  {
+    ...closed,
+    description:
+      'Request for the optional features of the driver. A node sends it before `lamps.enter`, and only if its intersection needs a feature. A driver that has not answered before `lamps.entered` supports none.',
+  },
+);
 
 export const timeRequestSchema = Type.Object(
   { type: Type.Literal('lamps.time'), id: Type.Integer({ minimum: 0 }) },
@@ -262,6 +275,18 @@ export const enteredSchema = Type.Object(
 );
 export type LampsEntered = Static<typeof enteredSchema>;
 
+export const featuresSchema = Type.Object(
+  {
+    type: Type.Literal('lamps.features'),
+    intersection: idSchema,
+    features: Type.Array(Type.String({ maxLength: 64 }), {
+      maxItems: 256,
+      description: `The displays and timing rules that the driver supports: ${DRIVER_FEATURES.map((name) => `\`${name}\``).join(', ')}. A node ignores other names.`,
+    }),
+  },
+  { description: 'Response to a node’s `lamps.features` request.' },
+);
+
 export const timeSchema = Type.Object(
   { type: Type.Literal('lamps.time'), id: Type.Integer(), nowMs: driverTimeSchema },
   { ...closed, description: 'Response to a node’s `lamps.time` request.' },
@@ -359,6 +384,7 @@ export const refusedSchema = Type.Object(
 
 export const fromNodeSchema = Type.Union([
   enterSchema,
+  featuresRequestSchema,
   timeRequestSchema,
   processRequestSchema,
   statusRequestSchema,
@@ -372,6 +398,7 @@ export const fromNodeSchema = Type.Union([
 export const fromDriverSchema = Type.Union([
   proveSchema,
   enteredSchema,
+  featuresSchema,
   timeSchema,
   processSchema,
   statusSchema,

@@ -680,7 +680,10 @@ export const facts = {
    * The connection to the lamp driver was lost. `code` is set if the driver is reachable but its
    * intersection configuration differs from the node's.
    */
-  'lamps.lost': Type.Object({ reason, code: Type.Optional(Type.Enum(['descriptionMismatch'])) }),
+  'lamps.lost': Type.Object({
+    reason,
+    code: Type.Optional(Type.Enum(['descriptionMismatch', 'missingFeatures'])),
+  }),
   /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
   'lamps.outlived': Type.Object({ by: count }),
   /**

@@ -6,6 +6,7 @@ import type { LampHandlers, OpenLamps } from '../../actors/lamps.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { CabinetInputs } from '../../cabinet/inputs.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
+import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
@@ -118,7 +119,7 @@ export class Cabinet {
           this.#send(connection, () => handlers.outlived(last.incarnation));
           return;
         }
-        this.#send(connection, () => handlers.ready({ boundMs: 0 }));
+        this.#send(connection, () => handlers.ready({ boundMs: 0, features: DRIVER_FEATURES }));
         const lamps = this.#driver.lamps();
         this.#send(connection, () => handlers.shown(lamps));
         for (const input of this.#inputs.listActive())

@@ -9,6 +9,7 @@ import type { InspectorFeed } from '../../actors/observability/inspector-feed.ts
 import { type Store, volatileStore } from '../../actors/storage.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
+import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -145,7 +146,7 @@ export class TestDistrict {
       listeners.add(listener);
       let counter = 0;
       this.clock.setTimeout(() => {
-        handlers.ready({ boundMs: 0 });
+        handlers.ready({ boundMs: 0, features: DRIVER_FEATURES });
         listener();
       }, 1);
       return {

@@ -1,9 +1,9 @@
 /** Tests the mapping from lamp states to bulbs, and the order in which bulbs are switched. */
 import { describe, expect, test } from 'vitest';
 import {
-  type Bulb,
   type Bulbs,
   bulbsFor,
+  type ExtraBulb,
   isFlashing,
   perceiveLamp,
   switchesFor,
@@ -25,6 +25,7 @@ test.each([
   ['redAmber', 'red amber', 'red amber', 'red', 'red'],
   ['green', 'green', 'green', 'green', 'green'],
   ['greenPermissive', 'green', 'green', 'green', 'green'],
+  ['flashingGreen', 'green', '', 'green', ''],
   ['amber', 'amber', 'amber', 'green', ''],
   ['flashingAmber', 'amber', '', '', ''],
   ['flashingRed', 'red', '', 'red', ''],
@@ -53,7 +54,7 @@ describe('switching the bulbs of three signal groups', () => {
   const heads = crossing()
     .groups.slice(0, 3)
     .map((group, k): Group => (k === 2 ? { ...group, kind: 'pedestrian' } : group));
-  const bulbs = (lamps: readonly Lamp[]): Bulbs =>
+  const bulbs = (lamps: readonly Lamp[]): Bulbs<ExtraBulb> =>
     Object.fromEntries(heads.map((head, k) => [head.id, bulbsFor(lamps[k] ?? 'red', head, true)]));
   const releasesTraffic = (on: ReadonlySet<string>, id: string) =>
     on.has(`${id} green`) || on.has(`${id} amber`);
@@ -73,8 +74,8 @@ describe('switching the bulbs of three signal groups', () => {
       ),
     ),
   );
-  const names = (of: Bulbs) =>
-    Object.entries(of).flatMap(([id, list]) => list.map((bulb: Bulb) => `${id} ${bulb}`));
+  const names = (of: Bulbs<ExtraBulb>) =>
+    Object.entries(of).flatMap(([id, list]) => list.map((bulb) => `${id} ${bulb}`));
 
   test('stops traffic before it releases any, and leaves no signal head dark at any step', () => {
     expect(changes).toHaveLength(100);

@@ -1,0 +1,56 @@
+/**
+ * The optional displays and timing rules that a lamp driver can support. A node runs only with a
+ * driver that announces every feature that its intersection uses. A driver that announces nothing
+ * supports none, so an intersection without these fields runs with any driver.
+ */
+import type { Group, Intersection } from '../district/district.ts';
+
+/** Every feature that a lamp driver can announce. See `docs/lamp-driver.md`. */
+export const DRIVER_FEATURES = [
+  'intergreens',
+  'minRed',
+  'flashingGreen',
+  'noYellowTrap',
+  'leadingInterval',
+  'flashingDontWalk',
+  'steadyRed',
+  'flashingYellowArrow',
+] as const;
+/** An optional display or timing rule of a lamp driver. */
+export type DriverFeature = (typeof DRIVER_FEATURES)[number];
+
+const byAnyGroup =
+  (isUsed: (group: Group) => boolean) =>
+  ({ groups }: Intersection): boolean =>
+    groups.some(isUsed);
+
+const IS_USED: Record<DriverFeature, (intersection: Intersection) => boolean> = {
+  intergreens: ({ intergreensS = {} }) =>
+    Object.values(intergreensS).some((row) => Object.keys(row).length > 0),
+  minRed: byAnyGroup(({ minRedS }) => minRedS !== undefined),
+  flashingGreen: byAnyGroup(({ flashingGreenS }) => flashingGreenS !== undefined),
+  noYellowTrap: ({ opposing = [], yellowTraps = [] }) =>
+    opposing.some(([a, b]) => !yellowTraps.some(([x, y]) => x === a && y === b)),
+  leadingInterval: byAnyGroup(({ leadingIntervalS }) => leadingIntervalS !== undefined),
+  flashingDontWalk: byAnyGroup(({ head }) => head === 'flashingDontWalk'),
+  steadyRed: byAnyGroup(({ head }) => head === 'steadyRed'),
+  flashingYellowArrow: byAnyGroup(({ head }) => head === 'flashingYellowArrow'),
+};
+
+/** Returns the features that the lamp driver of an intersection must support. */
+export const findNeededFeatures = (intersection: Intersection): DriverFeature[] =>
+  DRIVER_FEATURES.filter((feature) => IS_USED[feature](intersection));
+
+/** Returns a message for the operator if the driver lacks a needed feature. */
+export const describeMissingFeatures = (
+  intersection: string,
+  needed: readonly string[],
+  supported: readonly string[] = [],
+): string | undefined => {
+  const missing = needed.filter((feature) => !supported.includes(feature));
+  if (missing.length === 0) return undefined;
+  return (
+    `the lamp driver of ${intersection} does not support ${missing.join(', ')}, which the ` +
+    'district file uses; upgrade the driver, or see "Driver features" in docs/lamp-driver.md'
+  );
+};
