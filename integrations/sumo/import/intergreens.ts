@@ -72,5 +72,6 @@ export const computeIntergreens = (
     });
     return entries.length > 0 ? [[ending.id, Object.fromEntries(entries)] as const] : [];
   });
-  return rows.length > 0 ? { intergreensS: Object.fromEntries(rows) } : {};
+  // Even an empty matrix is stated: it tells the controller that the conflict list is complete.
+  return { intergreensS: Object.fromEntries(rows) };
 };

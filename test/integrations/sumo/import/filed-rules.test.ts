@@ -95,7 +95,7 @@ describe('clearance times', () => {
     expect((await importSketch(staggered, { amberS: 4 })).intergreensS).toEqual({
       'E-s': { 'N-s': 8 },
     });
-    expect((await importSketch(staggered, { redClearanceS: 0 })).intergreensS).toBeUndefined();
+    expect((await importSketch(staggered, { redClearanceS: 0 })).intergreensS).toEqual({});
   });
 
   test('before a stage also apply if the previous stage is skipped', async () => {
