@@ -3,6 +3,7 @@
  * The timing is preserved exactly, and every green that must yield is exported as permissive (`g`).
  */
 import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { ActuatedController } from '../../synchro/actuation.ts';
 import { toStateString } from '../signal-heads.ts';
@@ -59,7 +60,16 @@ export const exportPrograms = (
       });
       return [];
     }
-    const timetable = program.timetable ?? buildTimetableFromSteps(intersection, program);
+    const recorded = program.timetable ? undefined : buildTimetableFromSteps(intersection, program);
+    const timetable = program.timetable ?? recorded?.timetable;
+    if (!timetable || recorded?.isLengthened) {
+      const remedy = timetable
+        ? `its cycle is lengthened to ${timetable.cycleS} s`
+        : 'SUMO keeps the program from the network';
+      const message = `program ${program.id} has splits that are too short for the minimum greens and intergreens; ${remedy}`;
+      warnings.push({ place: intersection.id, message });
+    }
+    if (!timetable) return [];
     const { phases, parted } = buildPhases(fitted, timetable);
     for (const link of parted) {
       const [{ from = '?', to = '?' } = {}] =
@@ -74,6 +84,24 @@ export const exportPrograms = (
   });
   return { programs, warnings };
 };
+
+/** Gives each intersection without a program the splits of the first plan that covers it. */
+export const withPlanPrograms = ({
+  intersections,
+  plans,
+}: Pick<District, 'intersections' | 'plans'>): Intersection[] =>
+  intersections.map((intersection) => {
+    if (intersection.programs?.length) return intersection;
+    const programs = plans.flatMap(({ id, intersections: parts }) =>
+      parts
+        .filter((part) => part.id === intersection.id)
+        .map(({ offsetS, splits }) => {
+          const steps = splits.map((split) => ({ ...split, greenS: split.splitS }));
+          return { id, offsetS, steps };
+        }),
+    );
+    return { ...intersection, programs };
+  });
 
 const buildPhases = ({ intersection, light, heads }: FittedLight, timetable: Timetable) => {
   const links = Math.max(...light.signals.map(({ link }) => link)) + 1;

@@ -13,7 +13,7 @@ import { streamNetworkText } from '../files.ts';
 import { checkCoordinateUnits } from '../import/network-in-degrees.ts';
 import { formatProgramFile } from '../program-file.ts';
 import { NetworkError, readSumoNetwork } from '../sumo-network.ts';
-import { exportPrograms } from './export-programs.ts';
+import { exportPrograms, withPlanPrograms } from './export-programs.ts';
 
 /** The Synchro UTDF file and the timing plan from which actuated programs are generated. */
 export interface ActuatedTiming {
@@ -25,18 +25,14 @@ export interface ActuatedTiming {
  * Returns the additional file and warnings. Throws `OperatorError` if a file cannot be read, or if
  * the network has none of the district's traffic lights.
  */
-export const exportSumo = async (
-  { intersections }: District,
-  file: string,
-  timing?: ActuatedTiming,
-) => {
+export const exportSumo = async (district: District, file: string, timing?: ActuatedTiming) => {
   const network = await withReadErrors(file, () => readSumoNetwork(streamNetworkText(file)));
   const controllers =
     timing &&
     (await withReadErrors(timing.file, async () =>
       readActuatedControllers(await readUtdfText(timing.file), timing.plan),
     ));
-  const { programs, warnings } = exportPrograms(intersections, network, controllers);
+  const { programs, warnings } = exportPrograms(withPlanPrograms(district), network, controllers);
   if (programs.length === 0) {
     const [first] = warnings;
     throw new OperatorError(
