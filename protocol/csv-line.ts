@@ -12,24 +12,30 @@ export const normaliseName = (name: string): string =>
 
 /** Splits a line into fields. Quoted fields may contain the separator. */
 export const splitLine = (line: string, separator: string): string[] => {
-  if (!line.includes('"')) return line.split(separator);
+  // On the short lines of an event log, this loop is faster than `String.prototype.split`.
   const fields: string[] = [];
   let at = 0;
   while (at <= line.length) {
-    const [field, end] = line[at] === '"' ? parseQuotedField(line, at) : ['', at];
-    const next = line.indexOf(separator, end);
-    const stop = next < 0 ? line.length : next;
-    fields.push(field + line.slice(end, stop));
-    at = stop + 1;
+    const isQuoted = line.startsWith('"', at);
+    const quote = isQuoted ? findClosingQuote(line, at) : at;
+    const next = line.indexOf(separator, quote);
+    const end = next < 0 ? line.length : next;
+    fields.push(
+      isQuoted
+        ? line.slice(at + 1, quote).replaceAll('""', '"') + line.slice(quote + 1, end)
+        : line.slice(at, end),
+    );
+    at = end + 1;
   }
   return fields;
 };
 
 /**
- * Parses the quoted field at `start`, and returns its text and end index. A doubled quote is an
- * escaped quote.
+ * Returns the index of the quote that closes the field at `start`, or the length of the line if
+ * there is none. A doubled quote is an escaped quote.
  */
-const parseQuotedField = (line: string, start: number): [string, number] => {
-  const [all = '"', text = ''] = /"((?:[^"]|"")*)"?/.exec(line.slice(start)) ?? [];
-  return [text.replaceAll('""', '"'), start + all.length];
+const findClosingQuote = (line: string, start: number): number => {
+  let quote = line.indexOf('"', start + 1);
+  while (quote >= 0 && line.startsWith('""', quote)) quote = line.indexOf('"', quote + 2);
+  return quote < 0 ? line.length : quote;
 };

@@ -4,7 +4,7 @@
  *
  * A file in any other code page is rejected with the line number of the first invalid byte. Decoded
  * as UTF-8, such a file would still parse but contain corrupted names, so its nodes would disagree
- * with nodes that have a correct copy.
+ * with nodes that have a correct copy. A workbook is rejected as such, because the remedy differs.
  */
 
 /**
@@ -76,7 +76,13 @@ export class InputDecoder {
   }
 }
 
-const countLineBreaks = (text: string): number => text.match(/\r\n|\r|\n/g)?.length ?? 0;
+/** Counts line feeds or, in a text that has none, carriage returns. */
+const countLineBreaks = (text: string): number => {
+  const lineBreak = text.includes('\n') ? '\n' : '\r';
+  let count = 0;
+  for (let at = text.indexOf(lineBreak); at >= 0; at = text.indexOf(lineBreak, at + 1)) count += 1;
+  return count;
+};
 
 /** Decodes a whole file. Throws `EncodingError` if the bytes are invalid. */
 export const decodeText = (bytes: Uint8Array): string => {
@@ -85,6 +91,8 @@ export const decodeText = (bytes: Uint8Array): string => {
 };
 
 const createDecoder = (head: Uint8Array): Decoder => {
+  const workbook = describeWorkbook(head);
+  if (workbook !== undefined) throw new EncodingError(`the file is ${workbook}`);
   const encoding = detectUnicodeEncoding(head) ?? parseDeclaredEncoding(head) ?? 'utf-8';
   try {
     return new TextDecoder(encoding, { fatal: true });
@@ -92,6 +100,22 @@ const createDecoder = (head: Uint8Array): Decoder => {
     const name = encoding.slice(0, 40);
     throw new EncodingError(`unsupported encoding (${name}); save the file as UTF-8`);
   }
+};
+
+/** The signatures of a zip archive (`.xlsx`, `.ods`) and of an OLE compound file (`.xls`). */
+const ZIP_SIGNATURE = 'PK\x03\x04';
+const COMPOUND_FILE_SIGNATURE = '\xd0\xcf\x11\xe0';
+/** Matches the start of a workbook in the XML format of Excel 2003 or of LibreOffice (`.fods`). */
+const XML_WORKBOOK = /^[^<]{0,8}(<\?[^>]*>\s*)*<(Workbook|office:document)\s/;
+
+/** If a file starts like a workbook, returns what it is and the remedy, to follow the word “is”. */
+export const describeWorkbook = (head: Uint8Array): string | undefined => {
+  const text = String.fromCharCode(...head.subarray(0, DECLARATION_BYTES_MAX));
+  if (text.startsWith(ZIP_SIGNATURE)) {
+    return 'a workbook or a zip archive; save the sheet as CSV, or extract the archive';
+  }
+  const isWorkbook = text.startsWith(COMPOUND_FILE_SIGNATURE) || XML_WORKBOOK.test(text);
+  return isWorkbook ? 'a workbook; save the sheet as CSV' : undefined;
 };
 
 /**

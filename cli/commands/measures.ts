@@ -15,6 +15,7 @@ import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
+  createBufferedWriter,
   createCsvWriter,
   createFileWriter,
   createJsonLinesWriter,
@@ -26,6 +27,7 @@ interface Options {
   readonly detectors?: string;
   readonly bin: number;
   readonly measure?: readonly MeasureName[];
+  readonly fillInMissing?: true;
   readonly device?: string;
   readonly output?: string;
   readonly json?: true;
@@ -61,7 +63,7 @@ const ROWS_SHOWN = { overview: 5, chosen: 1_000 };
 export const measuresCommand: DocumentedCommand = new DocumentedCommand('measures')
   .argument(
     '<logs...>',
-    'event logs in CSV, Econolite (.dat or .datZ), MAXTIME XML or Parquet format',
+    'event logs in CSV, JSON, Econolite (.dat or .datZ), MAXTIME XML or Parquet format',
   )
   .option(
     '--detectors <file>',
@@ -78,6 +80,7 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
       parseMeasureNames,
     ),
   )
+  .option('--fill-in-missing', 'list actuations of zero for the bins in which a detector was idle')
   .option(
     '--device <id>',
     'device id for logs that do not contain one (default: derived from the file name)',
@@ -88,7 +91,8 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
   .document({
     notes: [
       'You can pass logs from one or more cabinets, in any order, and they may overlap. ' +
-        'Timestamps are in the local time of the cabinet. See docs/measures.md for the ' +
+        'Timestamps are in the local time of the cabinet. Standard error reports how each file ' +
+        'was read and what was left out. See docs/measures.md for the ' +
         'definition of each measure and the format of the detector configuration.',
     ],
     examples: [
@@ -117,7 +121,9 @@ const run = async (paths: readonly string[], options: Options): Promise<void> =>
     measures: options.measure,
     detectorFile: options.detectors,
     binMinutes: options.bin,
+    fillInMissing: options.fillInMissing,
     deviceId: options.device,
+    onInfo: printError,
     onWarning: printError,
   });
   const writer = createRowWriter(options, measures);
@@ -130,8 +136,9 @@ const createRowWriter = (
   measures: readonly MeasureInfo[],
 ): RowWriter => {
   if (output !== undefined) return createFileWriter(output, measures, json === true);
-  const print = createPrinter();
-  if (json) return createJsonLinesWriter(print);
-  if (csv) return createCsvWriter(print, measures);
-  return createTableWriter(print, measures, measure ? ROWS_SHOWN.chosen : ROWS_SHOWN.overview);
+  return createBufferedWriter(createPrinter(), (print) => {
+    if (json) return createJsonLinesWriter(print);
+    if (csv) return createCsvWriter(print, measures);
+    return createTableWriter(print, measures, measure ? ROWS_SHOWN.chosen : ROWS_SHOWN.overview);
+  });
 };

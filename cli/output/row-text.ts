@@ -2,18 +2,32 @@
 import Table from 'cli-table3';
 import type { MeasureInfo, Row, Value } from '../../integrations/event-log/measures/measure.ts';
 
+const SIGNIFICANT_DIGITS = 9;
+const DAY_MS = 86_400_000;
+/** The day that was formatted last. `toISOString` is slow, and a day has many rows. */
+let lastDay = { from: Number.NaN, text: '' };
+
+const pad = (value: number, length = 2): string => `${Math.floor(value)}`.padStart(length, '0');
+
 /** Formats a timestamp in the cabinet's local time, without a UTC offset. */
-const formatTimestamp = (time: Date): string =>
-  time
-    .toISOString()
-    .replace('T', ' ')
-    .replace(/(\.000)?Z$/, '');
+const formatTimestamp = (time: Date): string => {
+  const from = Math.floor(time.getTime() / DAY_MS) * DAY_MS;
+  if (from !== lastDay.from) lastDay = { from, text: time.toISOString().replace(/T.*/, '') };
+  const ms = time.getTime() - from;
+  const clock = `${pad(ms / 3_600_000)}:${pad((ms / 60_000) % 60)}:${pad((ms / 1_000) % 60)}`;
+  return `${lastDay.text} ${clock}${ms % 1_000 === 0 ? '' : `.${pad(ms % 1_000, 3)}`}`;
+};
 
 /**
  * Formats a number with nine significant digits. This is enough for 32-bit floats, the type used in
  * the performance measure tables of the Oregon Department of Transportation.
  */
-const formatNumber = (value: number): string => `${Number(value.toPrecision(9))}`;
+const formatNumber = (value: number): string => {
+  const text = `${value}`;
+  return text.length <= SIGNIFICANT_DIGITS
+    ? text
+    : `${Number(value.toPrecision(SIGNIFICANT_DIGITS))}`;
+};
 
 /** Matches text that a spreadsheet would interpret as a formula (CSV injection). */
 const FORMULA = /^[=+@\t\r-]/;

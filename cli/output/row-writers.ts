@@ -43,7 +43,7 @@ export const createFileWriter = (
 };
 
 /** Number of characters that are buffered before they are written to the file. */
-const BUFFER_LENGTH = 64 * 1024;
+const BUFFER_LENGTH = 16 * 1024;
 
 class LineFile {
   readonly #path: string;
@@ -76,6 +76,28 @@ class LineFile {
 }
 
 type Print = (line: string) => void;
+
+/** Number of lines that are printed at once. A system call for each line would dominate the time. */
+const BUFFERED_LINES = 500;
+
+/** Creates a writer whose lines are printed in blocks. */
+export const createBufferedWriter = (
+  print: Print,
+  createWriter: (print: Print) => RowWriter,
+): RowWriter => {
+  const lines: string[] = [];
+  const flush = () => print(lines.splice(0).join('\n'));
+  const { write, end } = createWriter((line) => {
+    if (lines.push(line) === BUFFERED_LINES) flush();
+  });
+  return {
+    write,
+    end: () => {
+      end();
+      if (lines.length > 0) flush();
+    },
+  };
+};
 
 /** Prints each row as a JSON line that includes the name of its measure. */
 export const createJsonLinesWriter = (print: Print): RowWriter => ({

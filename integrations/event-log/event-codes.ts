@@ -72,3 +72,5 @@ export const SPLIT_FIRST = 300;
 export const ACTUAL_CYCLE_LENGTH = 316;
 export const SPLIT_LAST = 317;
 export const ACTUAL_CYCLE_OFFSET = 318;
+/** The communication statistics that MAXVIEW, the central system for MAXTIME, adds to a log. */
+export const COMMUNICATION_CODES: readonly number[] = [400, 502, 503];

@@ -11,6 +11,11 @@ export interface LogEvent {
   readonly code: number;
   /** The phase, overlap, detector channel or value that the event refers to. */
   readonly parameter: number;
+  /**
+   * The UTC offset of `at`, if the log states one. It distinguishes the two occurrences of the hour
+   * that repeats at the end of daylight saving time.
+   */
+  readonly offsetMinutes?: number | undefined;
 }
 
 /**

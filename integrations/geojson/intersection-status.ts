@@ -1,5 +1,6 @@
 /** Reads the output of `greenwave status --json`, to add the live status to a map. */
 import { formatAlarm } from '../../protocol/alarm-rows.ts';
+import { decodeText, EncodingError } from '../../protocol/input-text.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { readInputFile } from '../../runtime/files/file-content.ts';
@@ -71,11 +72,12 @@ export const readIntersectionStatuses = (file: string, district: string) => {
 };
 
 const readStatusFile = (file: string): Static<typeof statusSchema> => {
-  const content = readInputFile(file === '-' ? '/dev/stdin' : file).toString();
+  const content = readInputFile(file === '-' ? '/dev/stdin' : file);
   let value: unknown;
   try {
-    value = JSON.parse(content);
-  } catch {
+    value = JSON.parse(decodeText(content));
+  } catch (error) {
+    if (error instanceof EncodingError) throw new OperatorError(`${file}: ${error.message}`);
     value = undefined;
   }
   if (isStatus.isValid(value)) return value;

@@ -2,8 +2,11 @@
 import type { Detector } from '../../integrations/event-log/detectors.ts';
 import { withDetectedDateOrder } from '../../integrations/event-log/formats/date-order.ts';
 import { parseDetectors } from '../../integrations/event-log/formats/detector-table.ts';
-import { detectReader } from '../../integrations/event-log/formats/log-format.ts';
-import type { LogSource } from '../../integrations/event-log/formats/log-source.ts';
+import { detectLogFormat } from '../../integrations/event-log/formats/log-format.ts';
+import {
+  createMemorySource,
+  type LogSource,
+} from '../../integrations/event-log/formats/log-source.ts';
 import { LogError } from '../../integrations/event-log/log-error.ts';
 import { compareEvents, type LogEvent } from '../../integrations/event-log/log-event.ts';
 import { convertEventLog } from './event-log-journal.ts';
@@ -25,7 +28,7 @@ export const openEventLogs = async (files: readonly File[]): Promise<FileSource>
   const detectors: Detector[] = [];
   const events: LogEvent[] = [];
   for (const file of files) {
-    const source = createMemorySource(file.name, await decompress(file));
+    const source = createMemorySource(file.name, new Uint8Array(await decompress(file)));
     const table = await tryReadDetectors(source);
     if (table) {
       detectors.push(...table);
@@ -55,7 +58,7 @@ const tryReadDetectors = async (source: LogSource): Promise<Detector[] | undefin
 };
 
 const readEvents = async (source: LogSource): Promise<LogEvent[]> => {
-  const read = await detectReader(source);
+  const { read } = await detectLogFormat(source);
   // If a log does not identify its cabinet, the file name is used as the cabinet id.
   const context = { device: source.name.replace(/\.\w+$/, ''), note: () => {} };
   return withDetectedDateOrder(async (dateOrder) => {
@@ -81,12 +84,3 @@ const decompress = async (file: File): Promise<ArrayBuffer> => {
     .pipeThrough(new DecompressionStream(isZlib ? 'deflate' : 'gzip'));
   return new Response(decompressed).arrayBuffer();
 };
-
-const createMemorySource = (name: string, bytes: ArrayBuffer): LogSource => ({
-  name,
-  byteLength: bytes.byteLength,
-  slice: async (start, end) => bytes.slice(start, end),
-  async *stream() {
-    yield new Uint8Array(bytes);
-  },
-});

@@ -1,10 +1,98 @@
-/** Reads a detector configuration file from disk. */
-import type { Detector } from '../detectors.ts';
-import { parseDetectors } from '../formats/detector-table.ts';
+/** Reads a detector configuration file, and reports the detectors that yield no results. */
+import { type Detector, PURPOSES } from '../detectors.ts';
+import { quote } from '../formats/cells.ts';
+import {
+  listDeviceIds,
+  parseDetectors,
+  readDetectorTable,
+  toDetectors,
+} from '../formats/detector-table.ts';
+import { formatCount, formatList } from '../message-text.ts';
 import { createLogOpener } from './log-file.ts';
+import type { DeviceContent } from './log-summary.ts';
+import { withReadErrors } from './read-errors.ts';
+import type { EventLogOptions } from './read-event-logs.ts';
+
+type Logs = ReadonlyMap<string, DeviceContent>;
 
 /** Reads the detectors in the file at `path`. Throws `LogError` and file system errors. */
 export const readDetectors = async (path: string): Promise<Detector[]> => {
   const open = await createLogOpener(path);
   return parseDetectors(await open(() => {}));
 };
+
+export interface DetectorFile {
+  /** The values of all columns that could hold the device id. */
+  readonly devices: ReadonlySet<string>;
+  /** Returns the detectors, from the columns that best match the logs. Throws `OperatorError`. */
+  readonly select: (logs: Logs) => Promise<Detector[]>;
+}
+
+/** Reads the rows of a detector file. Throws `OperatorError`. */
+export const openDetectorFile = async (
+  path: string,
+  { onWarning: note = () => {}, onInfo }: EventLogOptions,
+): Promise<DetectorFile> => {
+  const phrases = new Set<string>();
+  const reporter = { note, describe: (phrase: string) => void phrases.add(phrase) };
+  const table = await withReadErrors(path, async () => {
+    const open = await createLogOpener(path);
+    return readDetectorTable(await open(note), reporter);
+  });
+  const select = async (logs: Logs) => {
+    const channels = new Set([...logs.values()].flatMap((content) => [...content.channels]));
+    const detectors = toDetectors(table, { devices: new Set(logs.keys()), channels }, reporter);
+    const content = describeContent(detectors, logs);
+    onInfo?.([`${path}: read as ${table.format}`, ...phrases, ...content].join('; '));
+    for (const warning of listWarnings(detectors, logs)) note(`${path} ${warning}`);
+    return detectors;
+  };
+  return {
+    devices: listDeviceIds(table),
+    select: (logs) => withReadErrors(path, () => select(logs)),
+  };
+};
+
+const isUsed = ({ purpose }: Detector): boolean => PURPOSES.some((known) => known === purpose);
+
+const describeContent = (detectors: readonly Detector[], logs: Logs): string[] => {
+  const own = detectors.filter(({ device }) => logs.has(device));
+  const others = detectors.filter(({ device }) => !logs.has(device)).map(({ device }) => device);
+  const counts = PURPOSES.map(
+    (purpose) => `${own.filter((detector) => detector.purpose === purpose).length} ${purpose}`,
+  );
+  return [
+    `${counts.join(', ')} detectors`,
+    ...(others.length > 0 ? [`no logs for ${formatList(others)}`] : []),
+  ];
+};
+
+const listWarnings = (detectors: readonly Detector[], logs: Logs): string[] => {
+  const own = detectors.filter(({ device }) => logs.has(device));
+  if (own.length === 0) return [];
+  const configured = new Set(own.map(({ device }) => device));
+  const uncovered = [...logs.keys()].filter((device) => !configured.has(device));
+  const unused = own.filter((detector) => !isUsed(detector));
+  const used = own.filter(isUsed);
+  const silent = used.filter(({ device, channel }) => !logs.get(device)?.channels.has(channel));
+  const neverGreen = used.filter(({ device, phase }) => !logs.get(device)?.phases.has(phase));
+  return [
+    uncovered.length > 0 &&
+      `lists no detectors for ${formatList(uncovered)}; ` +
+        'measures that require detectors are skipped for those devices',
+    unused.length > 0 &&
+      `lists ${formatCount(unused.length, 'detector')} with a function that no measure uses ` +
+        `(${formatList(unused.map(({ purpose }) => quote(purpose)))}): ${formatDetectors(unused)}; ` +
+        `the measures use ${PURPOSES.join(', ')}`,
+    silent.length > 0 && `lists detectors that never occur in the logs: ${formatDetectors(silent)}`,
+    neverGreen.length > 0 &&
+      `lists detectors whose phase is never green in the logs: ${formatDetectors(neverGreen)}`,
+  ].filter((warning) => warning !== false);
+};
+
+const formatDetectors = (detectors: readonly Detector[]): string =>
+  formatList(
+    detectors.map(
+      ({ device, channel, phase }) => `channel ${channel} of ${device} (phase ${phase})`,
+    ),
+  );

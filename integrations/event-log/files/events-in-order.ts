@@ -4,14 +4,25 @@
  * limit memory use, only the logs that cover the current time slice are open, and only a few
  * minutes of events are buffered.
  */
+import type { Reporter } from '../formats/log-source.ts';
 import { compareEvents, type LogEvent } from '../log-event.ts';
+import { formatCount } from '../message-text.ts';
 import type { ScannedLog } from './log-scan.ts';
+import { RepeatedHourFilter } from './repeated-hour.ts';
 
 const SLICE_MS = 5 * 60_000;
 
-/** Yields batches of a few minutes of events, sorted by time, code and parameter. */
-export async function* mergeLogs(logs: readonly ScannedLog[]): AsyncGenerator<LogEvent[]> {
-  const withEvents = logs.filter(({ devices }) => devices.size > 0);
+/**
+ * Yields batches of a few minutes of events, sorted by time, code and parameter. After the last
+ * batch, it reports the events that it left out.
+ */
+export async function* mergeLogs(
+  logs: readonly Pick<ScannedLog, 'from' | 'events'>[],
+  { note, describe }: Reporter = { note: () => {} },
+): AsyncGenerator<LogEvent[]> {
+  const repeatedHours = new RepeatedHourFilter();
+  let duplicates = 0;
+  const withEvents = logs.filter(({ from }) => from < Infinity);
   const unopened = withEvents.sort((one, other) => other.from - one.from);
   let open: LogCursor[] = [];
   try {
@@ -25,8 +36,13 @@ export async function* mergeLogs(logs: readonly ScannedLog[]): AsyncGenerator<Lo
       const events: LogEvent[] = [];
       for (const log of open) await log.readUntil(end, events);
       open = open.filter(({ next }) => next < Infinity);
-      yield removeDuplicates(events.sort(compareEvents));
+      const sorted = repeatedHours.filter(events.sort(compareEvents));
+      const unique = removeDuplicates(sorted);
+      duplicates += sorted.length - unique.length;
+      yield unique;
     }
+    for (const warning of repeatedHours.listWarnings()) note(warning);
+    if (duplicates > 0) describe?.(`skipped ${formatCount(duplicates, 'duplicate event')}`);
   } finally {
     // Close the files that are still open if the caller stops iterating early.
     for (const log of open) await log.close();

@@ -1,21 +1,27 @@
 /** Opens files as log sources. Compressed files are detected by their content and decompressed. */
-import { open, readFile, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { open, stat } from 'node:fs/promises';
 import { basename, dirname, resolve } from 'node:path';
-import { constants, unzipSync } from 'node:zlib';
-import type { LogSource } from '../formats/log-source.ts';
+import { pipeline } from 'node:stream';
+import { constants, createUnzip, unzipSync } from 'node:zlib';
+import { createMemorySource, type LogSource } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
 
 /**
- * Size limit for a decompressed log, because logs are decompressed in memory. A controller's
- * compressed file holds one hour, about 100 kB.
+ * A compressed log up to this size is decompressed in memory, and a larger one while it is read. A
+ * controller's compressed file holds one hour, about 100 kB.
  */
-const DECOMPRESSED_BYTES_MAX = 1024 ** 3;
+const IN_MEMORY_BYTES_MAX = 64 * 1024 ** 2;
+/** A pipe can be read only once, so its content is buffered, up to this size. */
+const PIPE_MEGABYTES_MAX = 1024;
+
+type Note = (text: string) => void;
 
 /**
  * Opens a log, and may be called repeatedly. The callback argument receives warnings about skipped
  * data.
  */
-export type LogOpener = (note: (text: string) => void) => Promise<LogSource>;
+export type LogOpener = (note: Note) => Promise<LogSource>;
 
 /**
  * Returns a function that opens the log at `path`. Both this call and each call of the returned
@@ -23,18 +29,25 @@ export type LogOpener = (note: (text: string) => void) => Promise<LogSource>;
  */
 export const createLogOpener = async (path: string): Promise<LogOpener> => {
   const stats = await stat(path);
-  if (stats.isFile() || stats.isDirectory()) return (note) => openFile(path, stats.size, note);
-  // A pipe can be read only once, so its content is buffered.
-  const bytes = await readFile(path);
-  return async (note) => memorySource(path, decompress(path, bytes, note));
+  const source =
+    stats.isFile() || stats.isDirectory()
+      ? createFileSource(path, stats.size)
+      : createMemorySource(path, await readPipe(path));
+  return async (note) => ({ ...(await decompress(source, note)), codecs });
 };
 
-const openFile = async (path: string, size: number, note: (text: string) => void) => {
-  const source = fileSource(path, size);
-  const head = new Uint8Array(await source.slice(0, 2));
-  return isCompressed(head)
-    ? memorySource(path, decompress(path, await readFile(path), note))
-    : source;
+const readPipe = async (path: string): Promise<Uint8Array> => {
+  const chunks: Uint8Array[] = [];
+  let length = 0;
+  for await (const chunk of createReadStream(path)) {
+    chunks.push(chunk);
+    length += chunk.length;
+    if (length <= PIPE_MEGABYTES_MAX * 1024 ** 2) continue;
+    throw new LogError(
+      `${path} exceeds the limit of ${PIPE_MEGABYTES_MAX} MB for a pipe; save it as a file first`,
+    );
+  }
+  return Buffer.concat(chunks);
 };
 
 /**
@@ -44,41 +57,56 @@ const openFile = async (path: string, size: number, note: (text: string) => void
 const isCompressed = ([first = 0, second = 0]: Uint8Array): boolean =>
   (first === 0x78 && (first * 256 + second) % 31 === 0) || (first === 0x1f && second === 0x8b);
 
-const decompress = (path: string, bytes: Buffer, note: (text: string) => void): Buffer => {
-  if (!isCompressed(bytes)) return bytes;
-  const limit = { maxOutputLength: DECOMPRESSED_BYTES_MAX };
+const decompress = async (source: LogSource, note: Note): Promise<LogSource> => {
+  if (!isCompressed(new Uint8Array(await source.slice(0, 2)))) return source;
+  if (source.byteLength > IN_MEMORY_BYTES_MAX) return createUnzipSource(source, note);
+  const bytes = await source.slice(0);
+  const unzip = (finishFlush: number) =>
+    createMemorySource(
+      source.name,
+      unzipSync(bytes, { maxOutputLength: IN_MEMORY_BYTES_MAX, finishFlush }),
+    );
   try {
-    return unzipSync(bytes, limit);
+    return unzip(constants.Z_FINISH);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'Z_BUF_ERROR') {
-      note(`${path} is truncated; using the readable part`);
-      return unzipSync(bytes, { ...limit, finishFlush: constants.Z_SYNC_FLUSH });
-    }
-    const reason =
-      code === 'ERR_BUFFER_TOO_LARGE'
-        ? 'is too large to decompress in memory; decompress it first'
-        : 'contains corrupt compressed data; copy the file again';
-    throw new LogError(`${path} ${reason}`);
+    if (code === 'ERR_BUFFER_TOO_LARGE') return createUnzipSource(source, note);
+    reportUnzipError(source, error, note);
+    return unzip(constants.Z_SYNC_FLUSH);
   }
+};
+
+/** Warns about a truncated file. Throws `LogError` for corrupt data, and rethrows other errors. */
+const reportUnzipError = ({ name }: LogSource, error: unknown, note: Note): void => {
+  const { code } = error as NodeJS.ErrnoException;
+  if (!code?.startsWith('Z_')) throw error;
+  if (code !== 'Z_BUF_ERROR') {
+    throw new LogError(`${name} contains corrupt compressed data; copy the file again`);
+  }
+  note(`${name} is truncated; using the readable part`);
+};
+
+const createUnzipSource = (source: LogSource, note: Note): LogSource => {
+  async function* stream(): AsyncGenerator<Uint8Array> {
+    try {
+      // The callback can ignore errors, because they are also thrown when the output is read.
+      yield* pipeline(source.stream(), createUnzip({ chunkSize: 64 * 1024 }), () => {});
+    } catch (error) {
+      reportUnzipError(source, error, note);
+    }
+  }
+  const slice = async (start: number, end?: number) => {
+    for await (const head of stream()) return new Uint8Array(head.subarray(start, end)).buffer;
+    return new ArrayBuffer(0);
+  };
+  return { name: source.name, byteLength: Infinity, slice, stream };
 };
 
 const codecs = async () => (await import('hyparquet-compressors')).compressors;
 
-const memorySource = (name: string, bytes: Buffer): LogSource => ({
-  name,
-  codecs,
-  byteLength: bytes.length,
-  slice: async (start, end) => new Uint8Array(bytes.subarray(start, end)).buffer,
-  async *stream() {
-    yield bytes;
-  },
-});
-
-const fileSource = (name: string, byteLength: number): LogSource => ({
+const createFileSource = (name: string, byteLength: number): LogSource => ({
   name,
   byteLength,
-  codecs,
   slice: async (start, end = byteLength) => {
     const file = await open(name);
     try {
@@ -105,6 +133,6 @@ const TIME_IN_NAME = /[-_. ]*(?:19|20)\d{2}[-_.]?\d{2}[-_.]?\d{2}(?:[-_.T ]*\d{2
  * is empty, the directory name. All logs of one controller therefore get the same id.
  */
 export const deviceIdFromPath = (path: string): string => {
-  const name = basename(path).replace(/(\.(dat|datz|xml|csv|txt|gz|parquet))+$/i, '');
+  const name = basename(path).replace(/(\.(dat|datz|xml|csv|tsv|txt|jsonl?|gz|parquet))+$/i, '');
   return name.replace(TIME_IN_NAME, '') || basename(dirname(resolve(path)));
 };

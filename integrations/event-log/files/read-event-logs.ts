@@ -1,6 +1,7 @@
 /** Reads the event log files of any number of controllers as one ordered stream of events. */
+import type { Reporter } from '../formats/log-source.ts';
 import { mergeLogs } from './events-in-order.ts';
-import { type ScannedLog, scanLog } from './log-scan.ts';
+import { CACHE_BYTES, type ScannedLog, scanLog } from './log-scan.ts';
 import { withReadErrors } from './read-errors.ts';
 
 /** One event in the high-resolution log of a signal controller. */
@@ -24,30 +25,46 @@ export interface EventLogOptions {
   readonly deviceId?: string | undefined;
   /** Called with a warning about any data that is skipped. Default: warnings are discarded. */
   readonly onWarning?: ((message: string) => void) | undefined;
+  /**
+   * Called with a line for each file that says how it was read: its format, its columns and its
+   * content. Also called with the number of duplicate events. Default: the lines are discarded.
+   */
+  readonly onInfo?: ((message: string) => void) | undefined;
 }
+
+export const toReporter = ({ onWarning = () => {}, onInfo }: EventLogOptions): Reporter => {
+  return { note: onWarning, describe: onInfo };
+};
 
 /** Validates each log, and returns those that contain events. Throws `OperatorError`. */
 export const scanLogs = async (
   files: readonly string[],
-  { deviceId, onWarning = () => {} }: EventLogOptions,
+  { deviceId, onWarning = () => {}, onInfo }: EventLogOptions,
+  knownDevices?: ReadonlySet<string>,
 ): Promise<ScannedLog[]> => {
   const logs: ScannedLog[] = [];
+  let cacheBytes = CACHE_BYTES;
   for (const file of files) {
     const log = await withReadErrors(file, () =>
-      scanLog(file, { device: deviceId, note: onWarning }),
+      scanLog(file, { device: deviceId, note: onWarning, knownDevices, cacheBytes }),
     );
-    if (log.devices.size > 0) logs.push(log);
-    else onWarning(`${file} has no events`);
+    if (log.devices.size === 0) {
+      onWarning(`${file} has no events`);
+      continue;
+    }
+    logs.push(log);
+    cacheBytes -= log.cachedBytes;
+    onInfo?.(log.description);
   }
   return logs;
 };
 
 /**
- * Reads high-resolution event logs in CSV, Econolite (`.dat`, `.datZ`), MAXTIME XML or Parquet
- * format. All files are validated before the first event is yielded.
+ * Reads high-resolution event logs in CSV, JSON, Econolite (`.dat`, `.datZ`), MAXTIME XML or
+ * Parquet format. All files are validated before the first event is yielded.
  *
  * @param files - The paths of the logs, in any order. Logs may overlap.
- * @param options - The default controller id, and a callback for warnings.
+ * @param options - The default controller id, and callbacks for messages.
  * @returns The events of all logs in chronological order, without duplicates.
  * @throws `OperatorError` during iteration if a file cannot be read or is malformed.
  * @example
@@ -61,7 +78,7 @@ export async function* readEventLogs(
   files: readonly string[],
   options: EventLogOptions = {},
 ): AsyncIterable<ControllerEvent> {
-  for await (const events of mergeLogs(await scanLogs(files, options))) {
+  for await (const events of mergeLogs(await scanLogs(files, options), toReporter(options))) {
     for (const { at, device, code, parameter } of events) {
       yield { timestampMs: at, deviceId: device, eventCode: code, parameter };
     }

@@ -1,124 +1,184 @@
-/** Parses a detector configuration table in CSV, Parquet or JSON format. */
-
-import { normaliseName } from '../../../protocol/csv-line.ts';
-import { type Detector, PURPOSES } from '../detectors.ts';
+/**
+ * Parses a detector configuration table in CSV, Parquet or JSON format. The rows are kept, so that
+ * the columns can be chosen once the devices and channels in the logs are known.
+ */
+import type { Detector } from '../detectors.ts';
 import { LogError } from '../log-error.ts';
-import { findColumns } from './column-names.ts';
-import { decodeText } from './csv-log.ts';
-import { type ColumnSpec, type CsvLine, CsvReader } from './csv-reader.ts';
-import { normaliseDeviceId, parseIntegerCell } from './event-columns.ts';
-import { isParquet } from './log-format.ts';
-import type { LogSource } from './log-source.ts';
-import { readParquet } from './parquet-table.ts';
+import { formatCount } from '../message-text.ts';
+import { formatCell, isIntegerCell, normaliseDeviceId, parseIntegerCell, quote } from './cells.ts';
+import { chooseColumns, describeColumns, isMostly, type Rating } from './column-choice.ts';
+import { parsePurposes } from './detector-functions.ts';
+import { createDeviceRating, DEVICE_NAMES } from './event-columns.ts';
+import { detectTableFormat } from './log-format.ts';
+import { assertSize, type LogSource, type Reporter } from './log-source.ts';
+import { type Cells, findColumns, type RowBatch, type TableSpec } from './table.ts';
 
-type Column = 'DeviceId' | 'Phase' | 'Function' | 'Parameter';
+type Column = 'DeviceId' | 'Phase' | 'Function' | 'Parameter' | 'Overlap';
 
-const COLUMNS: ColumnSpec<Column> = {
+const COLUMNS: TableSpec<Column> = {
   names: {
-    DeviceId: ['Device', 'SignalId', 'Signal', 'LocationIdentifier', 'IntersectionId'],
-    Phase: ['PhaseNumber', 'ProtectedPhase'],
-    Function: ['Purpose', 'DetectorFunction', 'DetectionType', 'Type'],
-    Parameter: ['Detector', 'DetectorChannel', 'Channel', 'DetectorId'],
+    DeviceId: DEVICE_NAMES,
+    Phase: ['Phase', 'PhaseNumber', 'ProtectedPhase', 'ProtectedPhaseNumber', 'CallPhase'],
+    Function: [
+      'Function',
+      'DetectorFunction',
+      'DetectionTypes',
+      'DetectionType',
+      'Purpose',
+      'DetectorType',
+      'Type',
+    ],
+    Parameter: [
+      'Parameter',
+      'DetectorChannel',
+      'DetChannel',
+      'Channel',
+      'DetectorNumber',
+      'Detector',
+      'DetectorId',
+    ],
+    Overlap: ['IsProtectedPhaseOverlap', 'Overlap'],
   },
-  required: ['DeviceId', 'Phase', 'Function', 'Parameter'],
+  required: ['Phase', 'Function', 'Parameter'],
+  example: 'DeviceId,Phase,Function,Parameter',
 };
 
-/** A row of the detector table, with its location for error messages. */
-interface Entry {
-  readonly location: string;
-  readonly values: Readonly<Partial<Record<Column, unknown>>>;
+const SIZE_LIMIT = {
+  megabytes: 32,
+  kind: 'a detector table',
+  remedy: 'check that this is the right file',
+};
+const ROWS_MAX = 1_000_000;
+/** Channels are bytes. Larger numbers are database keys, or join the signal's id and the channel. */
+const CHANNEL_MAX = 255;
+const SILENT: Reporter = { note: () => {} };
+
+export interface DetectorTable {
+  readonly name: string;
+  readonly format: string;
+  readonly batches: readonly RowBatch[];
 }
 
-/** Parses the detectors in `source`. Throws `LogError` if the table is malformed or empty. */
-export const parseDetectors = async (source: LogSource): Promise<Detector[]> => {
-  const head = new Uint8Array(await source.slice(0, 4));
+/** What the logs contain, which decides between two columns that fit. */
+export interface LogContent {
+  readonly devices: ReadonlySet<string>;
+  readonly channels: ReadonlySet<number>;
+}
+
+/** Reads the rows of a detector table. Throws `LogError` if it is malformed or empty. */
+export const readDetectorTable = async (
+  source: LogSource,
+  reporter = SILENT,
+): Promise<DetectorTable> => {
+  assertSize(source, SIZE_LIMIT);
+  const { name: format, read } = await detectTableFormat(source);
+  const batches: RowBatch[] = [];
+  let count = 0;
+  for await (const batch of read(source, COLUMNS, reporter)) {
+    batches.push(batch);
+    count += batch.rows.length;
+    if (count <= ROWS_MAX) continue;
+    throw new LogError(`${source.name} exceeds the limit of ${formatCount(ROWS_MAX, 'detector')}`);
+  }
+  if (count === 0) throw new LogError(`${source.name} lists no detectors`);
+  return { name: source.name, format, batches };
+};
+
+/** Returns the values of all columns that could hold the device id. */
+export const listDeviceIds = ({ batches }: DetectorTable): Set<string> =>
+  new Set(
+    batches.flatMap(({ header, rows }) =>
+      findColumns(header, DEVICE_NAMES).flatMap((k) =>
+        rows.map((row) => normaliseDeviceId(row[k])),
+      ),
+    ),
+  );
+
+/** Converts the rows to detectors, one for each function. Throws `LogError`. */
+export const toDetectors = (
+  { name, batches }: DetectorTable,
+  logs?: LogContent,
+  { note, describe } = SILENT,
+): Detector[] => {
   /** Deduplicate rows by their content, because a duplicate row would count each vehicle twice. */
   const detectors = new Map<string, Detector>();
-  const entries = isParquet(head) ? parquetEntries(source) : textEntries(source);
-  for await (const entry of entries) {
-    const detector = parseDetector(entry);
-    detectors.set(JSON.stringify(detector), detector);
+  const ratings = createRatings(logs);
+  for (const [header, sameHeader] of groupByHeader(batches)) {
+    const sample = { header, rows: sameHeader.flatMap(({ rows }) => rows) };
+    const { indexes, warnings } = chooseColumns(sample, COLUMNS, ratings);
+    for (const warning of warnings) note(`${name}: ${warning}`);
+    for (const phrase of describeColumns(header, indexes)) describe?.(phrase);
+    const soleDevice = indexes.DeviceId === undefined ? requireSoleDevice(name, logs) : undefined;
+    for (const { rows, locate } of sameHeader) {
+      for (const [k, row] of rows.entries()) {
+        const cellOf = (column: Column) => row[indexes[column] ?? -1];
+        const device = soleDevice ?? normaliseDeviceId(cellOf('DeviceId'));
+        for (const detector of parseRow(device, cellOf, locate(k))) {
+          detectors.set(JSON.stringify(detector), detector);
+        }
+      }
+    }
   }
-  if (detectors.size === 0) throw new LogError(`${source.name} lists no detectors`);
   return [...detectors.values()];
 };
 
-const parseDetector = ({ location, values }: Entry): Detector => {
-  const number = (column: Column): number => {
-    const value = parseIntegerCell(values[column]);
-    if (Number.isInteger(value) && value >= 0) return value;
+/** Parses the detectors in `source`. Throws `LogError` if the table is malformed or empty. */
+export const parseDetectors = async (source: LogSource): Promise<Detector[]> =>
+  toDetectors(await readDetectorTable(source));
+
+const groupByHeader = (batches: readonly RowBatch[]) => {
+  const groups = new Map<string, [header: readonly string[], batches: RowBatch[]]>();
+  for (const batch of batches) {
+    const key = batch.header.join('\n');
+    const group = groups.get(key) ?? [batch.header, []];
+    group[1].push(batch);
+    groups.set(key, group);
+  }
+  return groups.values();
+};
+
+const createRatings = (logs: LogContent | undefined): Record<Column, Rating> => {
+  const count = (values: Cells, test: (value: unknown) => boolean) => values.filter(test).length;
+  const isChannel = (value: unknown) => parseIntegerCell(value) <= CHANNEL_MAX;
+  const isLogged = (value: unknown) => logs?.channels.has(parseIntegerCell(value)) === true;
+  return {
+    DeviceId: createDeviceRating(logs?.devices),
+    Phase: (values) => Number(isMostly(values, isIntegerCell)),
+    Function: (values) => count(values, (value) => parsePurposes(value).length > 0),
+    // A few detectors that never occur must not decide, because a detector can be broken.
+    Parameter: (values) => Number(isMostly(values, isChannel)) + Number(isMostly(values, isLogged)),
+    Overlap: () => 0,
+  };
+};
+
+/** A table without device ids, such as Utah's table of one location, describes one controller. */
+const requireSoleDevice = (file: string, logs: LogContent | undefined): string => {
+  const [device, ...others] = logs?.devices ?? [];
+  if (device !== undefined && others.length === 0) return device;
+  throw new LogError(`${file} has no column DeviceId; add it, or use the logs of one controller`);
+};
+
+const parseRow = (
+  device: string,
+  cellOf: (column: Column) => unknown,
+  location: string,
+): Detector[] => {
+  const requireNumber = (column: Column): number => {
+    const value = parseIntegerCell(cellOf(column));
+    if (value >= 0) return value;
     throw new LogError(
-      `${location}: ${column} must be an integer, but is “${values[column] ?? ''}”; correct the row`,
+      `${location}: ${column} must be an integer, but is ${quote(cellOf(column))}; correct the row`,
     );
   };
-  const purpose = String(values.Function ?? '').trim();
-  return {
-    device: normaliseDeviceId(values.DeviceId),
-    phase: number('Phase'),
-    purpose: PURPOSES.find((known) => normaliseName(known) === normaliseName(purpose)) ?? purpose,
-    channel: number('Parameter'),
-  };
-};
-
-async function* parquetEntries(source: LogSource): AsyncGenerator<Entry> {
-  for await (const { start, length, values } of readParquet(source, COLUMNS)) {
-    for (let k = 0; k < length; k += 1) {
-      const { DeviceId, Phase, Function: purpose, Parameter } = values;
-      yield {
-        location: `${source.name}, row ${start + k + 1}`,
-        values: {
-          DeviceId: DeviceId?.[k],
-          Phase: Phase?.[k],
-          Function: purpose?.[k],
-          Parameter: Parameter?.[k],
-        },
-      };
-    }
-  }
-}
-
-async function* textEntries(source: LogSource): AsyncGenerator<Entry> {
-  let text = '';
-  for await (const chunk of decodeText(source)) text += chunk;
-  if (/^\s*[[{]/.test(text)) yield* jsonEntries(source.name, text);
-  else yield* csvEntries(source.name, text);
-}
-
-const csvEntries = (name: string, text: string): Entry[] => {
-  const csv = new CsvReader(name, COLUMNS);
-  const toEntry = ({ number, fields }: CsvLine): Entry => {
-    const indexes = Object.entries(csv.columns ?? {});
-    const values = Object.fromEntries(indexes.map(([column, index]) => [column, fields[index]]));
-    return { location: `${name}:${number}`, values };
-  };
-  return [...csv.read(text), ...csv.end()].map(toEntry);
-};
-
-/** Parses a JSON array of objects, or JSON Lines with one object per line. */
-const jsonEntries = (name: string, text: string): Entry[] => {
-  const isArray = text.trimStart().startsWith('[');
-  const parse = (part: string, location: string) => {
-    try {
-      return JSON.parse(part) as unknown;
-    } catch (error) {
-      throw new LogError(`${location} is not valid JSON: ${(error as Error).message}`);
-    }
-  };
-  const lines = text.split('\n').map((line, k) => ({ line, location: `${name}:${k + 1}` }));
-  const rows = isArray
-    ? (parse(text, name) as unknown[]).map((row, k) => ({
-        row,
-        location: `${name}, entry ${k + 1}`,
-      }))
-    : lines
-        .filter(({ line }) => line.trim() !== '')
-        .map(({ line, location }) => ({ row: parse(line, location), location }));
-  return rows.map(({ row, location }) => ({ location, values: extractValues(row) }));
-};
-
-const extractValues = (row: unknown): Entry['values'] => {
-  const fields = Object.entries(row ?? {});
-  const names = fields.map(([name]) => name);
-  const indexes = Object.entries(findColumns(names, COLUMNS.names));
-  return Object.fromEntries(indexes.map(([column, index]) => [column, fields[index]?.[1]]));
+  if (device === '') throw new LogError(`${location}: DeviceId is empty; fill it in on every row`);
+  const text = formatCell(cellOf('Function'));
+  // Utah marks the approaches whose number is that of an overlap, which the measures do not cover.
+  const isOverlap = /^(true|yes)$/i.test(formatCell(cellOf('Overlap')));
+  const purposes = isOverlap ? [] : parsePurposes(text);
+  // A detector that no measure uses, such as a count station, needs no phase.
+  const hasPhase = purposes.length > 0 || formatCell(cellOf('Phase')) !== '';
+  const phase = hasPhase ? requireNumber('Phase') : 0;
+  const channel = requireNumber('Parameter');
+  const functions = purposes.length > 0 ? purposes : [isOverlap ? `${text} of an overlap` : text];
+  return functions.map((purpose) => ({ device, phase, purpose, channel }));
 };

@@ -5,8 +5,8 @@
  */
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
-import { decodeLatin1 } from './latin1.ts';
-import type { LogReader } from './log-source.ts';
+import { decodeLatin1, isText } from './latin1.ts';
+import { assertSize, BATCH_LENGTH, type LogReader } from './log-source.ts';
 import { parseTimestamp } from './timestamp-text.ts';
 
 /** The text that identifies the last line of the header. */
@@ -24,9 +24,32 @@ const START_TIME = /^[\d\s/.:-]+(?:[ap]m)?/i;
 const EVENT_BYTES = 4;
 /** The 16-bit offset wraps around after this many tenths of a second (1 hour 49 minutes). */
 const WRAP_TENTHS = 65_536;
+const HEADER_LINES_MAX = 16;
+const SIZE_LIMIT = {
+  megabytes: 64,
+  kind: 'an Econolite log',
+  remedy: 'use the files as the controller wrote them',
+};
 
-/** True if the first bytes of a file contain an Econolite header. */
-export const isEconolite = (head: Uint8Array): boolean => parseHeader(head) !== undefined;
+/**
+ * True if the first bytes of a file are an Econolite header and binary events. The header alone is
+ * not enough, because the vendors' decoders keep it when they convert the events to text.
+ */
+export const isEconolite = (head: Uint8Array): boolean => {
+  const header = parseHeader(head);
+  if (!header) return false;
+  const lines = header.text.slice(0, header.length).split('\n');
+  if (lines.length > HEADER_LINES_MAX) return false;
+  // A power failure can leave zeros at the end of a text file.
+  const body = header.text.slice(header.length).replace(/\0+$/, '');
+  if (!isText(body)) return true;
+  // A few binary events can consist of printable bytes, but they do not look like a row or a line.
+  const hasRows = /\d:\d|\d[,;\t]\d+[,;\t]\d|^\s+$/.test(body);
+  return !hasRows && /^\s*\d/.test(header.text) && !lines.some((line) => EVENT_ROW.test(line));
+};
+
+/** Matches a decoded event: a time, a code and a parameter. */
+const EVENT_ROW = /:[\d.]+[,;\t]\d+[,;\t]\d+/;
 
 interface Header {
   readonly text: string;
@@ -45,6 +68,7 @@ const parseHeader = (head: Uint8Array): Header | undefined => {
  * sooner.
  */
 export const readEconoliteLog: LogReader = async function* (source, { device, note }) {
+  assertSize(source, SIZE_LIMIT);
   const bytes = new Uint8Array(await source.slice(0));
   const header = parseHeader(bytes);
   const begin = header && parseTimestamp(START_TIME.exec(header.text)?.[0] ?? '');
@@ -57,17 +81,17 @@ export const readEconoliteLog: LogReader = async function* (source, { device, no
   if (header.length + count * EVENT_BYTES < bytes.length) {
     note(`${source.name} is truncated in the middle of an event; using the readable part`);
   }
-  yield decodeEvents(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), {
+  yield* decodeEvents(new DataView(bytes.buffer, header.length, count * EVENT_BYTES), {
     begin,
     device,
   });
 };
 
-const decodeEvents = (
+function* decodeEvents(
   data: DataView,
   { begin, device }: { readonly begin: number; readonly device: string },
-): LogEvent[] => {
-  const events: LogEvent[] = [];
+): Generator<LogEvent[]> {
+  let events: LogEvent[] = [];
   let last = 0;
   let wrappedTenths = 0;
   for (let offset = 0; offset < data.byteLength; offset += EVENT_BYTES) {
@@ -80,6 +104,9 @@ const decodeEvents = (
       code: data.getUint8(offset),
       parameter: data.getUint8(offset + 1),
     });
+    if (events.length < BATCH_LENGTH) continue;
+    yield events;
+    events = [];
   }
-  return events;
-};
+  yield events;
+}

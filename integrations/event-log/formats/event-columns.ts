@@ -1,111 +1,129 @@
-/** Converts table rows to events. Cell values may be strings, numbers or dates. */
-
-import { LogError } from '../log-error.ts';
-import { EVENT_NUMBER_MAX, type LogEvent } from '../log-event.ts';
-import type { ColumnSpec } from './csv-reader.ts';
+/** The columns of an event log: their names, and what their content looks like. */
+import { EVENT_NUMBER_MAX } from '../log-event.ts';
+import { formatCell, isIntegerCell, normaliseDeviceId, parseIntegerCell } from './cells.ts';
+import { isMostly, type Rating } from './column-choice.ts';
 import { TimestampParser } from './log-clock.ts';
-import { type DateOrder, guessDateOrder } from './timestamp-text.ts';
+import type { Cells, TableSpec } from './table.ts';
+import { parseTimeOfDay } from './timestamp-text.ts';
 
-export type EventColumn = 'TimeStamp' | 'DeviceId' | 'EventId' | 'Parameter';
+export type EventColumn = 'TimeStamp' | 'Date' | 'DeviceId' | 'EventId' | 'Parameter';
+
+/** The names of a column of device ids, in logs and in detector tables. */
+export const DEVICE_NAMES: readonly string[] = [
+  'DeviceId',
+  'SignalId',
+  'LocationIdentifier',
+  'IntersectionId',
+  'ControllerId',
+  'LocationId',
+  'SignalNumber',
+  'IntersectionNumber',
+  'SiteId',
+  'Device',
+  'Signal',
+  'Intersection',
+  'Controller',
+  'TrafficSignal',
+  'Location',
+  'DeviceName',
+];
 
 /**
- * The columns of an event log. `DeviceId` is optional, because many controllers omit it from their
- * own logs.
+ * `DeviceId` is optional, because many controllers omit it from their own logs. `Date` is used if
+ * `TimeStamp` holds only the time of day.
  */
-export const EVENT_COLUMNS: ColumnSpec<EventColumn> = {
+export const EVENT_COLUMNS: TableSpec<EventColumn> = {
   names: {
-    TimeStamp: ['DateTime', 'EventTime', 'Time'],
-    DeviceId: [
-      'Device',
-      'SignalId',
-      'Signal',
-      'LocationIdentifier',
-      'LocationId',
-      'Location',
-      'IntersectionId',
-      'Intersection',
-      'ControllerId',
-      'TrafficSignal',
-      'DeviceName',
-      'Name',
+    TimeStamp: [
+      'TimeStamp',
+      'DateTime',
+      'EventTimeStamp',
+      'EventDateTime',
+      'EventTime',
+      'LocalTime',
+      'Time',
+      'Date',
     ],
-    EventId: ['EventCode', 'EventTypeId', 'EventType', 'Event', 'Code'],
-    Parameter: ['EventParameter', 'EventParam', 'Param'],
+    Date: ['Date', 'EventDate', 'Day'],
+    DeviceId: [...DEVICE_NAMES, 'Name'],
+    EventId: ['EventCode', 'EventTypeId', 'EventId', 'EventType', 'Event', 'Code'],
+    Parameter: ['EventParameter', 'EventParam', 'Parameter', 'Param'],
   },
   required: ['TimeStamp', 'EventId', 'Parameter'],
+  example: 'TimeStamp,DeviceId,EventId,Parameter',
 };
 
-/** The cells of a row: strings, numbers or dates. */
-export type EventValues = Readonly<Partial<Record<EventColumn, unknown>>>;
+/** True if the cell holds a date, with or without a time. */
+export const hasDate = (value: unknown): boolean =>
+  value instanceof Date || new TimestampParser().read(formatCell(value)) !== undefined;
 
-/**
- * Parses an integer cell such as `82`, `82.0` or `82,0`. Returns NaN if the cell is not a number.
- */
-export const parseIntegerCell = (value: unknown): number => {
-  if (typeof value !== 'string') return value === null ? Number.NaN : Number(value);
-  const number = value.trim() === '' ? Number.NaN : Number(value);
-  return Number.isNaN(number) ? Number(/^\s*(-?\d+),0*\s*$/.exec(value)?.[1]) : number;
+/** True if the cell holds a time without a date. */
+export const isTimeOfDay = (value: unknown): boolean =>
+  typeof value === 'string' && parseTimeOfDay(value) !== undefined;
+
+/** True if the cell holds both a date and a time, as text. */
+export const isTimestampText = (value: unknown): boolean =>
+  typeof value === 'string' && value.includes(':') && hasDate(value);
+
+export const isEventNumber = (value: number): boolean => value >= 0 && value <= EVENT_NUMBER_MAX;
+
+/** Any real log repeats a code, a parameter and a device id within this number of rows. */
+export const DISTINCT_ROWS_MAX = 200;
+
+/** True if a column identifies rows: it counts up or down, or none of its many values repeats. */
+export const isRowId = (values: Cells): boolean => {
+  if (values.length < 3 || new Set(values).size < values.length) return false;
+  const numbers = values.map(parseIntegerCell);
+  const steps = numbers.slice(1).map((number, k) => Math.sign(number - (numbers[k] ?? 0)));
+  return values.length > DISTINCT_ROWS_MAX || steps.every((step) => step === steps[0]);
 };
 
-/** Normalises a device id, so that the ids in the log and in the detector file match. */
-export const normaliseDeviceId = (value: unknown): string =>
-  String(value ?? '')
-    .trim()
-    .replace(/^(\d+)[.,]0+$/, '$1');
-
-/** Parses the rows of one table into events. */
-export class EventRowParser {
-  readonly #device: string;
-  readonly #clock: TimestampParser;
-
-  /** `device` is the default device id, used for rows that do not specify one. */
-  constructor(device: string, order?: DateOrder) {
-    this.#device = device;
-    this.#clock = new TimestampParser(order);
-  }
-
-  /** Returns a warning if an ambiguous date was parsed as month-first. */
-  dateWarning(): string | undefined {
-    const { guess } = this.#clock;
-    if (guess === undefined || guessDateOrder(guess) === 'dayFirst') return undefined;
-    const day = new Date(this.#clock.read(guess) ?? 0).toISOString().slice(0, 10);
-    return `“${guess}” was parsed as ${day} (month first); if that is wrong, write dates in the format ${day}`;
-  }
-
-  /**
-   * Parses a row. Returns undefined if the code or parameter is out of range, because databases
-   * mark gaps with -1. Throws `LogError`, with the row's location from `getLocation`.
-   */
-  parse(values: EventValues, getLocation: () => string): LogEvent | undefined {
-    const event = {
-      at: this.#parseTime(values.TimeStamp, getLocation),
-      device: normaliseDeviceId(values.DeviceId) || this.#device,
-      code: requireInteger(values, 'EventId', getLocation),
-      parameter: requireInteger(values, 'Parameter', getLocation),
-    };
-    return isInEventRange(event.code) && isInEventRange(event.parameter) ? event : undefined;
-  }
-
-  #parseTime(value: unknown, getLocation: () => string): number {
-    const at = value instanceof Date ? value.getTime() : this.#clock.read(String(value ?? ''));
-    if (at !== undefined && !Number.isNaN(at)) return at;
-    const remedy = /^\s*\d{1,2}:\d{2}/.test(String(value))
-      ? 'it has no date; export the log again with full timestamps, not as a spreadsheet displays them'
-      : 'use the format 2024-05-13 15:00:00.1';
-    throw new LogError(`${getLocation()}: cannot parse the TimeStamp “${value}”; ${remedy}`);
-  }
-}
-
-const isInEventRange = (value: number): boolean => value >= 0 && value <= EVENT_NUMBER_MAX;
-
-const requireInteger = (
-  values: EventValues,
-  column: EventColumn,
-  getLocation: () => string,
-): number => {
-  const number = parseIntegerCell(values[column]);
-  if (Number.isInteger(number)) return number;
-  throw new LogError(
-    `${getLocation()}: ${column} must be an integer, but is “${values[column] ?? ''}”; correct or delete the row`,
-  );
+/** True if a column such as `Name` describes the event codes: each has one text, and they differ. */
+export const namesEvents = (values: Cells, codes: Cells): boolean => {
+  const pairs = new Set(values.map((value, k) => `${formatCell(codes[k])} ${formatCell(value)}`));
+  const isRepeated = values.length >= 2 * pairs.size;
+  const isText = !isMostly(values, isIntegerCell);
+  return isText && isRepeated && new Set(values).size > 1 && pairs.size === new Set(codes).size;
 };
+
+/** Prefers the column with the finest resolution, since the others are dates, bins or upload times. */
+const rateTimes: Rating = (values) => {
+  const clock = new TimestampParser('monthFirst');
+  const times = values.map((value) => {
+    if (value instanceof Date) return value.getTime();
+    const text = formatCell(value);
+    return parseTimeOfDay(text)?.ms ?? clock.read(text);
+  });
+  if (!isMostly(times, (time) => time !== undefined)) return 0;
+  const unitsMs = [86_400_000, 60_000, 1_000];
+  const resolution = unitsMs.filter((ms) => times.some((time = 0) => time % ms !== 0)).length;
+  return 1 + 2 * resolution + Number(isMostly(values, hasDate));
+};
+
+const rateNumbers: Rating = (values) => {
+  if (!isMostly(values, (value) => isEventNumber(parseIntegerCell(value)))) return 0;
+  if (isRowId(values)) return 1;
+  return new Set(values).size === 1 ? 2 : 3;
+};
+
+/** Prefers the ids that the other file uses, then a column that is named as an id, then numbers. */
+export const createDeviceRating =
+  (knownDevices: ReadonlySet<string> | undefined): Rating =>
+  (values, name) => {
+    const ids = values.map(normaliseDeviceId);
+    const isUnusable = ids.length > DISTINCT_ROWS_MAX && isRowId(ids);
+    if (isUnusable || isMostly(ids, (id) => id === '' || id === 'NULL')) return 0;
+    if (ids.some((id) => knownDevices?.has(id))) return 4;
+    if (/(id|identifier|number)\W*$/i.test(name)) return 3;
+    return isMostly(ids, isIntegerCell) ? 2 : 1;
+  };
+
+export const createEventRatings = (
+  knownDevices: ReadonlySet<string> | undefined,
+): Record<EventColumn, Rating> => ({
+  TimeStamp: rateTimes,
+  Date: (values) => Number(isMostly(values, hasDate)),
+  DeviceId: createDeviceRating(knownDevices),
+  EventId: rateNumbers,
+  Parameter: rateNumbers,
+});

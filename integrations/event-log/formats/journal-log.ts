@@ -10,8 +10,11 @@ import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createJournalEvents } from '../recording/journal-events.ts';
 import { createLocalTimeConverter } from '../recording/local-time.ts';
-import { decodeText } from './csv-log.ts';
 import type { LogReader, LogSource } from './log-source.ts';
+import { readLines } from './text-lines.ts';
+
+/** Maximum length of a line. The longest lines hold a snapshot of the whole district. */
+const LINE_LENGTH_MAX = 16_000_000;
 
 /** True if the start of a text looks like a journal. */
 export const isJournal = (head: string): boolean =>
@@ -26,7 +29,7 @@ export const readJournalLog: LogReader = async function* (source, { note }) {
   const collectIntersections = (line: JournalLine | Opening) => {
     for (const intersection of extractIntersections(line)) found.set(intersection.id, intersection);
   };
-  for await (const visit of readLines(source, note)) visit(collectIntersections);
+  for await (const visit of readJournalLines(source, note)) visit(collectIntersections);
   if (found.size === 0) {
     throw new LogError(
       `${source.name} describes no intersections; use a journal recorded from the start of the district`,
@@ -43,7 +46,7 @@ export const readJournalLog: LogReader = async function* (source, { note }) {
   });
   const convertLine = (line: JournalLine | Opening) =>
     'kind' in line ? journal.read(line).map(localise) : [];
-  for await (const visit of readLines(source, () => {})) yield visit(convertLine);
+  for await (const visit of readJournalLines(source, () => {})) yield visit(convertLine);
 };
 
 const createConverter = (source: LogSource, intersections: readonly Intersection[]) => {
@@ -73,29 +76,25 @@ const extractIntersections = (line: JournalLine | Opening): readonly Intersectio
  */
 type LineVisitor = <T>(read: (line: JournalLine | Opening) => T) => T;
 
-async function* readLines(
+async function* readJournalLines(
   source: LogSource,
   note: (text: string) => void,
 ): AsyncGenerator<LineVisitor> {
-  let rest = '';
-  let number = 0;
-  const parse = (text: string): LineVisitor => {
-    number += 1;
-    return (read) => {
-      try {
-        return read(JSON.parse(text));
-      } catch {
-        throw new LogError(`${source.name}:${number} is not a valid journal line`);
+  for await (const { lines, first, isUnterminated } of readLines(source, LINE_LENGTH_MAX)) {
+    for (const [index, text] of lines.entries()) {
+      if (text.trim() === '') continue;
+      // The last line has no line break if the writing process is still running or was killed.
+      if (isUnterminated && !text.trimEnd().endsWith('}')) {
+        note(`${source.name} is truncated in the middle of a line; using the readable part`);
+        return;
       }
-    };
-  };
-  for await (const chunk of decodeText(source)) {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() ?? '';
-    for (const line of lines) if (line.trim() !== '') yield parse(line);
+      yield (read) => {
+        try {
+          return read(JSON.parse(text));
+        } catch {
+          throw new LogError(`${source.name}:${first + index} is not a valid journal line`);
+        }
+      };
+    }
   }
-  if (rest.trim() === '') return;
-  // The last line has no line break if the writing process is still running or was killed.
-  if (rest.trimEnd().endsWith('}')) yield parse(rest);
-  else note(`${source.name} is truncated in the middle of a line; using the readable part`);
 }

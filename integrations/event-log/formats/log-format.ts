@@ -1,39 +1,65 @@
-/** Detects the format of a log from its content. File extensions such as `.dat` are ambiguous. */
+/** Detects the format of a file from its content. File extensions such as `.dat` are ambiguous. */
+import { describeWorkbook } from '../../../protocol/input-text.ts';
 import { LogError } from '../log-error.ts';
-import { readCsvLog } from './csv-log.ts';
+import { readCsvTable } from './csv-table.ts';
 import { HEADER_BYTES_MAX, isEconolite, readEconoliteLog } from './econolite-log.ts';
+import { createTableLogReader } from './event-table.ts';
 import { isJournal, readJournalLog } from './journal-log.ts';
-import { decodeLatin1 } from './latin1.ts';
+import { isJson, readJsonTable } from './json-table.ts';
+import { decodeAscii, isText } from './latin1.ts';
 import type { LogReader, LogSource } from './log-source.ts';
-import { readMaxtimeLog } from './maxtime-log.ts';
-import { readParquetLog } from './parquet-log.ts';
+import { readMaxtimeTable } from './maxtime-table.ts';
+import { isParquet, readParquetTable } from './parquet-table.ts';
+import type { TableReader } from './table.ts';
 
-const SUPPORTED_FORMATS = 'CSV, Econolite .dat or .datZ, MAXTIME XML, or Parquet';
+const SUPPORTED_FORMATS = 'CSV, JSON, Econolite .dat or .datZ, MAXTIME XML, or Parquet';
 
-/** Returns the reader for the log's format. Throws `LogError` if the format is not supported. */
-export const detectReader = async (source: LogSource): Promise<LogReader> => {
-  const head = new Uint8Array(await source.slice(0, Math.min(source.byteLength, HEADER_BYTES_MAX)));
-  const headText = decodeLatin1(head);
+export interface Format<Reader> {
+  readonly name: string;
+  readonly read: Reader;
+}
+
+/** Returns the format of a log. Throws `LogError` if the format is not supported. */
+export const detectLogFormat = async (source: LogSource): Promise<Format<LogReader>> => {
+  const head = await readHead(source);
+  const text = decodeAscii(head);
   // Accept an empty file, because a power failure can leave one among hundreds of valid files.
-  if (head.length === 0) return async function* () {};
-  if (isParquet(head)) return readParquetLog;
-  if (isEconolite(head)) return readEconoliteLog;
-  if (headText.startsWith('PK')) {
-    throw new LogError(
-      `${source.name} is a workbook or a zip archive; save the sheet as CSV, or extract the archive`,
-    );
+  if (head.length === 0) return { name: 'an empty file', read: async function* () {} };
+  if (isJournal(text)) return { name: 'a Greenwave journal', read: readJournalLog };
+  if (/^\s*</.test(text) && isText(text)) {
+    const read = createTableLogReader(readMaxtimeTable, 'monthFirst');
+    return { name: 'MAXTIME XML', read };
   }
-  // Strip the byte order mark, and the zero bytes of UTF-16 text.
-  const text = headText.replace(/^(ÿþ|þÿ|ï»¿)/, '').replaceAll('\0', '');
-  if (/^\s*</.test(text)) return readMaxtimeLog;
-  if (isJournal(text)) return readJournalLog;
-  if (isText(text)) return readCsvLog;
+  if (!isParquet(head) && isEconolite(head)) {
+    return { name: 'Econolite binary', read: readEconoliteLog };
+  }
+  const table = findTableFormat(head);
+  if (table) return { name: table.name, read: createTableLogReader(table.read) };
   throw new LogError(`${source.name} has an unknown format; export it as ${SUPPORTED_FORMATS}`);
 };
 
-export const isParquet = (head: Uint8Array): boolean =>
-  decodeLatin1(head.subarray(0, 4)) === 'PAR1';
+/** Returns the format of a detector table. Throws `LogError` if the format is not supported. */
+export const detectTableFormat = async (source: LogSource): Promise<Format<TableReader>> => {
+  const table = findTableFormat(await readHead(source));
+  if (table) return table;
+  throw new LogError(`${source.name} has an unknown format; export it as CSV, JSON or Parquet`);
+};
 
-/** True if the text contains no control characters other than tabs, form feeds and line breaks. */
-const isText = (text: string): boolean =>
-  [...text].every((character) => character >= ' ' || '\t\n\f\r'.includes(character));
+/** Reads the first bytes of a file. Throws `LogError` if the file is a workbook. */
+const readHead = async (source: LogSource): Promise<Uint8Array> => {
+  const head = new Uint8Array(await source.slice(0, Math.min(source.byteLength, HEADER_BYTES_MAX)));
+  const workbook = describeWorkbook(head);
+  if (workbook !== undefined) throw new LogError(`${source.name} is ${workbook}`);
+  return head;
+};
+
+const findTableFormat = (head: Uint8Array): Format<TableReader> | undefined => {
+  if (isParquet(head)) return { name: 'Parquet', read: readParquetTable };
+  const text = decodeAscii(head);
+  if (isJson(text)) return { name: 'JSON', read: readJsonTable };
+  // In UTF-16, one byte of a character such as “ or – can have the value of a control character.
+  const isUtf16 =
+    (head[0] ?? 0) + (head[1] ?? 0) === 0xff + 0xfe || head.subarray(0, 2).includes(0);
+  const start = isUtf16 ? text.slice(0, 4) : text;
+  return isText(start) ? { name: 'CSV', read: readCsvTable } : undefined;
+};

@@ -1,59 +1,99 @@
-/** Reads Parquet tables one row group at a time. Only the requested columns are decoded. */
+/** Reads Parquet tables one row group at a time. Only columns with a known name are decoded. */
 import { LogError } from '../log-error.ts';
-import { findColumns } from './column-names.ts';
-import type { ColumnSpec } from './csv-reader.ts';
-import type { LogSource } from './log-source.ts';
+import { formatCount, formatList } from '../message-text.ts';
+import { decodeLatin1 } from './latin1.ts';
+import { BATCH_LENGTH, type LogSource } from './log-source.ts';
+import { findColumns, findMissingColumns, type TableReader } from './table.ts';
 
-/** The values of consecutive rows, stored by column. */
-export type ColumnValues<Column extends string> = Partial<Record<Column, ArrayLike<unknown>>>;
+/** A row group is decoded in memory. Common writers put at most a million rows into one. */
+const GROUP_ROWS_MAX = 20_000_000;
 
-interface RowGroup<Column extends string> {
-  /** The zero-based index of the first row in the group. */
-  readonly start: number;
-  readonly length: number;
-  readonly values: ColumnValues<Column>;
-}
+export const isParquet = (head: Uint8Array): boolean =>
+  decodeLatin1(head.subarray(0, 4)) === 'PAR1';
 
-export async function* readParquet<Column extends string>(
-  source: LogSource,
-  { names, required }: ColumnSpec<Column>,
-): AsyncGenerator<RowGroup<Column>> {
+export const readParquetTable: TableReader = async function* (source, spec) {
+  if (source.byteLength === Infinity) {
+    throw new LogError(`${source.name} is too large to decompress in memory; decompress it first`);
+  }
   // Imported lazily, because most logs are not Parquet and loading the library takes noticeable
   // time.
   const { parquetMetadataAsync, parquetRead, parquetSchema } = await import('hyparquet');
   const compressors = await source.codecs?.();
   const metadata = await withParquetErrors(source, () => parquetMetadataAsync(source));
   const header = parquetSchema(metadata).children.map(({ element }) => element.name);
-  const columns = findColumns(header, names);
-  const missing = required.filter((column) => columns[column] === undefined);
+  const missing = findMissingColumns(header, spec);
   if (missing.length > 0) {
     throw new LogError(
-      `${source.name} has no column ${missing.join(', ')} (found ${header.join(', ')}); rename its columns`,
+      `${source.name} has no column ${missing.join(', ')} (found ${formatList(header)}); rename its columns`,
     );
   }
-  let start = 0;
-  for (const { num_rows } of metadata.row_groups) {
-    const length = Number(num_rows);
-    const rows = { rowStart: start, rowEnd: start + length };
-    const values: ColumnValues<Column> = {};
-    for (const [column, index] of Object.entries(columns) as [Column, number][]) {
-      const chunks: unknown[] = [];
+  const lengths = metadata.row_groups.map(({ num_rows }) => Number(num_rows));
+  if (lengths.some((length) => length > GROUP_ROWS_MAX)) {
+    throw new LogError(
+      `${source.name} exceeds the limit of ${formatCount(GROUP_ROWS_MAX, 'row')} for a row group; ` +
+        'export it with smaller row groups',
+    );
+  }
+  const known = findColumns(header, Object.values(spec.names).flat());
+  let rowStart = 0;
+  for (const length of lengths) {
+    const columns = header.map(() => new ColumnCursor());
+    for (const index of new Set(known)) {
       await withParquetErrors(source, () =>
         parquetRead({
           file: source,
           metadata,
           ...(compressors && { compressors }),
           columns: [header[index] ?? ''],
-          ...rows,
-          onChunk: ({ columnData }) => {
-            for (let k = 0; k < columnData.length; k += 1) chunks.push(columnData[k]);
-          },
+          parsers: columns[index]?.parsers ?? {},
+          rowStart,
+          rowEnd: rowStart + length,
+          onChunk: ({ columnData }) => columns[index]?.pages.push(columnData),
         }),
       );
-      values[column] = chunks;
     }
-    yield { start, length, values };
-    start += length;
+    for (let offset = 0; offset < length; offset += BATCH_LENGTH) {
+      const first = rowStart + offset + 1;
+      const count = Math.min(BATCH_LENGTH, length - offset);
+      const rows = [];
+      while (rows.length < count) rows.push(columns.map((column) => column.next()));
+      yield { header, rows, locate: (index) => `${source.name}, row ${first + index}` };
+    }
+    rowStart += length;
+  }
+};
+
+/** Iterates over the values of a column, which is decoded in pages of any length. */
+class ColumnCursor {
+  readonly pages: ArrayLike<unknown>[] = [];
+  #page: ArrayLike<unknown> = [];
+  #index = 0;
+  #holdsTimes = false;
+  /** Keeps timestamps as numbers until they are read. A row group of dates burdens the collector. */
+  readonly parsers = {
+    timestampFromMilliseconds: (time: bigint) => this.#toMs(time),
+    timestampFromMicroseconds: (time: bigint) => this.#toMs(time / 1_000n),
+    timestampFromNanoseconds: (time: bigint) => this.#toMs(time / 1_000_000n),
+  };
+
+  /** Returns the next value. A 64-bit integer becomes a number, or text if it is too large. */
+  next(): unknown {
+    while (this.#index === this.#page.length) {
+      const page = this.pages.shift();
+      if (!page) return undefined;
+      [this.#page, this.#index] = [page, 0];
+    }
+    const value = this.#page[this.#index];
+    this.#index += 1;
+    if (this.#holdsTimes && typeof value === 'number') return new Date(value);
+    if (typeof value !== 'bigint') return value;
+    const number = Number(value);
+    return Number.isSafeInteger(number) ? number : `${value}`;
+  }
+
+  #toMs(time: bigint): number {
+    this.#holdsTimes = true;
+    return Number(time);
   }
 }
 

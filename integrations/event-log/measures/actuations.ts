@@ -7,14 +7,16 @@ export const actuations: Measure = {
   name: 'actuations',
   title: 'number of actuations per detector',
   columns: ['TimeStamp', 'DeviceId', 'Detector', 'Total'],
+  codes: [DETECTOR_ON],
   isBinned: true,
-  count: ({ device, binMs }, emit) => {
+  count: ({ device, binMs, fillInMissing, completeBins }, emit) => {
     const totals = new Bins(binMs, () => ({ count: 0 }));
     return {
-      add: ({ at, code, parameter }) => {
-        if (code === DETECTOR_ON) totals.at(at, parameter).count += 1;
+      add: ({ at, parameter }) => {
+        totals.at(at, parameter).count += 1;
       },
       end: () => {
+        if (fillInMissing) totals.fill(completeBins());
         for (const [TimeStamp, Detector, { count }] of totals) {
           emit({ TimeStamp, DeviceId: device, Detector, Total: count });
         }

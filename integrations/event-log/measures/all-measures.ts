@@ -1,7 +1,9 @@
 /** The list of all performance measures, in output order. */
 import { actuations } from './actuations.ts';
 import { arrivalOnGreen } from './arrival-on-green.ts';
+import { communications } from './communications.ts';
 import { coordination } from './coordination.ts';
+import { coordinationAgg } from './coordination-agg.ts';
 import { detectorHealth } from './detector-health.ts';
 import { fullPed } from './full-ped.ts';
 import { hasData } from './has-data.ts';
@@ -24,6 +26,8 @@ export const MEASURES: readonly Measure[] = [
   terminations,
   splits,
   coordination,
+  coordinationAgg,
+  communications,
   pedDelay,
   fullPed,
   detectorHealth,

@@ -4,7 +4,7 @@
  */
 import { GREEN } from '../event-codes.ts';
 import { Bins } from './bins.ts';
-import { trackArrivals } from './detected-arrivals.ts';
+import { ARRIVAL_CODES, trackArrivals } from './detected-arrivals.ts';
 import type { Measure } from './measure.ts';
 
 export const arrivalOnGreen: Measure = {
@@ -12,6 +12,7 @@ export const arrivalOnGreen: Measure = {
   title: 'proportion of vehicles that arrived on green',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'Total_Actuations', 'Percent_AOG'],
   purpose: 'Advance',
+  codes: ARRIVAL_CODES,
   isBinned: true,
   count: (cabinet, emit) => {
     const { device: DeviceId, binMs } = cabinet;

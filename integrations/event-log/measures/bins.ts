@@ -23,6 +23,8 @@ export class Bins<Sum> {
   readonly #binMs: number;
   readonly #createSum: () => Sum;
   readonly #sums = new Map<number, Map<number, Sum>>();
+  /** The bin that was used last. Events are in order, so it is nearly always the next one used. */
+  #current = { from: Number.NaN, sums: new Map<number, Sum>() };
 
   /** `createSum` returns the initial value of an accumulator. */
   constructor(binMs: number, createSum: () => Sum) {
@@ -32,8 +34,17 @@ export class Bins<Sum> {
 
   /** Returns the accumulator for a time and key, creating it if necessary. */
   at(time: number, key: number): Sum {
-    const sums = getOrCreate(this.#sums, binOf(time, this.#binMs), () => new Map<number, Sum>());
-    return getOrCreate(sums, key, this.#createSum);
+    const from = binOf(time, this.#binMs);
+    if (from !== this.#current.from) {
+      this.#current = { from, sums: getOrCreate(this.#sums, from, () => new Map<number, Sum>()) };
+    }
+    return getOrCreate(this.#current.sums, key, this.#createSum);
+  }
+
+  /** Gives each of the bins an accumulator for every key that occurs in any bin. */
+  fill(bins: readonly number[]): void {
+    const keys = new Set([...this.#sums.values()].flatMap((sums) => [...sums.keys()]));
+    for (const bin of bins) for (const key of keys) this.at(bin, key);
   }
 
   /** Iterates over the accumulators, sorted by bin and then by key. */

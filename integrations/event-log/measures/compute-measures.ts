@@ -1,20 +1,15 @@
 /** Computes performance measures from event log files. Rows are streamed to limit memory use. */
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOneOf } from '../../../runtime/option-checks.ts';
-import { readDetectors } from '../files/detector-file.ts';
+import { openDetectorFile } from '../files/detector-file.ts';
 import { mergeLogs } from '../files/events-in-order.ts';
-import type { ScannedLog } from '../files/log-scan.ts';
-import { withReadErrors } from '../files/read-errors.ts';
-import { type EventLogOptions, scanLogs } from '../files/read-event-logs.ts';
+import { mergeDeviceContent } from '../files/log-summary.ts';
+import { type EventLogOptions, scanLogs, toReporter } from '../files/read-event-logs.ts';
+import type { LogEvent } from '../log-event.ts';
 import { MEASURES } from './all-measures.ts';
 import { type AggregationSettings, createEventAggregator } from './count-events.ts';
 import type { Measure, MeasureInfo, MeasureName, Value } from './measure.ts';
-import {
-  findMissingDetectorsWarning,
-  findSkipReason,
-  formatGapsWarning,
-  type MeasureInput,
-} from './skip-reasons.ts';
+import { findSkipReason, formatGapsWarning, type MeasureInput } from './skip-reasons.ts';
 
 /** Options of {@link computeMeasures}. */
 export interface MeasureOptions extends EventLogOptions {
@@ -24,6 +19,11 @@ export interface MeasureOptions extends EventLogOptions {
   readonly detectorFile?: string | undefined;
   /** The bin length in minutes: 5, 10, 15, 20, 30 or 60. Default: 15. */
   readonly binMinutes?: number | undefined;
+  /**
+   * If true, `actuations` has a row with a count of zero for each bin in which a detector was idle,
+   * as with `fill_in_missing` in `atspm`. Default: false.
+   */
+  readonly fillInMissing?: boolean | undefined;
 }
 
 /** One row of a measure's table. */
@@ -77,30 +77,31 @@ export const computeMeasures = async (
   const { detectorFile, binMinutes = BIN_MINUTES_DEFAULT, onWarning = () => {} } = options;
   assertOneOf('binMinutes', binMinutes, BIN_MINUTES);
   const requested = findMeasures(options.measures ?? MEASURE_NAMES);
-  const detectors =
-    detectorFile === undefined
-      ? []
-      : await withReadErrors(detectorFile, () => readDetectors(detectorFile));
-  const logs = await scanLogs(files, options);
+  const table =
+    detectorFile === undefined ? undefined : await openDetectorFile(detectorFile, options);
+  const logs = await scanLogs(files, options, table?.devices);
   if (logs.length === 0)
     throw new OperatorError('the logs contain no events; specify other log files');
-  const from = Math.min(...logs.map((log) => log.from));
-  const to = Math.max(...logs.map((log) => log.to));
+  const content = mergeDeviceContent(logs);
+  const detectors = (await table?.select(content)) ?? [];
+  const from = logs.reduce((least, log) => Math.min(least, log.from), Infinity);
+  const to = logs.reduce((most, log) => Math.max(most, log.to), -Infinity);
   const input: MeasureInput = {
     detectors,
     file: detectorFile,
     days: (to - from) / DAY_MS,
-    devices: new Set(logs.flatMap(({ devices }) => [...devices])),
+    devices: new Set(content.keys()),
     codes: new Set(logs.flatMap(({ codes }) => [...codes])),
   };
   const measures = selectSupported(requested, input, onWarning);
   return {
     measures: measures.map(({ name, title, columns }) => ({ name, title, columns: [...columns] })),
-    rows: streamRows(logs, {
+    rows: streamRows(mergeLogs(logs, toReporter(options)), {
       measures,
       detectors,
       to,
       binMs: binMinutes * 60_000,
+      fillInMissing: options.fillInMissing,
       onGaps: (device, gaps) => onWarning(`${device}: ${formatGapsWarning(gaps)}`),
     }),
   };
@@ -123,13 +124,11 @@ const selectSupported = (
     const names = measures.filter((_, k) => reasons[k] === reason).map(({ name }) => name);
     onWarning(`skipped ${names.join(', ')}: ${reason}`);
   }
-  const missingDetectors = findMissingDetectorsWarning(input);
-  if (missingDetectors !== undefined) onWarning(missingDetectors);
   return measures.filter((_, k) => reasons[k] === undefined);
 };
 
 async function* streamRows(
-  logs: readonly ScannedLog[],
+  batches: AsyncIterable<readonly LogEvent[]>,
   options: AggregationSettings,
 ): AsyncGenerator<MeasureRow> {
   const pending: MeasureRow[] = [];
@@ -137,10 +136,9 @@ async function* streamRows(
     ...options,
     onRow: ({ name }, values) => pending.push({ measure: name, values }),
   });
-  for await (const events of mergeLogs(logs)) {
+  for await (const events of batches) {
     for (const event of events) count.add(event);
-    yield* pending.splice(0);
+    for (const row of pending.splice(0)) yield row;
   }
-  count.end();
-  yield* pending;
+  for (const _ of count.endInSteps()) for (const row of pending.splice(0)) yield row;
 }

@@ -17,12 +17,12 @@ export const coordination: Measure = {
   name: 'coordination',
   title: 'pattern (131), cycle length (132), actual cycle length (316) and actual offset (318)',
   columns: ['TimeStamp', 'Raw_TimeStamp', 'DeviceId', 'EventId', 'Parameter'],
+  codes: CODES,
   isBinned: true,
   count: ({ device, binMs }, emit) => {
     const rows: Row[] = [];
     return {
       add: ({ at, code, parameter }) => {
-        if (!CODES.includes(code)) return;
         rows.push({
           TimeStamp: new Date(binOf(at, binMs)),
           Raw_TimeStamp: new Date(at),

@@ -10,6 +10,7 @@ export interface AggregationSettings {
   /** The time of the last event in any log. */
   readonly to: number;
   readonly binMs: number;
+  readonly fillInMissing?: boolean | undefined;
   /** Called for each controller whose log has gaps, with the number of bins that are omitted. */
   readonly onGaps?: (device: string, gaps: Gaps) => void;
 }
@@ -42,38 +43,60 @@ interface CabinetAggregator {
   readonly findGaps: () => Gaps;
 }
 
+export interface EventAggregator extends Aggregator {
+  /** Like `end`, but pauses after each measure of each controller, so that rows need not pile up. */
+  readonly endInSteps: () => Iterable<void>;
+}
+
 export const createEventAggregator = ({
   measures,
   detectors,
   onRow,
   onGaps,
   ...log
-}: AggregatorOptions): Aggregator => {
+}: AggregatorOptions): EventAggregator => {
   const cabinets = new Map<string, CabinetAggregator>();
+  const readersByCode = indexByCode(measures);
   const createForDevice = (device: string): CabinetAggregator => {
     const own = detectors.filter((detector) => detector.device === device);
-    return createCabinetAggregator({ device, detectors: own, ...log }, measures, onRow);
+    return createCabinetAggregator(
+      { device, detectors: own, ...log },
+      { measures, readersByCode, onRow },
+    );
   };
+  function* endInSteps(): Generator<void> {
+    const { compare } = new Intl.Collator('en', { numeric: true });
+    const sorted = [...cabinets].sort(([one], [other]) => compare(one, other));
+    for (const [device, { findGaps }] of sorted) {
+      const gaps = findGaps();
+      if (gaps.incomplete > 0) onGaps?.(device, gaps);
+    }
+    for (const measure of measures) {
+      for (const [, { ends }] of sorted) yield ends.get(measure)?.();
+    }
+  }
   return {
     add: (event) => getOrCreate(cabinets, event.device, createForDevice).add(event),
-    end: () => {
-      const { compare } = new Intl.Collator('en', { numeric: true });
-      const sorted = [...cabinets].sort(([one], [other]) => compare(one, other));
-      for (const [device, { findGaps }] of sorted) {
-        const gaps = findGaps();
-        if (gaps.incomplete > 0) onGaps?.(device, gaps);
-      }
-      for (const measure of measures) {
-        for (const [, { ends }] of sorted) ends.get(measure)?.();
-      }
-    },
+    end: () => void [...endInSteps()],
+    endInSteps,
   };
 };
 
+interface Dispatch extends Pick<AggregatorOptions, 'measures' | 'onRow'> {
+  /** For each event code, the indexes of the measures that read it. */
+  readonly readersByCode: readonly (readonly number[])[];
+}
+
+const NO_READERS: readonly number[] = [];
+
+const indexByCode = (measures: readonly Measure[]): number[][] =>
+  Array.from({ length: Math.max(0, ...measures.flatMap(({ codes }) => codes)) + 1 }, (_, code) =>
+    measures.flatMap(({ codes }, index) => (codes.includes(code) ? [index] : [])),
+  );
+
 const createCabinetAggregator = (
   cabinet: Omit<Cabinet, 'completeBins'>,
-  measures: readonly Measure[],
-  onRow: AggregatorOptions['onRow'],
+  { measures, readersByCode, onRow }: Dispatch,
 ): CabinetAggregator => {
   const gaps = new GapFinder(cabinet.binMs);
   let complete: ReadonlySet<number> = new Set();
@@ -87,7 +110,7 @@ const createCabinetAggregator = (
   return {
     add: (event) => {
       gaps.add(event);
-      for (const { add } of aggregators) add(event);
+      for (const index of readersByCode[event.code] ?? NO_READERS) aggregators[index]?.add(event);
     },
     ends: new Map(measures.map((measure, k) => [measure, () => aggregators[k]?.end()])),
     findGaps: () => {

@@ -4,11 +4,13 @@
  * the next one arrives. Changes are therefore buffered until every detector has logged a later
  * event.
  */
-import { GREEN, RED, YELLOW } from '../event-codes.ts';
+import { DETECTOR_OFF, DETECTOR_ON, GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { LogEvent } from '../log-event.ts';
 import { binOf } from './bins.ts';
 import { type Edge, imputeEdges, toEdge } from './detector-edges.ts';
 import type { Aggregator, Cabinet } from './measure.ts';
+
+export const OCCUPANCY_CODES: readonly number[] = [GREEN, YELLOW, RED, DETECTOR_OFF, DETECTOR_ON];
 
 const RED_WINDOW_MS = 5_000;
 /**

@@ -6,6 +6,8 @@ import type { Purpose } from '../detectors.ts';
 import { DETECTOR_ON, GREEN, RED, YELLOW } from '../event-codes.ts';
 import type { Aggregator, Cabinet } from './measure.ts';
 
+export const ARRIVAL_CODES: readonly number[] = [GREEN, YELLOW, RED, DETECTOR_ON];
+
 export interface ArrivalListener {
   /** Called when a phase turns green, yellow or red. */
   readonly onSignal: (phase: number, code: number, at: number) => void;
@@ -33,13 +35,12 @@ export const trackArrivals = (
   for (const { channel, phase } of used) {
     phasesByChannel.set(channel, [...(phasesByChannel.get(channel) ?? []), phase]);
   }
-  let changes: Change[] = [];
+  const changes: Change[] = [];
   const flushChangesUntil = (end: number) => {
-    const next = changes.findIndex(({ at }) => at > end);
-    const due = next < 0 ? changes : changes.slice(0, next);
-    if (due.length === 0) return;
-    changes = next < 0 ? [] : changes.slice(next);
-    for (const { phase, code, at } of due) onSignal(phase, code, at);
+    for (let change = changes[0]; change && change.at <= end; change = changes[0]) {
+      changes.shift();
+      onSignal(change.phase, change.code, change.at);
+    }
   };
   return {
     add: ({ at, code, parameter }) => {

@@ -33,14 +33,14 @@ export const detectorHealth: Measure = {
   name: 'detector_health',
   title: 'detector counts that are anomalous for the time of day and day of week',
   columns: ['TimeStamp', 'DeviceId', 'Detector', 'Total', 'resid', 'prediction', 'anomaly'],
+  codes: [DETECTOR_ON],
   isBinned: true,
   daysMin: 2 * DAYS_MIN,
   count: ({ device, binMs, completeBins }, emit) => {
     const totals = new Bins(binMs, () => ({ count: 0 }));
     const detectors = new Set<number>();
     return {
-      add: ({ at, code, parameter }) => {
-        if (code !== DETECTOR_ON) return;
+      add: ({ at, parameter }) => {
         detectors.add(parameter);
         totals.at(at, parameter).count += 1;
       },

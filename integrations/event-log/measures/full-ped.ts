@@ -30,6 +30,7 @@ export const fullPed: Measure = {
     'Unique_Actuations',
     'Estimated_Volumes',
   ],
+  codes: [WALK, OVERLAP_WALK, PEDESTRIAN_DETECTOR_ON],
   isBinned: true,
   count: ({ device: DeviceId, binMs, completeBins }, emit) => {
     const counts = new Bins(binMs, () => ({ walks: 0, pushes: 0, people: 0 }));
@@ -37,11 +38,9 @@ export const fullPed: Measure = {
     const phases = new Set<number>();
     return {
       add: ({ at, code, parameter: phase }) => {
-        const isWalk = code === WALK || code === OVERLAP_WALK;
-        if (!isWalk && code !== PEDESTRIAN_DETECTOR_ON) return;
         phases.add(phase);
         const count = counts.at(at, phase);
-        if (isWalk) {
+        if (code !== PEDESTRIAN_DETECTOR_ON) {
           count.walks += 1;
           return;
         }

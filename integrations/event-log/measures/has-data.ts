@@ -11,6 +11,7 @@ export const hasData: Measure = {
   name: 'has_data',
   title: 'bins without gaps in the log',
   columns: ['TimeStamp', 'DeviceId'],
+  codes: [],
   isBinned: true,
   count: ({ device, completeBins }, emit) => ({
     add: () => {},
@@ -31,7 +32,8 @@ const EVENTS_MIN = 3;
 export class GapFinder {
   readonly #binMs: number;
   /** The number of events in each period, keyed by the start of the period. */
-  readonly #periods = new Map<number, number>();
+  readonly #periods = new Map<number, { events: number }>();
+  #current = { from: Number.NaN, events: 0 };
 
   constructor(binMs: number) {
     this.#binMs = binMs;
@@ -39,8 +41,12 @@ export class GapFinder {
 
   add({ at, code }: LogEvent): void {
     if (code > STANDARD_CODE_MAX) return;
-    const period = binOf(at, PERIOD_MS);
-    this.#periods.set(period, (this.#periods.get(period) ?? 0) + 1);
+    const from = binOf(at, PERIOD_MS);
+    if (from !== this.#current.from) {
+      this.#current = { from, events: this.#periods.get(from)?.events ?? 0 };
+      this.#periods.set(from, this.#current);
+    }
+    this.#current.events += 1;
   }
 
   /**
@@ -49,7 +55,7 @@ export class GapFinder {
    */
   bins(): Map<number, boolean> {
     const counts = new Map<number, number>();
-    for (const [period, events] of this.#periods) {
+    for (const [period, { events }] of this.#periods) {
       const bin = binOf(period, this.#binMs);
       counts.set(bin, (counts.get(bin) ?? 0) + (events >= EVENTS_MIN ? 1 : 0));
     }

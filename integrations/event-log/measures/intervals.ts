@@ -38,14 +38,16 @@ for (const kind of INTERVAL_KINDS) {
 
 /** Finds the intervals that are delimited by a start event and an end event. */
 export const findPairs: FinderFactory = (emit) => {
-  const begins = new Map(INTERVAL_KINDS.map((kind) => [kind, new Map<number, number>()]));
+  // Entries are overwritten, not deleted: V8 reallocates a map after every few deletions.
+  const begins = new Map(
+    INTERVAL_KINDS.map((kind) => [kind, new Map<number, number | undefined>()]),
+  );
   return {
     add: ({ at, code, parameter }) => {
       for (const kind of kindsByCode.get(code) ?? []) {
         const open = begins.get(kind);
         const from = open?.get(parameter);
-        open?.delete(parameter);
-        if (code === kind.begin) open?.set(parameter, at);
+        open?.set(parameter, code === kind.begin ? at : undefined);
         const isValid = kind.end.includes(code);
         if (from === undefined || (kind.isWholeOnly && !isValid)) continue;
         const value = kind.name === 'Watchdog' ? null : parameter;
@@ -54,6 +56,12 @@ export const findPairs: FinderFactory = (emit) => {
     },
   };
 };
+
+export const PEDESTRIAN_DELAY_CODES: readonly number[] = [
+  PEDESTRIAN_DETECTOR_ON,
+  WALK,
+  PEDESTRIAN_CLEARANCE,
+];
 
 /**
  * Finds pedestrian delays: from a push-button actuation to the start of walk, or to the pedestrian
@@ -189,6 +197,13 @@ const findStates: FinderFactory = (emit) => {
     },
   };
 };
+
+/** The event codes that `findIntervals` reads. */
+export const INTERVAL_CODES: readonly number[] = [
+  ...kindsByCode.keys(),
+  ...PEDESTRIAN_DELAY_CODES,
+  ...Object.keys({ ...INSTANTS, ...SWITCHES, ...STATES }).map(Number),
+];
 
 const FINDERS = [findPairs, findPedestrianDelays, findInstants, findSwitches, findStates];
 

@@ -20,6 +20,8 @@ export type MeasureName =
   | 'terminations'
   | 'splits'
   | 'coordination'
+  | 'coordination_agg'
+  | 'communications'
   | 'ped_delay'
   | 'full_ped'
   | 'detector_health'
@@ -42,6 +44,8 @@ export interface Cabinet {
   readonly to: number;
   /** The length of each time bin. */
   readonly binMs: number;
+  /** True if `actuations` has a row with a count of zero for each bin in which a detector is idle. */
+  readonly fillInMissing?: boolean | undefined;
   /**
    * Returns the sorted start times of the time bins in which the log has no gaps. Call this only
    * after all events have been added.
@@ -58,10 +62,12 @@ export interface Aggregator {
 }
 
 export interface Measure extends MeasureInfo {
+  /** The event codes that the measure reads. Its aggregator receives no other events. */
+  readonly codes: readonly number[];
   /** The detector function that the measure requires. Other detectors are ignored. */
   readonly purpose?: Purpose;
   /** An event code that the logs must contain for the measure to be computed. */
-  readonly code?: number;
+  readonly requiredCode?: number;
   /** Minimum number of days that the logs must cover for the measure to produce rows. */
   readonly daysMin?: number;
   /** True if rows are aggregated by bin. Bins in which the log has gaps are omitted. */

@@ -1,6 +1,6 @@
 /** The pedestrian delay measure: the time from a push-button actuation to the start of walk. */
 import { Bins } from './bins.ts';
-import { findPedestrianDelays } from './intervals.ts';
+import { findPedestrianDelays, PEDESTRIAN_DELAY_CODES } from './intervals.ts';
 import type { Measure } from './measure.ts';
 import { DURATION_MS_MIN } from './timeline.ts';
 
@@ -8,6 +8,7 @@ export const pedDelay: Measure = {
   name: 'ped_delay',
   title: 'mean pedestrian delay from button press to walk, in seconds',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPedDelay', 'Samples'],
+  codes: PEDESTRIAN_DELAY_CODES,
   isBinned: true,
   count: ({ device: DeviceId, binMs }, emit) => {
     const sums = new Bins(binMs, () => ({ ms: 0, count: 0 }));

@@ -3,7 +3,13 @@
  * that the wait was so long that the phase must have been skipped. Wait times during or shortly
  * after a preemption are excluded, because they do not reflect the signal timing.
  */
-import { CYCLE_LENGTH_CHANGE, PREEMPT_CALL, PREEMPT_END } from '../event-codes.ts';
+import {
+  CYCLE_LENGTH_CHANGE,
+  GREEN,
+  PHASE_CALL,
+  PREEMPT_CALL,
+  PREEMPT_END,
+} from '../event-codes.ts';
 import { Bins } from './bins.ts';
 import { findPairs, type Interval } from './intervals.ts';
 import type { Measure } from './measure.ts';
@@ -19,6 +25,7 @@ export const phaseWait: Measure = {
   name: 'phase_wait',
   title: 'mean wait from the last call to green in seconds, and skips (waits over 1.5 cycles)',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'AvgPhaseWait', 'TotalSkips'],
+  codes: [GREEN, PHASE_CALL, PREEMPT_CALL, PREEMPT_END, CYCLE_LENGTH_CHANGE],
   isBinned: true,
   count: ({ device: DeviceId, binMs }, emit) => {
     const sums = new Bins(binMs, () => ({ ms: 0, count: 0, skips: 0 }));

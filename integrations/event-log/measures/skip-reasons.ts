@@ -3,6 +3,7 @@
  * that.
  */
 import type { Detector } from '../detectors.ts';
+import { formatList } from '../message-text.ts';
 import type { Gaps } from './count-events.ts';
 import type { Measure } from './measure.ts';
 
@@ -18,20 +19,12 @@ export interface MeasureInput {
   readonly days: number;
 }
 
-const NAMES_SHOWN_MAX = 5;
-
-const formatList = (names: Iterable<string>): string => {
-  const all = [...new Set(names)];
-  const more = all.length > NAMES_SHOWN_MAX ? ', …' : '';
-  return `${all.slice(0, NAMES_SHOWN_MAX).join(', ')}${more}`;
-};
-
 /**
  * Returns the reason for skipping a measure, or undefined if it can be computed for at least one
  * device.
  */
 export const findSkipReason = (
-  { purpose, code, daysMin = 0 }: Measure,
+  { purpose, requiredCode: code, daysMin = 0 }: Measure,
   { devices, codes, detectors, file, days }: MeasureInput,
 ): string | undefined => {
   if (days < daysMin) return `at least ${daysMin} days of logs are required to compare days`;
@@ -52,21 +45,6 @@ export const findSkipReason = (
   }
   if (own.some((detector) => detector.purpose === purpose)) return undefined;
   return `${file} has no detector with Function ${purpose}`;
-};
-
-/** Returns a warning if the detector file covers some of the devices in the logs, but not all. */
-export const findMissingDetectorsWarning = ({
-  devices,
-  detectors,
-  file,
-}: MeasureInput): string | undefined => {
-  const configured = new Set(detectors.map(({ device }) => device));
-  const uncovered = [...devices].filter((device) => !configured.has(device));
-  if (uncovered.length === 0 || uncovered.length === devices.size) return undefined;
-  return (
-    `${file} lists no detectors for ${formatList(uncovered)}; ` +
-    'measures that require detectors are skipped for those devices'
-  );
 };
 
 export const formatGapsWarning = ({ incomplete, complete }: Gaps): string => {

@@ -5,7 +5,7 @@
  */
 import { DETECTOR_OFF } from '../event-codes.ts';
 import { Bins } from './bins.ts';
-import { trackCycleOccupancy } from './cycle-occupancy.ts';
+import { OCCUPANCY_CODES, trackCycleOccupancy } from './cycle-occupancy.ts';
 import type { Measure } from './measure.ts';
 
 /** A cycle is a split failure if both its green and red occupancy ratios reach this threshold. */
@@ -24,7 +24,8 @@ export const splitFailures: Measure = {
     'Split_Failure',
   ],
   purpose: 'Presence',
-  code: DETECTOR_OFF,
+  requiredCode: DETECTOR_OFF,
+  codes: OCCUPANCY_CODES,
   isBinned: true,
   count: (cabinet, emit) => {
     const sums = new Bins(cabinet.binMs, () => ({

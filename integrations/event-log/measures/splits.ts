@@ -10,12 +10,12 @@ export const splits: Measure = {
   name: 'splits',
   title: 'mean splits in seconds (MAXTIME; code 301 is phase 1, 316 is the cycle length)',
   columns: ['TimeStamp', 'DeviceId', 'EventId', 'Services', 'Average_Split'],
+  codes: Array.from({ length: SPLIT_LAST - SPLIT_FIRST + 1 }, (_, k) => SPLIT_FIRST + k),
   isBinned: true,
   count: ({ device, binMs }, emit) => {
     const sums = new Bins(binMs, () => ({ services: 0, seconds: 0 }));
     return {
       add: ({ at, code, parameter }) => {
-        if (code < SPLIT_FIRST || code > SPLIT_LAST) return;
         const sum = sums.at(at, code);
         sum.services += 1;
         sum.seconds += parameter;

@@ -13,6 +13,7 @@ export const terminations: Measure = {
   name: 'terminations',
   title: 'phase terminations by gap-out, max-out and force-off',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'PerformanceMeasure', 'Total'],
+  codes: [GAP_OUT, MAX_OUT, FORCE_OFF],
   isBinned: true,
   count: ({ device, binMs }, emit) => {
     const totals = new Bins(binMs, () => new Map<string, number>());

@@ -1,5 +1,5 @@
 /** The timeline measure: the start and end of each interval, for troubleshooting. */
-import { findIntervals } from './intervals.ts';
+import { findIntervals, INTERVAL_CODES } from './intervals.ts';
 import type { Measure } from './measure.ts';
 
 /**
@@ -11,6 +11,7 @@ export const timeline: Measure = {
   name: 'timeline',
   title: 'start and end times of greens, calls, preemptions, faults and other intervals',
   columns: ['DeviceId', 'StartTime', 'EndTime', 'Duration', 'IsValid', 'EventClass', 'EventValue'],
+  codes: INTERVAL_CODES,
   isBinned: false,
   count: ({ device }, emit) => {
     const { add, end } = findIntervals(({ name, value, from, to, isValid }) => {

@@ -4,7 +4,7 @@
  */
 import { GREEN, RED, YELLOW } from '../event-codes.ts';
 import { Bins, getOrCreate } from './bins.ts';
-import { trackArrivals } from './detected-arrivals.ts';
+import { ARRIVAL_CODES, trackArrivals } from './detected-arrivals.ts';
 import type { Measure } from './measure.ts';
 
 /** The delay between a vehicle crossing the stop line and its detection. */
@@ -29,6 +29,7 @@ export const yellowRed: Measure = {
   title: 'stop line actuations by offset from the start of red, in seconds',
   columns: ['TimeStamp', 'DeviceId', 'Phase', 'Signal_State', 'Red_Offset', 'Count'],
   purpose: 'Yellow_Red',
+  codes: ARRIVAL_CODES,
   isBinned: true,
   count: (cabinet, emit) => {
     const { device: DeviceId, binMs } = cabinet;
@@ -43,7 +44,7 @@ export const yellowRed: Measure = {
     );
     const close = (phase: number) => {
       const { greens, yellows, reds, arrivals } = cycleOf(phase);
-      cycles.delete(phase);
+      cycles.set(phase, newCycle());
       const [redAt] = reds;
       const isComplete = greens.length === 1 && yellows.length === 1 && reds.length === 1;
       if (!isComplete || redAt === undefined) return;

@@ -1,5 +1,6 @@
 /** Reads the `--places` file, which positions districts on the city map. */
 
+import { decodeText } from '../../../protocol/input-text.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { DistrictOffset } from './layout.ts';
@@ -13,7 +14,7 @@ export const readPlacesFile = (file: string): Record<string, DistrictOffset> => 
     new OperatorError(`${file}: ${reason}. Expected format: ${EXAMPLE}`);
   let value: unknown;
   try {
-    value = JSON.parse(new TextDecoder().decode(bytes));
+    value = JSON.parse(decodeText(bytes));
   } catch (error) {
     throw formatError((error as Error).message);
   }

@@ -30,7 +30,9 @@ const TERMINATIONS = [
 test('a single measure is printed as one CSV table', async () => {
   const { stdout, stderr } = await measures('main-street.csv --measure terminations --csv');
   expect(stdout.split('\n').slice(0, 2)).toEqual(TERMINATIONS);
-  expect(stderr).toBe('');
+  expect(stderr).toMatch(
+    /^main-street.csv: read as CSV; [\d,]+ events of device 12 from [^\n]+\n$/,
+  );
 });
 
 test('with several measures, each table is preceded by the measure’s name', async () => {
@@ -91,7 +93,7 @@ test('measures that lack required input are reported as skipped, with a remedy',
 test('an empty log is reported, and the remaining logs are measured', async () => {
   sandbox.file('quiet.csv', 'TimeStamp,DeviceId,EventId,Parameter\n');
   const both = await measures('quiet.csv main-street.csv --measure terminations --csv');
-  expect(both.stderr).toBe('quiet.csv has no events\n');
+  expect(both.stderr).toMatch(/^quiet.csv has no events\nmain-street.csv: read as CSV[^\n]+\n$/);
   expect(both.stdout.split('\n').slice(0, 2)).toEqual(TERMINATIONS);
   sandbox.file('power-cut.dat', '');
   const alone = await measures('quiet.csv power-cut.dat', 2);

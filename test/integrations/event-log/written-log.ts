@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
-import { scanLog } from '../../../integrations/event-log/files/log-scan.ts';
+import { CACHE_BYTES, scanLog } from '../../../integrations/event-log/files/log-scan.ts';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
 
 export interface ReadLog {
@@ -18,7 +18,11 @@ type Files = Readonly<Record<string, string | Uint8Array>>;
  * Writes the files and reads them as one merged log. Throws `LogError`, with the temporary
  * directory removed from its message.
  */
-export const writeAndReadLogs = async (files: Files, device?: string): Promise<ReadLog> => {
+export const writeAndReadLogs = async (
+  files: Files,
+  device?: string,
+  cacheBytes = CACHE_BYTES,
+): Promise<ReadLog> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
   const notes: string[] = [];
   const note = (text: string) => void notes.push(text.replaceAll(`${folder}/`, ''));
@@ -26,10 +30,10 @@ export const writeAndReadLogs = async (files: Files, device?: string): Promise<R
     const logs = [];
     for (const [name, content] of Object.entries(files)) {
       writeFileSync(join(folder, name), content);
-      logs.push(await scanLog(join(folder, name), { device, note }));
+      logs.push(await scanLog(join(folder, name), { device, note, cacheBytes }));
     }
     const events: LogEvent[] = [];
-    for await (const some of mergeLogs(logs)) events.push(...some);
+    for await (const some of mergeLogs(logs, { note })) events.push(...some);
     return { events, notes };
   } catch (error) {
     if (error instanceof Error) error.message = error.message.replaceAll(`${folder}/`, '');

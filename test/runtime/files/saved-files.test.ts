@@ -56,6 +56,16 @@ describe.each(SAVED)('a file saved %s', (_, save) => {
 });
 
 test.each([
+  ['.xlsx', Buffer.from('504b0304140000000800b7', 'hex')],
+  ['.xls', Buffer.from('d0cf11e0a1b11ae1', 'hex')],
+  ['.xml', '<?xml version="1.0"?>\n<?mso-application progid="Excel.Sheet"?>\n<Workbook xmlns="x">'],
+])('a workbook in the format %s is named as a workbook', (_, content) => {
+  const file = join(folder, 'workbook');
+  writeFileSync(file, content);
+  expect(() => readDistrict(file)).toThrow(/the file is a workbook.*; save the sheet as CSV/);
+});
+
+test.each([
   ['Windows-1252', [0xfc], 'line 2 contains a byte that is “ü” in Windows-1252. Save it as UTF-8'],
   [
     'Windows-1252 with a character that is not in Latin-1',

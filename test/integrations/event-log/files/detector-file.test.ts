@@ -30,6 +30,15 @@ test.each([
     'CSV exported from a spreadsheet',
     'signal id;detector;phase;type\r\n12,0;1;2;advance\r\n12;7;4;Stopbar Count',
   ],
+  [
+    'CSV in the words of Utah’s ATSPM',
+    'Location Identifier,Det. Channel,Phase,Detection Types\n' +
+      '12,1,2,"Advanced Count, Advanced Speed"\n12,7,4,Stopbar Count\n',
+  ],
+  [
+    'CSV with a detector id beside the channel, and a hardware type beside the function',
+    'Signal,Detector,Channel,Phase,DetectorType,Type\n12,1201,1,2,Loop,Advance\n12,1207,7,4,Radar,Stopbar Count',
+  ],
   ['a JSON array', JSON.stringify([row, other], null, 2)],
   ['JSON lines', `${JSON.stringify(row)}\n${JSON.stringify(other)}\n`],
 ])('%s', async (_, text) => {
@@ -40,9 +49,12 @@ test.each([
   ['DeviceId,Phase,Function,Parameter\n', /detectors lists no detectors$/],
   ['DeviceId,Phase,Function,Parameter\n12,two,Advance,1', /:2: Phase must be an integer, but/],
   ['DeviceId,Phase,Parameter\n12,2,1', /:1 has no column Function \(found “DeviceId,Phase,Param/],
-  ['[{"DeviceId": 12}]', /, entry 1: Phase must be an integer, but is “”; correct the row$/],
-  ['{"DeviceId": 12\n', /:1 is not valid JSON: /],
-  ['[null]', /, entry 1: Phase must be an integer/],
+  ['[{"DeviceId": 12}]', /has no field Phase, Function, Parameter \(found “DeviceId”\)/],
+  [JSON.stringify([{ ...row, Phase: null }]), /, entry 1: Phase must be an integer, but is “”; /],
+  ['DeviceId,Phase,Function,Parameter\n,2,Advance,1', /:2: DeviceId is empty; /],
+  ['PK\x03\x04', /detectors is a workbook or a zip archive; save the sheet as CSV/],
+  ['{"DeviceId": 12\n', /detectors is not valid JSON: /],
+  ['[null]', /has no field Phase, Function, Parameter/],
 ])('%j is rejected with the location and the cause', async (text, message) => {
   await expect(read(text)).rejects.toThrow(message);
 });

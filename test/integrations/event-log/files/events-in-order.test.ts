@@ -75,7 +75,17 @@ test('an open log is closed when the caller stops iterating early', async () => 
       isClosed = true;
     }
   };
-  const endless = { from: 0, to: Infinity, devices: new Set(['1']), codes: new Set([1]), events };
+  const endless = { from: 0, events };
   for await (const _ of mergeLogs([endless])) break;
   expect(isClosed).toBe(true);
+});
+
+test('a log yields the same events whether it is cached or read again', async () => {
+  const events = Array.from({ length: 5_000 }, (_, k): LogEvent => {
+    return { at: BEGIN + k * k * 100, device: `${k % 200}`, code: (k % 100) * 300, parameter: k };
+  });
+  for (const log of [asCsv(events), asCsv(events.toReversed())]) {
+    expect((await writeAndReadLogs({ log })).events).toEqual(events);
+    expect((await writeAndReadLogs({ log }, undefined, 2_000)).events).toEqual(events);
+  }
 });

@@ -12,6 +12,10 @@ const event = (s: number, code: number, parameter: number): LogEvent => {
 };
 const EVENTS = [event(0, 1, 2), event(0.1, 82, 5), event(61.5, 81, 5), event(900, 8, 2)];
 const CSV = asCsv(EVENTS);
+const RECORDS = EVENTS.map(({ at, code, parameter }) => {
+  const timestamp = new Date(at).toISOString().slice(0, -1);
+  return { timestamp, eventCode: code, eventParam: parameter };
+});
 
 /**
  * Reads a Parquet fixture written by `pyarrow`: `events` contains `EVENTS`, and `missing-code`
@@ -26,11 +30,32 @@ test.each<[string, string | Uint8Array]>([
   ['MAXTIME XML', asMaxtimeXml(EVENTS)],
   ['compressed CSV', gzipSync(CSV)],
   ['Parquet', parquet('events')],
+  ['a JSON array', JSON.stringify(RECORDS, null, 2)],
+  ['JSON Lines', RECORDS.map((record) => JSON.stringify(record)).join('\n')],
 ])('%s is recognised by its content', async (_, content) => {
   expect(await writeAndReadLogs({ 'log.bin': content }, '12')).toEqual({
     events: EVENTS,
     notes: [],
   });
+});
+
+test('events in the JSON export of Utah’s ATSPM inherit the location of their group', async () => {
+  const withIds = [
+    { deviceId: 900, data: RECORDS.map((one) => ({ ...one, locationIdentifier: 12 })) },
+  ];
+  const withoutIds = [{ data: RECORDS, locationIdentifier: '12' }];
+  for (const content of [withIds, withoutIds]) {
+    const read = await writeAndReadLogs({ 'export.json': JSON.stringify(content) });
+    expect(read).toEqual({ events: EVENTS, notes: [] });
+  }
+});
+
+test('an Econolite log that a decoder converted to text is read as text', async () => {
+  const header = ['Version #:,3', 'ECON_12.dat', 'Intersection #:,12', 'Phases in use:,2,4']
+    .map((line) => `2026-05-12 08:00:00.0,${line}\n`)
+    .join('');
+  const text = header + CSV.replace(/^.*\n/, '').replaceAll(',12,', ',');
+  expect((await writeAndReadLogs({ log: text + text }, '12')).events).toEqual(EVENTS);
 });
 
 describe('a CSV log is parsed', () => {
@@ -62,6 +87,17 @@ describe('a CSV log is parsed', () => {
       'with mixed case and spaces in column names',
       CSV.replace(/^.*/, 'TIME STAMP,device_id, Event ID ,PARAMETER'),
     ],
+    ['with a repeated header', `${rows.slice(0, 3).join('\n')}\n${CSV}`],
+    [
+      'with a second header in another order',
+      `${rows.slice(0, 3).join('\n')}\n${mapLines((line) => line.split(',').reverse().join(';'))}`,
+    ],
+    [
+      'with the date and the time in two columns',
+      CSV.replace('TimeStamp', 'Date,Time').replaceAll(' ', ','),
+    ],
+    ['with a line break in a quoted value', mapLines((line) => line && `${line},"a\n\nb"`)],
+    ['with the words of an Econolite header in a title', `Phases in use: 2, 4\n${CSV}`],
     ['with extra columns', mapLines((line) => (line === '' ? line : `x,${line},y`))],
   ])('%s', async (_, content) => {
     expect(await writeAndReadLogs({ 'log.csv': content })).toEqual({ events: EVENTS, notes: [] });
@@ -86,10 +122,11 @@ describe('a CSV log is parsed', () => {
   });
 
   test('without the rows in which a database marks a gap with -1', async () => {
-    const { events } = await writeAndReadLogs({
+    const { events, notes } = await writeAndReadLogs({
       'log.csv': `${CSV}2026-05-12 08:20:00,12,-1,-1\n`,
     });
     expect(events).toEqual(EVENTS);
+    expect(notes).toEqual(['log.csv: skipped 1 row with a code or parameter outside 0 to 32767']);
   });
 });
 
@@ -139,10 +176,37 @@ describe('an unreadable file is rejected with the location, the cause and a reme
   test.each<[string, string | Uint8Array, RegExp]>([
     ['only blank lines', '\n\n', /^log is empty$/],
     [
-      'no header',
-      CSV.split('\n').slice(1).join('\n'),
-      /^log:1 has no column TimeStamp, EventId, Parameter \(found “2026-.*”\); start the file with a header such as TimeStamp,DeviceId,EventId,Parameter$/,
+      'no header, and more columns than an event has',
+      CSV.split('\n').slice(1).join(',7\n'),
+      /^log:1 has no column TimeStamp, EventId, Parameter \(found “2026-.*”\); start the file with a header that names its columns in their order/,
     ],
+    [
+      'a header that lacks a column',
+      CSV.replace(/,[^,\n]+$/gm, ''),
+      /^log:1 has no column Parameter /,
+    ],
+    [
+      'a header in the wrong order',
+      CSV.replace(/^(2026.*?),12/gm, '12,$1'),
+      /^log:2: cannot parse the TimeStamp “12”; check the order of the columns/,
+    ],
+    [
+      'times without seconds',
+      CSV.replace(/:\d\d\.\d/g, ''),
+      /^log: times such as “2026-05-12 08:00” have no seconds, so events cannot be told apart; /,
+    ],
+    ['a quote that is not closed', CSV.replace(',12,', ',"12,'), /^log:2 has a quote that is not/],
+    ['JSON of another kind', '[{"speed":5}]', /^log has no field TimeStamp, EventId, Parameter /],
+    ['a long line', 'a,b '.repeat(50_000), /^log:1 exceeds the limit of 65,536 characters for a/],
+    ['a long compressed line', gzipSync('a'.repeat(1e6)), /^log:1 exceeds the limit of 65,536 /],
+    [
+      'a long device id',
+      CSV.replace(',12,', `,${'x'.repeat(1_000)},`),
+      /^log:2: the DeviceId “x{80}…” exceeds the limit of 200 characters/,
+    ],
+    ['long XML without events', `<a>${'x'.repeat(6e5)}`, /^log:1 exceeds the limit of 500,000 /],
+    ['deeply nested JSON', '['.repeat(20) + ']'.repeat(20), /^log exceeds the limit of 16 levels/],
+    ['an old workbook', Buffer.from('d0cf11e0a1b11ae1', 'hex'), /^log is a workbook; save the/],
     [
       'a missing column',
       'time;event\n1;2\n',
@@ -156,7 +220,7 @@ describe('an unreadable file is rejected with the location, the cause and a reme
     [
       'an invalid timestamp',
       CSV.replace('2026-05-12 08:00:00.1', 'noon'),
-      /^log:3: cannot parse the TimeStamp “noon”; use the format 2024-05-13 15:00:00.1$/,
+      /^log:3: cannot parse the TimeStamp “noon”; check the order of the columns, or use the format 2024-05-13 15:00:00.1$/,
     ],
     [
       'timestamps without a date',

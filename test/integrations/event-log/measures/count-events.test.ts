@@ -11,12 +11,17 @@ import type { Measure } from '../../../../integrations/event-log/measures/measur
 import { timeline } from '../../../../integrations/event-log/measures/timeline.ts';
 import { at, eventsIn } from './hand-written-log.ts';
 
-const aggregate = (events: readonly LogEvent[], measures: readonly Measure[]) => {
+const aggregate = (
+  events: readonly LogEvent[],
+  measures: readonly Measure[],
+  fillInMissing = false,
+) => {
   const rows: string[] = [];
   const gaps: string[] = [];
   const { add, end } = createEventAggregator({
     measures,
     detectors: [],
+    fillInMissing,
     to: at('8:59:59').getTime(),
     binMs: 15 * 60_000,
     onRow: ({ name }, { DeviceId, TimeStamp, StartTime, Total = '' }) => {
@@ -64,5 +69,18 @@ test('a bin is complete if every five minutes contain three events with non-vend
   const withVendorCode = eventsIn('8:05:01 82 1, 81 1, 400 2', '1');
   expect(aggregate([...regularEvents('1', 5), ...withVendorCode], [hasData]).rows).toEqual([
     'has_data 1 08:15',
+  ]);
+});
+
+test('with fillInMissing, an idle detector has a count of zero in each bin without gaps', () => {
+  const events = [...eventsIn('8:00:00 82 3\n8:31:00 82 3', '1'), ...regularEvents('1')];
+  const { rows } = aggregate(events, [actuations], true);
+  expect(rows.map((row) => row.replace('actuations 1 ', ''))).toEqual([
+    '08:00 3',
+    '08:00 3',
+    '08:00 1',
+    '08:15 3',
+    '08:15 3',
+    '08:15 0',
   ]);
 });

@@ -55,7 +55,7 @@ export const rowsOf = (measure: Measure, log: string, detectors: Detectors = {})
     },
     ({ DeviceId, ...row }) => void rows.push(row),
   );
-  events.forEach(add);
+  events.filter(({ code }) => measure.codes.includes(code)).forEach(add);
   end();
   return rows;
 };

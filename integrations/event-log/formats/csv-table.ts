@@ -1,0 +1,114 @@
+/**
+ * A lenient streaming CSV reader for files from databases, spreadsheets and text editors. It
+ * accepts quoted values, empty lines and the repeated headers of concatenated files.
+ */
+import { splitLine } from '../../../protocol/csv-line.ts';
+import { LogError } from '../log-error.ts';
+import { formatCount } from '../message-text.ts';
+import { type CsvLayout, findLayout, type Line, parseHeader } from './csv-header.ts';
+import type { LogSource } from './log-source.ts';
+import type { RowBatch, TableReader, TableSpec } from './table.ts';
+import { readLines } from './text-lines.ts';
+
+/** Maximum length of a row. A row of an event log has fewer than 100 characters. */
+export const ROW_LENGTH_MAX = 65_536;
+/**
+ * Matches empty rows, and the lines that SQL clients add: `-----,-----` below the header, and
+ * `(12 rows affected)` or the completion time at the end.
+ */
+const DECORATION = /^(?:[-+\s,;|"]*$|\(\d+ rows?(?: affected)?\)$|Completion time: )/;
+const DOS_END_OF_FILE = '\x1a';
+/** Matches the lines of an Econolite header, which the vendors' decoders copy into their output. */
+const DECODER_HEADER =
+  /^\s*\d+[-/.][^,;\t]*[,;\t]+(?:Version #|Intersection #|IP Address|MAC Address|Controller Data Log Beginning|Phases in use|[^,;\t]*\.datz?[,;\s]*$)/i;
+/** Matches a line that ends inside a quoted value, if the line has an odd number of quotes. */
+const OPEN_QUOTE = /(?:^|[,;\t|])"[^"]*(?:""[^"]*)*$/;
+
+export const readCsvTable: TableReader = async function* (source, spec, reporter) {
+  let layout: CsvLayout | undefined;
+  let isEmpty = true;
+  let isDecoded = false;
+  for await (const batch of readRows(source)) {
+    if (!layout) isDecoded ||= batch.lines.some(isDecoderHeader);
+    let lines = isDecoded ? batch.lines.filter((line) => !isDecoderHeader(line)) : batch.lines;
+    isEmpty &&= batch.lines.length === 0;
+    if (lines.length === 0) continue;
+    if (!layout) ({ layout, lines } = findLayout(source.name, lines, { spec, ...reporter }));
+    for (const section of splitAtHeaders(lines, layout, spec)) {
+      layout = section.layout;
+      if (section.lines.length === 0) continue;
+      yield { ...parseSection(source.name, section), isUnterminated: batch.isUnterminated };
+    }
+  }
+  if (isEmpty) throw new LogError(`${source.name} is empty`);
+};
+
+const isDecoderHeader = ({ text }: Line): boolean => DECODER_HEADER.test(text);
+
+/** Yields the lines that have content. Lines are joined while a quoted value is open. */
+async function* readRows(source: LogSource) {
+  let open: Line | undefined;
+  const createQuoteError = ({ number }: Line) =>
+    new LogError(
+      `${source.name}:${number} has a quote that is not closed within ` +
+        `${formatCount(ROW_LENGTH_MAX, 'character')}; close or remove it`,
+    );
+  for await (const { lines, first, isUnterminated } of readLines(source, ROW_LENGTH_MAX)) {
+    const rows: Line[] = [];
+    lines.forEach((text, k) => {
+      const line = open ? { ...open, text: `${open.text}\n${text}` } : { text, number: first + k };
+      const isOpen = open ? !hasOddQuotes(text) : hasOddQuotes(text) && OPEN_QUOTE.test(text);
+      open = isOpen && (open || !isUnterminated) ? line : undefined;
+      if (open && open.text.length > ROW_LENGTH_MAX) throw createQuoteError(open);
+      if (!open && !DECORATION.test(line.text) && text !== DOS_END_OF_FILE) rows.push(line);
+    });
+    yield { lines: rows, isUnterminated };
+  }
+  if (open) throw createQuoteError(open);
+}
+
+const hasOddQuotes = (text: string): boolean => {
+  let isOdd = false;
+  for (let at = text.indexOf('"'); at >= 0; at = text.indexOf('"', at + 1)) isOdd = !isOdd;
+  return isOdd;
+};
+
+interface Section {
+  readonly layout: CsvLayout;
+  readonly lines: Line[];
+}
+
+/** Starts a new section at each further header, whose columns may be in a different order. */
+const splitAtHeaders = (lines: readonly Line[], layout: CsvLayout, spec: TableSpec): Section[] => {
+  let section: Section = { layout, lines: [] };
+  const sections = [section];
+  for (const line of lines) {
+    // Every row contains numbers, so nearly all lines are ruled out cheaply.
+    const mayBeHeader = line.text === section.layout.text || !/\d/.test(line.text);
+    const next = mayBeHeader ? parseHeader(line.text, spec) : undefined;
+    if (next) {
+      section = { layout: next, lines: [] };
+      sections.push(section);
+    } else section.lines.push(line);
+  }
+  return sections;
+};
+
+/**
+ * Splits lines into fields. Throws `LogError` if an unquoted value contains the separator, because
+ * the following fields would be misaligned.
+ */
+const parseSection = (file: string, { layout, lines }: Section): RowBatch => {
+  const { header, separator } = layout;
+  const rows = lines.map(({ text, number }) => {
+    const fields = splitLine(text, separator);
+    if (fields.length > header.length && fields.slice(header.length).join('').trim() !== '') {
+      throw new LogError(
+        `${file}:${number} has ${fields.length} values for ${header.length} columns; ` +
+          `put values that contain “${separator}” in quotes`,
+      );
+    }
+    return fields;
+  });
+  return { header, rows, locate: (index) => `${file}:${lines[index]?.number}` };
+};

@@ -1,0 +1,54 @@
+/**
+ * The common form of CSV, JSON, Parquet and XML tables, and the lookup of columns by name. Case,
+ * spaces and punctuation are ignored, so `Event ID` matches `event_id`.
+ */
+import { normaliseName } from '../../../protocol/csv-line.ts';
+import type { LogSource, Reporter } from './log-source.ts';
+
+/** The number of rows whose content determines the columns of a log. */
+export const SAMPLE_ROWS = 500;
+
+export type Cells = readonly unknown[];
+
+/** Consecutive rows with the same header. The header can change within a file. */
+export interface RowBatch {
+  readonly header: readonly string[];
+  readonly rows: readonly Cells[];
+  /** Returns the location of a row for error messages. */
+  readonly locate: (index: number) => string;
+  /** True if the batch is a last line without a line break, which may be truncated. */
+  readonly isUnterminated?: boolean;
+}
+
+/** The columns to read from a table. */
+export interface TableSpec<Column extends string = string> {
+  /** The names that agencies and tools use for each column, the most specific one first. */
+  readonly names: Readonly<Record<Column, readonly string[]>>;
+  readonly required: readonly Column[];
+  /** A valid header, for error messages. */
+  readonly example: string;
+  /** Derives a header from the first rows of a file that has none, if their content permits it. */
+  readonly inferHeader?: (rows: readonly (readonly string[])[]) => string[] | undefined;
+}
+
+/** Yields the rows of a table, in batches that are not empty. Throws `LogError`. */
+export type TableReader = (
+  source: LogSource,
+  spec: TableSpec,
+  reporter: Reporter,
+) => AsyncIterable<RowBatch>;
+
+/** Returns the indexes of the columns that have one of the names, in the order of the names. */
+export const findColumns = (header: readonly string[], names: readonly string[]): number[] => {
+  // A unit or a remark in brackets, as in `Timestamp (local)`, is not part of the name.
+  const found = header.map((name) => normaliseName(name.replace(/(?<=\S)\s?\([^()]*\)\s*$/, '')));
+  return names.map(normaliseName).flatMap((name) => {
+    return found.flatMap((other, index) => (other === name ? [index] : []));
+  });
+};
+
+/** Returns the required columns that a header lacks. */
+export const findMissingColumns = (
+  header: readonly string[],
+  { names, required }: TableSpec,
+): string[] => required.filter((column) => findColumns(header, names[column] ?? []).length === 0);

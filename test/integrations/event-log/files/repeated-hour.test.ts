@@ -1,0 +1,48 @@
+/** The hour that repeats at the end of daylight saving time is never merged silently. */
+import { expect, test } from 'vitest';
+import { writeAndReadLogs } from '../written-log.ts';
+
+/** The parameter numbers the events. Events 4 and 5 are in the second occurrence of the hour. */
+const ROWS = [
+  '00:50:00.5-04:00,82,1',
+  '01:10:00.5-04:00,82,2',
+  '01:50:00.5-04:00,82,3',
+  '01:10:01.5-05:00,82,4',
+  '01:50:01.5-05:00,82,5',
+  '02:10:00.5-05:00,82,6',
+];
+const toLog = (rows: readonly string[], day = '2025-11-02') =>
+  `Time,Code,Param\n${rows.map((row) => `${day}T${row}\n`).join('')}`;
+const LOCAL_ROWS = ROWS.map((row) => row.replace(/-0.:00/, ''));
+
+const read = async (files: Record<string, string>) => {
+  const { events, notes } = await writeAndReadLogs(files, '7');
+  return { kept: events.map(({ parameter }) => parameter), notes };
+};
+
+test.each<[string, Record<string, string>]>([
+  ['UTC offsets', { log: toLog(ROWS) }],
+  ['UTC offsets, sorted by local time', { log: toLog([...ROWS].sort()) }],
+  ['UTC offsets in two files', { b: toLog(ROWS.slice(3)), a: toLog(ROWS.slice(0, 3)) }],
+  ['a clock that steps back', { log: toLog(LOCAL_ROWS) }],
+])('the second occurrence is left out of a log with %s', async (_, files) => {
+  expect(await read(files)).toEqual({
+    kept: [1, 2, 3, 6],
+    notes: [
+      '7: the hour from 2025-11-02 01:00:00 occurs twice, because daylight saving time ended; ' +
+        'skipped 2 events of its second occurrence',
+    ],
+  });
+});
+
+test('a log that is sorted by local time and has no offsets causes a warning', async () => {
+  expect(await read({ log: toLog([...LOCAL_ROWS].sort()) })).toEqual({
+    kept: [1, 2, 4, 3, 5, 6],
+    notes: [expect.stringContaining('its two occurrences are merged')],
+  });
+});
+
+test('a step back on another day means that the log is unsorted', async () => {
+  const log = toLog(LOCAL_ROWS, '2025-11-04');
+  expect(await read({ log })).toEqual({ kept: [1, 2, 4, 3, 5, 6], notes: [] });
+});
