@@ -20,6 +20,7 @@ interface Options {
   readonly port: number;
   readonly keep: number;
   readonly frame: URL;
+  readonly acceptActors?: true;
   readonly json?: true;
 }
 
@@ -41,6 +42,10 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
       .argParser(parseHttpUrl)
       .default(HOSTED_INSPECTOR, HOSTED_INSPECTOR.href),
   )
+  .option(
+    '--accept-actors',
+    'also show the actors that local programs send with @statelyai/inspect',
+  )
   .option('--json', 'print events as JSON lines')
   .document({
     examples: [
@@ -52,11 +57,16 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     ],
     exits: { 0: 'stopped by a signal' },
   })
-  .action(async ({ port: requestedPort, keep, frame, json }: Options) => {
+  .action(async ({ port: requestedPort, keep, frame, acceptActors, json }: Options) => {
     const print = createLivePrinter();
     const log = (event: InspectorEvent) =>
       print(json ? JSON.stringify({ t: Date.now(), ...event }) : formatInspectorEvent(event));
-    const server = new InspectorServer({ bytesMax: keep * MEGABYTE, frame, onEvent: log });
+    const server = new InspectorServer({
+      bytesMax: keep * MEGABYTE,
+      frame,
+      acceptsApplications: acceptActors === true,
+      onEvent: log,
+    });
     const port = await server.listen(requestedPort).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
       throw new OperatorError(

@@ -1,7 +1,8 @@
 /**
  * The local inspector server. Nodes stream messages to it and may reconnect at any time. Viewers
  * receive the whole retained history. A node identifies itself with a header that browsers cannot
- * set, and may send messages only about its own actors.
+ * set, and may send messages only about its own actors. Applications that use `@statelyai/inspect`
+ * connect as viewers do. If they are accepted, a viewer becomes one with its first message.
  *
  * `createInspectorServer` from `@statelyai/inspect` is not used because it listens on all
  * interfaces, forwards any client's messages to all other clients, and retains only 200 messages,
@@ -11,9 +12,10 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { type WebSocket, WebSocketServer } from 'ws';
+import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 import { rejectUpgrade, requestTimeouts, sendRejection } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
+import { prefixActorIds } from './application-messages.ts';
 import { History } from './history.ts';
 import { buildInspectorPage, type InspectorPage } from './page.ts';
 import { Viewer } from './viewer.ts';
@@ -22,9 +24,8 @@ import { Viewer } from './viewer.ts';
 const NODES_MAX = 512;
 const VIEWERS_MAX = 16;
 const CONNECTIONS_MAX = NODES_MAX + 2 * VIEWERS_MAX;
-/** Maximum message sizes, in bytes. Nodes send smaller messages, and viewers send none. */
-const NODE_PAYLOAD_MAX = 4 * 2 ** 20;
-const VIEWER_PAYLOAD_MAX = 1024;
+/** Maximum size of a message. Nodes send smaller ones. */
+const PAYLOAD_BYTES_MAX = 4 * 2 ** 20;
 /**
  * Interval between pings. A client that has not responded to the previous ping is disconnected. In
  * milliseconds.
@@ -44,21 +45,32 @@ export interface ServerOptions {
   readonly bytesMax: number;
   /** The URL of the inspector to embed in the iframe. */
   readonly frame: URL;
+  /** If true, applications on this host may send their own actors. */
+  readonly acceptsApplications?: boolean;
   readonly onEvent: (event: InspectorEvent) => void;
 }
+
+type Listener = (data: RawData, isBinary: boolean) => void;
 
 export class InspectorServer {
   readonly #onEvent: (event: InspectorEvent) => void;
   readonly #history: History;
   readonly #page: InspectorPage;
   readonly #server: Server;
-  readonly #nodeServer = new WebSocketServer(webSocketOptions(NODE_PAYLOAD_MAX));
-  readonly #viewerServer = new WebSocketServer(webSocketOptions(VIEWER_PAYLOAD_MAX));
+  readonly #webSockets = new WebSocketServer({
+    noServer: true,
+    perMessageDeflate: false,
+    clientTracking: false,
+    maxPayload: PAYLOAD_BYTES_MAX,
+  });
+  readonly #acceptsApplications: boolean;
+  /** The connected nodes and applications, by name. */
   readonly #nodes = new Map<string, WebSocket>();
   readonly #viewers = new Map<WebSocket, Viewer>();
   /** Clients that have not responded to the last ping. */
-  readonly #awaitingPong = new Set<WebSocket>();
+  readonly #awaitingPong = new WeakSet<WebSocket>();
   #lastViewerId = 0;
+  #lastApplicationId = 0;
   /**
    * The most recent rejection reason. A repeated reason is reported only once, because clients
    * retry.
@@ -68,6 +80,7 @@ export class InspectorServer {
 
   constructor(options: ServerOptions) {
     this.#onEvent = options.onEvent;
+    this.#acceptsApplications = options.acceptsApplications ?? false;
     this.#history = new History(options.bytesMax);
     this.#page = buildInspectorPage(options.frame);
     this.#server = createServer(requestTimeouts, (request, response) => {
@@ -102,44 +115,59 @@ export class InspectorServer {
   #handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
     socket.on('error', () => socket.destroy());
     const node = nodeNameOf(request);
-    const isFull =
-      node === undefined ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
-    const refusal = checkRequestOrigin(request) ?? (isFull ? 'too many connections' : undefined);
+    // A page from another local server may send actors, but must not read those of the nodes.
+    const isLocalPage =
+      this.#acceptsApplications && node === undefined && isOtherLocalPage(request);
+    const isViewer = node === undefined && !isLocalPage;
+    const isFull = isViewer ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
+    const originRefusal = isLocalPage ? undefined : checkRequestOrigin(request);
+    const refusal = originRefusal ?? (isFull ? 'too many connections' : undefined);
     if (refusal !== undefined) {
       if (refusal !== this.#lastRefusal) this.#onEvent({ kind: 'refused', reason: refusal });
       this.#lastRefusal = refusal;
       rejectUpgrade(socket, `refused: ${refusal}`);
-    } else if (node === undefined) {
-      this.#viewerServer.handleUpgrade(request, socket, head, (viewer) =>
-        this.#acceptViewer(viewer),
-      );
-    } else
-      this.#nodeServer.handleUpgrade(request, socket, head, (one) => this.#acceptNode(one, node));
+      return;
+    }
+    this.#webSockets.handleUpgrade(request, socket, head, (client) => {
+      this.#monitor(client);
+      if (isViewer) this.#acceptViewer(client);
+      else if (node === undefined) this.#acceptApplication(client);
+      else this.#acceptSender(client, node, (bytes) => bytes);
+    });
   }
 
-  #acceptNode(socket: WebSocket, node: string): void {
+  /** Registers a node or an application. Returns the listener for its messages. */
+  #acceptSender(socket: WebSocket, node: string, adapt: (bytes: Buffer) => Buffer): Listener {
     // A restarted node may reconnect before its previous connection is detected as dead.
     this.#nodes.get(node)?.terminate();
     this.#nodes.set(node, socket);
     this.#onEvent({ kind: 'nodeCame', node });
     let lastReason = '';
-    socket.on('message', (data, isBinary) => {
+    const receive: Listener = (data, isBinary) => {
       if (this.#nodes.get(node) !== socket) return;
       const reason = isBinary
         ? 'binary messages are not supported'
-        : this.#history.add(node, data as Buffer);
+        : this.#history.add(node, adapt(data as Buffer));
       if (reason === undefined) for (const viewer of this.#viewers.values()) viewer.pump();
       else if (reason !== lastReason)
         this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
       lastReason = reason ?? lastReason;
-    });
-    this.#monitor(socket, () => {
+    };
+    socket.on('message', receive);
+    socket.on('close', () => {
       if (this.#nodes.get(node) !== socket) return;
       this.#nodes.delete(node);
       this.#history.markDisconnected(node, Date.now());
       for (const viewer of this.#viewers.values()) viewer.pump();
       this.#onEvent({ kind: 'nodeWent', node });
     });
+    return receive;
+  }
+
+  #acceptApplication(socket: WebSocket): Listener {
+    this.#lastApplicationId += 1;
+    const name = `app-${this.#lastApplicationId}`;
+    return this.#acceptSender(socket, name, (bytes) => prefixActorIds(bytes, name));
   }
 
   #acceptViewer(socket: WebSocket): void {
@@ -147,29 +175,38 @@ export class InspectorServer {
     const viewer = this.#lastViewerId;
     this.#onEvent({ kind: 'viewerCame', viewer });
     let reason: string | undefined;
-    socket.on('message', () => {
-      reason ??= 'viewers must not send messages';
+    const remove = () => {
+      this.#viewers.get(socket)?.stop();
+      if (!this.#viewers.delete(socket)) return;
+      this.#onEvent({ kind: 'viewerWent', viewer, ...(reason !== undefined && { reason }) });
+    };
+    socket.once('message', (data, isBinary) => {
+      if (this.#acceptsApplications && this.#nodes.size < NODES_MAX) {
+        reason = 'it sends actors, so it continues as an application';
+        remove();
+        this.#acceptApplication(socket)(data, isBinary);
+        return;
+      }
+      reason = this.#acceptsApplications
+        ? 'too many connections'
+        : 'viewers must not send messages; to show your own actors, use --accept-actors';
       socket.close(1008, reason);
     });
-    this.#monitor(socket, (closeReason) => {
-      this.#viewers.delete(socket);
-      reason ??= closeReason;
-      this.#onEvent({ kind: 'viewerWent', viewer, ...(reason !== undefined && { reason }) });
+    socket.on('error', ({ message }) => {
+      reason ??= message;
+    });
+    socket.on('close', () => {
+      if (this.#awaitingPong.has(socket)) reason ??= 'no response to ping';
+      remove();
     });
     const onDropped = (count: number) => this.#onEvent({ kind: 'dropped', viewer, count });
     this.#viewers.set(socket, new Viewer(socket, this.#history, onDropped));
   }
 
-  #monitor(socket: WebSocket, onClose: (closeReason?: string) => void): void {
-    let closeReason: string | undefined;
-    socket.on('error', ({ message }) => {
-      closeReason = message;
-    });
+  #monitor(socket: WebSocket): void {
+    // `ws` closes the connection after an error, and throws the error if it has no listener.
+    socket.on('error', () => {});
     socket.on('pong', () => this.#awaitingPong.delete(socket));
-    socket.on('close', () => {
-      if (this.#awaitingPong.delete(socket)) closeReason ??= 'no response to ping';
-      onClose(closeReason);
-    });
   }
 
   #allSockets(): WebSocket[] {
@@ -186,13 +223,6 @@ export class InspectorServer {
     }
   }
 }
-
-const webSocketOptions = (maxPayload: number) => ({
-  noServer: true,
-  perMessageDeflate: false,
-  clientTracking: false,
-  maxPayload,
-});
 
 const LOCAL_HOST_NAMES = new Set(['127.0.0.1', 'localhost', '[::1]']);
 const NODE_NAME_LENGTH_MAX = 200;
@@ -214,6 +244,13 @@ export const checkRequestOrigin = ({ headers }: IncomingMessage): string | undef
     return `origin not allowed: ${origin.slice(0, 100)}`;
   }
   return undefined;
+};
+
+/** True for a request from a web page that another server on this host has served. */
+const isOtherLocalPage = ({ headers: { host = '', origin = '' } }: IncomingMessage): boolean => {
+  const [, originHost = ''] = /^https?:\/\/(.*)$/.exec(origin) ?? [];
+  const isLocal = [host, originHost].every((name) => LOCAL_HOST_NAMES.has(stripPort(name)));
+  return isLocal && originHost !== host;
 };
 
 /** Returns the district and node name from a node's handshake header, or undefined for a viewer. */

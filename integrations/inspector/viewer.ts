@@ -1,38 +1,35 @@
 /**
- * A viewer connected to the inspector server. The server sends it all actor definitions, then the
- * last snapshots, and then the retained messages from oldest to newest.
+ * A viewer connected to the inspector server. It receives each actor's definition once, and all
+ * messages in the order in which they arrived.
  *
- * For each viewer, the server holds only a position in the history and a bounded send buffer, so a
- * stalled viewer uses no additional memory. If the viewer's next message has been dropped from the
- * history, the replay restarts with the definitions.
+ * For each viewer, the server holds a position in the history and a bounded send buffer. If the
+ * message at that position has been evicted, the viewer skips to the oldest retained message, after
+ * receiving the definitions and the last snapshots from the gap.
  */
 import WebSocket from 'ws';
-import type { History } from './history.ts';
+import type { Entry, History, Registration } from './history.ts';
 
 /** Maximum number of bytes buffered for a viewer before backpressure pauses sending. */
 const BUFFERED_BYTES_MAX = 2 ** 20;
-
-type Part = { readonly id: string; readonly part: 'definition' | 'snapshot' };
 
 export class Viewer {
   readonly #socket: WebSocket;
   readonly #history: History;
   readonly #onDropped: (count: number) => void;
-  #initialParts: Part[] = [];
-  #initialIndex = 0;
-  /**
-   * The end position of the message history, recorded when the server last began sending the actor
-   * definitions to this viewer.
-   */
-  #replayStart = 0;
+  /** The end of the history when the viewer connected. Earlier gaps are not the viewer's fault. */
+  readonly #connectedAt: number;
+  readonly #registered = new WeakSet<Registration>();
+  /** The part of the baseline that is still to be sent, newest first. */
+  #baseline: Entry[] = [];
   #position = 0;
   #isWaiting = false;
+  #isStopped = false;
 
   constructor(socket: WebSocket, history: History, onDropped: (count: number) => void) {
     this.#socket = socket;
     this.#history = history;
     this.#onDropped = onDropped;
-    this.#startReplay();
+    this.#connectedAt = history.end;
     this.pump();
   }
 
@@ -41,7 +38,7 @@ export class Viewer {
    * this whenever a new message is stored.
    */
   pump(): void {
-    if (this.#isWaiting || this.#socket.readyState !== WebSocket.OPEN) return;
+    if (this.#isWaiting || this.#isStopped || this.#socket.readyState !== WebSocket.OPEN) return;
     for (let next = this.#next(); next; next = this.#next()) {
       if (this.#socket.bufferedAmount + next.length > BUFFERED_BYTES_MAX) {
         this.#isWaiting = true;
@@ -55,54 +52,38 @@ export class Viewer {
     }
   }
 
-  #startReplay(): void {
-    const actors = this.#history.actors();
-    this.#initialParts = [
-      ...actors.map((id): Part => ({ id, part: 'definition' })),
-      ...actors.map((id): Part => ({ id, part: 'snapshot' })),
-    ];
-    this.#initialIndex = 0;
-    this.#replayStart = this.#history.end;
+  /** Sends nothing more, even if the connection stays open. */
+  stop(): void {
+    this.#isStopped = true;
   }
 
   #next(): Buffer | undefined {
-    if (this.#initialParts.length > 0) {
-      const bytes = this.#nextInitialPart();
-      if (bytes) return bytes;
-      this.#position = this.#history.first;
-      // Restart the replay if messages that this viewer still needs were evicted while the actor
-      // definitions were being sent.
-      if (this.#position > this.#replayStart)
-        return this.#restart(this.#position - this.#replayStart);
+    for (let entry = this.#nextEntry(); entry; entry = this.#nextEntry()) {
+      const { position, type, bytes, registration, restart } = entry;
+      if (registration && type === '@xstate.actor') this.#registered.add(registration);
+      // Skip the remaining messages of an actor whose definition is no longer available.
+      if (registration && !this.#registered.has(registration)) continue;
+      return restart && position >= this.#connectedAt ? restart : bytes;
     }
-    const missed = this.#history.first - this.#position;
-    if (missed > 0) return this.#restart(missed);
-    const bytes = this.#history.at(this.#position);
-    if (bytes) this.#position += 1;
-    return bytes;
-  }
-
-  #restart(missed: number): Buffer | undefined {
-    this.#onDropped(missed);
-    this.#startReplay();
-    return this.#nextInitialPart();
-  }
-
-  /**
-   * Returns the next definition or snapshot, skipping actors that have been evicted in the
-   * meantime.
-   */
-  #nextInitialPart(): Buffer | undefined {
-    for (
-      let part = this.#initialParts[this.#initialIndex];
-      part;
-      part = this.#initialParts[this.#initialIndex]
-    ) {
-      this.#initialIndex += 1;
-      const bytes = this.#history.actor(part.id)?.[part.part];
-      if (bytes) return bytes;
-    }
-    this.#initialParts = [];
     return undefined;
+  }
+
+  #nextEntry(): Entry | undefined {
+    if (this.#baseline.length === 0 && this.#position < this.#history.first) this.#skipGap();
+    if (this.#baseline.length > 0) return this.#baseline.pop();
+    const entry = this.#history.at(this.#position);
+    if (entry) this.#position += 1;
+    return entry;
+  }
+
+  #skipGap(): void {
+    const { first } = this.#history;
+    const missed = first - Math.max(this.#position, this.#connectedAt);
+    if (missed > 0) this.#onDropped(missed);
+    this.#baseline = this.#history
+      .listBaseline()
+      .filter(({ position }) => position >= this.#position)
+      .reverse();
+    this.#position = first;
   }
 }

@@ -3,8 +3,10 @@
  * viewers receive, and the disconnection of misbehaving clients.
  */
 import { once } from 'node:events';
+import { createWebSocketInspector } from '@statelyai/inspect';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type WebSocket from 'ws';
+import { createActor, createMachine } from 'xstate';
 import { type InspectorEvent, InspectorServer } from '../../../integrations/inspector/server.ts';
 import { NODE_HEADER } from '../../../runtime/inspector-client.ts';
 import {
@@ -20,7 +22,7 @@ let url: string;
 let notices: InspectorEvent[];
 let onNotice: () => void;
 
-beforeEach(async () => {
+const startServer = async ({ acceptsApplications = false } = {}) => {
   // Use a new list for each test, because servers from earlier tests may still report
   // disconnections.
   const own: InspectorEvent[] = [];
@@ -29,13 +31,15 @@ beforeEach(async () => {
   server = new InspectorServer({
     bytesMax: 8 * MEGABYTE,
     frame: new URL('http://127.0.0.1:9/inspect?a="b"'),
+    acceptsApplications,
     onEvent: (one) => {
       own.push(one);
       onNotice();
     },
   });
   url = `ws://127.0.0.1:${await server.listen(0)}`;
-});
+};
+beforeEach(() => startServer());
 afterEach(() => server.close());
 
 const waitForNotice = async (kind: InspectorEvent['kind']): Promise<InspectorEvent> => {
@@ -66,7 +70,7 @@ const busyNode = async (count: number, size = 0): Promise<WebSocket> => {
   return node;
 };
 
-test('a late viewer receives definitions, the latest snapshots, all buffered messages, and then live messages', async () => {
+test('a late viewer receives each buffered message once, and then live messages', async () => {
   const node = await busyNode(500);
   const early = new Receiver(url);
   await early.until('@xstate.event', ({ event }) => event['k'] === 499);
@@ -74,14 +78,92 @@ test('a late viewer receives definitions, the latest snapshots, all buffered mes
   node.send(event('d/n/a', 500));
   await late.until('@xstate.event', ({ event }) => event['k'] === 500);
   const kinds = late.messages.map(({ type }) => type);
-  expect(kinds.slice(0, 4)).toEqual([
-    '@xstate.actor',
-    '@xstate.snapshot',
+  expect(kinds.filter((type) => type !== '@xstate.event')).toEqual([
     '@xstate.actor',
     '@xstate.snapshot',
   ]);
   const ticks = late.messagesOf('@xstate.event').map(({ event }) => event['k']);
   expect(ticks).toEqual(Array.from({ length: 501 }, (_, k) => k));
+});
+
+test('a late viewer receives each actor once and its states in order, after evictions and a reconnection', async () => {
+  const early = new Receiver(url);
+  const count = 120;
+  let node = await busyNode(0);
+  for (let k = 1; k <= count; k += 1) {
+    if (k === count - 5) {
+      node = await connectNode('d/n');
+      node.send(message('actor', 'd/n/a', { definition: '{}', snapshot: { value: k - 1 } }));
+    }
+    node.send(message('snapshot', 'd/n/a', { snapshot: { status: 'active', value: k } }));
+    node.send(event('d/n/a', k, 100_000));
+    await early.until('@xstate.event', ({ event }) => event['k'] === k);
+  }
+  const late = new Receiver(url);
+  await late.until('@xstate.event', ({ event }) => event['k'] === count);
+  expect(late.messagesOf('@xstate.actor')).toEqual([late.messages[0]]);
+  const values = late
+    .messagesOf('@xstate.snapshot')
+    .map(({ snapshot }) => Number(Object(snapshot).value));
+  expect(values[0]).toBeGreaterThan(1);
+  expect(values.at(-1)).toBe(count);
+  expect(values).toEqual(values.toSorted((a, b) => a - b));
+  expect(notices.some(({ kind }) => kind === 'dropped')).toBe(false);
+});
+
+describe('an application that uses @statelyai/inspect', () => {
+  const startApplication = () => {
+    const inspector = createWebSocketInspector({ url });
+    createActor(createMachine({ id: 'mine' }), { inspect: inspector.inspect }).start();
+    return inspector;
+  };
+  const acceptApplications = async () => {
+    server.close();
+    await startServer({ acceptsApplications: true });
+  };
+
+  test('is rejected by default, with the option that accepts it', async () => {
+    startApplication();
+    expect(await waitForNotice('viewerWent')).toMatchObject({
+      reason: expect.stringContaining('--accept-actors'),
+    });
+    expect(await rejectionStatus(url, { origin: 'http://localhost:5173' })).toBe(403);
+  });
+
+  test('appears beside the nodes if accepted, and is shown as stopped when it disconnects', async () => {
+    await acceptApplications();
+    await busyNode(1);
+    const viewer = new Receiver(url);
+    const inspector = startApplication();
+    const { sessionId, rootId } = await viewer.until(
+      '@xstate.actor',
+      ({ name }) => name === 'mine',
+    );
+    expect(sessionId).toMatch(/^app-1\/x:\d+$/);
+    expect(rootId).toBe(sessionId);
+    await viewer.until('@xstate.actor', (one) => one.sessionId === 'd/n/a');
+    inspector.stop();
+    const lost = await viewer.until(
+      '@xstate.snapshot',
+      (one) => one.event?.type === 'inspector.lost',
+    );
+    expect(lost.sessionId).toBe(sessionId);
+  });
+
+  test('may be a local web page, which receives nothing and cannot describe the actors of a node', async () => {
+    await acceptApplications();
+    await busyNode(0);
+    const viewer = new Receiver(url);
+    const page = await openSocket(url, { origin: 'http://localhost:5173' });
+    const received: unknown[] = [];
+    page.on('message', (data) => received.push(data));
+    page.send(event('d/n/a', 1));
+    expect((await viewer.until('@xstate.event')).sessionId).toBe('app-1/d/n/a');
+    page.close();
+    await once(page, 'close');
+    expect(received).toEqual([]);
+    expect(await rejectionStatus(url, { origin: 'https://stately.ai' })).toBe(403);
+  });
 });
 
 test('a node that disconnects is shown as stopped, including to viewers that connect later', async () => {
@@ -94,8 +176,22 @@ test('a node that disconnects is shown as stopped, including to viewers that con
   const lost = await early.until('@xstate.snapshot', isEnd);
   expect(lost.snapshot).toEqual({ status: 'stopped', value: 'on' });
   const late = new Receiver(url);
-  await late.until('@xstate.event');
-  expect(late.messages[1]).toEqual(lost);
+  await late.until('@xstate.snapshot', isEnd);
+  expect(late.messages).toEqual(early.messages);
+});
+
+test('a restarted node registers its actors again only with the viewers that are connected', async () => {
+  const early = new Receiver(url);
+  (await busyNode(1)).close();
+  await early.until('@xstate.snapshot', ({ event }) => event?.type === 'inspector.lost');
+  await busyNode(2);
+  await early.until('@xstate.event', ({ event }) => event['k'] === 1);
+  const late = new Receiver(url);
+  await late.until('@xstate.event', ({ event }) => event['k'] === 1);
+  expect(early.messagesOf('@xstate.actor')).toHaveLength(2);
+  expect(late.messagesOf('@xstate.actor')).toHaveLength(1);
+  const statuses = late.messagesOf('@xstate.snapshot').map(({ snapshot }) => snapshot.status);
+  expect(statuses).toEqual(['active', 'stopped', 'active', 'active']);
 });
 
 test('a new connection from a node replaces its previous connection', async () => {
@@ -144,6 +240,7 @@ describe('a viewer', () => {
     slow.on('message', (data) => texts.push(String(data)));
     const count = 400;
     for (let k = 1; k <= count; k += 1) {
+      if (k === count / 2) node.send(message('snapshot', 'd/n/a', { snapshot: { value: 'off' } }));
       node.send(event('d/n/a', k, 100_000));
       await quick.until('@xstate.event', ({ event }) => event['k'] === k, quick.messages.length);
     }
@@ -154,13 +251,10 @@ describe('a viewer', () => {
     await waitForNotice('dropped');
     while (!texts.at(-1)?.includes(`"k":${count},`)) await once(slow, 'message');
     const read = texts.map((text) => JSON.parse(text));
-    const gap = read.findLastIndex(({ type }) => type === '@xstate.actor');
+    expect(read.slice(1).filter(({ type }) => type === '@xstate.actor')).toEqual([]);
+    const gap = read.findIndex(({ snapshot }) => snapshot?.value === 'off');
     expect(gap).toBeGreaterThan(2);
-    expect(read.slice(gap, gap + 2).map(({ type }) => type)).toEqual([
-      '@xstate.actor',
-      '@xstate.snapshot',
-    ]);
-    const after = read.slice(gap + 2).map(({ event }) => event.k);
+    const after = read.slice(gap + 1).map(({ event }) => event.k);
     expect(after).toEqual(after.map((_, k) => count - after.length + 1 + k));
     expect(read.length).toBeLessThan(count);
   });

@@ -55,11 +55,9 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
   const { sessionId: leading } = await receiver.until('@xstate.snapshot', isLeading);
   expect(leading).toBe(`crossroads/${run.leader}/election`);
 
-  const definitions = receiver.messages.slice(
-    0,
-    5 * ACTORS_PER_NODE,
-  ) as ReceivedMessageOf<'@xstate.actor'>[];
-  expect(new Set(definitions.map(({ type }) => type))).toEqual(new Set(['@xstate.actor']));
+  const listDefinitions = () => receiver.messagesOf('@xstate.actor');
+  await receiver.until('@xstate.actor', () => listDefinitions().length >= 5 * ACTORS_PER_NODE);
+  const definitions = listDefinitions();
   expect(new Set(definitions.map(({ sessionId }) => sessionId)).size).toBe(definitions.length);
   for (const { sessionId, definition = '', rootId } of definitions) {
     const [, node, name = ''] = sessionId.split('/');

@@ -19,9 +19,16 @@ const event = (id: string, k: number, size = 0) =>
 const retainedMessages = (history: History): unknown[] => {
   const all = [];
   for (let index = history.first; index < history.end; index += 1) {
-    all.push(JSON.parse(String(history.at(index))));
+    all.push(JSON.parse(String(history.at(index)?.bytes)));
   }
   return all;
+};
+
+/** Evicts every message, and returns the ids of the actors whose definitions remain. */
+const remainingActors = (history: History): unknown[] => {
+  history.add('filler', event('filler/a', 0, MEGABYTE));
+  const definitions = history.listBaseline().filter(({ type }) => type === '@xstate.actor');
+  return definitions.map(({ registration }) => registration?.id);
 };
 
 test('all messages are retained in order while the history is below its size limit', () => {
@@ -44,19 +51,51 @@ test('the oldest messages are evicted first, but definitions and latest snapshot
   expect(all.at(-1)?.event.k).toBe(19_999);
   expect(all[0]?.event.k).toBe(20_000 - all.length);
   expect(history.at(history.first - 1)).toBeUndefined();
-  expect(String(history.actor('d/n/a')?.definition)).toContain('definition');
-  expect(String(history.actor('d/n/a')?.snapshot)).toContain('"on"');
+  expect(history.listBaseline().map(({ bytes }) => bytes)).toEqual([
+    actor('d/n/a'),
+    snapshot('d/n/a', 'on'),
+  ]);
 });
 
-test('a restarted node has only its new definitions, after those of other nodes', () => {
+test('the baseline has the last evicted snapshot, not a newer one that is still retained', () => {
+  const history = new History(MEGABYTE);
+  history.add('d/n', actor('d/n/a'));
+  history.add('d/n', snapshot('d/n/a', 'old'));
+  history.add('d/n', event('d/n/a', 1, MEGABYTE));
+  history.add('d/n', snapshot('d/n/a', 'new'));
+  expect(history.listBaseline().at(-1)?.bytes).toEqual(snapshot('d/n/a', 'old'));
+  expect(retainedMessages(history)).toMatchObject([{ snapshot: { value: 'new' } }]);
+});
+
+test('an actor that is announced again with the same definition only gets a snapshot', () => {
+  const history = new History(MEGABYTE);
+  history.add('d/n', actor('d/n/a'));
+  history.add('d/n', actor('d/n/a'));
+  expect(retainedMessages(history)).toMatchObject([
+    { type: '@xstate.actor' },
+    { type: '@xstate.snapshot', sessionId: 'd/n/a', snapshot: { status: 'active' } },
+  ]);
+});
+
+test('a changed definition replaces the old one and its snapshots', () => {
   const history = new History(MEGABYTE);
   history.add('d/n', actor('d/n/a'));
   history.add('d/n', snapshot('d/n/a', 'on'));
   history.add('d/m', actor('d/m/a'));
   history.add('d/n', actor('d/n/a', 5));
-  expect(history.actors()).toEqual(['d/m/a', 'd/n/a']);
-  expect(String(history.actor('d/n/a')?.definition)).toContain('xxxxx');
-  expect(history.actor('d/n/a')?.snapshot).toBeUndefined();
+  history.add('d/n', event('d/n/a', 1, MEGABYTE));
+  expect(history.listBaseline().map(({ bytes }) => bytes)).toEqual([
+    actor('d/m/a'),
+    actor('d/n/a', 5),
+  ]);
+});
+
+test('a stopped actor is evicted when a new one needs the space', () => {
+  const history = new History(MEGABYTE);
+  history.add('d/n', actor('d/n/a', MEGABYTE / 3));
+  history.add('d/n', snapshot('d/n/a', 'off', 'done'));
+  expect(history.add('d/n', actor('d/n/b', MEGABYTE / 3))).toBeUndefined();
+  expect(remainingActors(history)).toEqual(['d/n/b']);
 });
 
 describe('a disconnected node', () => {
@@ -80,7 +119,8 @@ describe('a disconnected node', () => {
       { ...lost, sessionId: 'd/n/a', snapshot: { status: 'stopped', value: 'on' } },
       { ...lost, sessionId: 'd/n/c', snapshot: { status: 'stopped' } },
     ]);
-    expect(JSON.parse(String(history.actor('d/n/a')?.snapshot))).toEqual(messages[0]);
+    history.add('d/m', event('d/m/a', 1, MEGABYTE));
+    expect(JSON.parse(String(history.listBaseline().at(-2)?.bytes))).toEqual(messages[0]);
   });
 
   test('has its definitions evicted when connected nodes need the space', () => {
@@ -89,7 +129,7 @@ describe('a disconnected node', () => {
     history.add('d/here', actor('d/here/a', MEGABYTE / 8));
     history.markDisconnected('d/gone', 0);
     expect(history.add('d/new', actor('d/new/a', MEGABYTE / 4))).toBeUndefined();
-    expect(history.actors()).toEqual(['d/here/a', 'd/new/a']);
+    expect(remainingActors(history)).toEqual(['d/here/a', 'd/new/a']);
   });
 
   test('counts as connected again when it sends a message', () => {
@@ -98,7 +138,7 @@ describe('a disconnected node', () => {
     history.markDisconnected('d/n', 0);
     history.add('d/n', event('d/n/a', 1));
     expect(history.add('d/m', actor('d/m/a', MEGABYTE / 3))).toMatch(/too many actors/);
-    expect(history.actors()).toEqual(['d/n/a']);
+    expect(remainingActors(history)).toEqual(['d/n/a']);
   });
 });
 
@@ -128,13 +168,13 @@ describe('an invalid message is rejected:', () => {
     const history = new History(MEGABYTE);
     expect(history.add('d/n', Buffer.from(text))).toMatch(why);
     expect(history.end).toBe(0);
-    expect(history.actors()).toEqual([]);
+    expect(remainingActors(history)).toEqual([]);
   });
 
   test('definitions that exceed the size limit are rejected', () => {
     const history = new History(MEGABYTE);
     expect(history.add('d/n', actor('d/n/a', MEGABYTE / 3))).toBeUndefined();
     expect(history.add('d/n', actor('d/n/b', MEGABYTE / 3))).toMatch(/too many actors/);
-    expect(history.actors()).toEqual(['d/n/a']);
+    expect(remainingActors(history)).toEqual(['d/n/a']);
   });
 });
