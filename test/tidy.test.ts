@@ -242,7 +242,9 @@ describe('pure code', () => {
   test('in actors and simulation reads the time only from the injected clock', () => {
     const found = within('actors', 'simulation').filter(
       ({ code, path }) =>
-        /\b(Math\.random|process\.)/.test(code) ||
+        /\bprocess\./.test(code) ||
+        // The test generator replaces `Math.random` while a user's machine runs.
+        (path !== 'simulation/test-generator/fake-globals.ts' && /\bMath\.random/.test(code)) ||
         // The `compiled` function logs a warning if the installed version of XState is untested.
         (path !== 'simulation/stepper/compiled-machine.ts' && /\bconsole\./.test(code)) ||
         (path !== 'actors/bus/clock.ts' &&

@@ -9,9 +9,11 @@ import {
   isCoverageComplete,
 } from '../../integrations/generated-tests/test-files.ts';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { integerInRange } from '../options/options.ts';
 import { formatCoverageTable, toCoverageLines } from '../output/coverage-text.ts';
 
 interface Options {
@@ -19,6 +21,7 @@ interface Options {
   readonly check?: true;
   readonly coverage?: true;
   readonly chart?: string;
+  readonly maxSteps?: number;
   readonly json?: true;
 }
 
@@ -31,6 +34,11 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
   .option('--check', 'do not write files; fail if a generated file is out of date')
   .option('--coverage', 'do not write files; show the coverage of each statechart')
   .option('--chart <file>', 'also write the coverage to this file, for the web UI')
+  .option(
+    '--max-steps <count>',
+    'limit of each search, in steps (default: 200000)',
+    integerInRange(1, 100_000_000),
+  )
   .option('--json', 'print the coverage as JSON lines')
   .document({
     examples: [
@@ -40,7 +48,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
         prints: `┌──────────┬──────────┬─────────────┬────────────────┬──────┬─────────────────────┐
 │ machine  │ states   │ transitions │ guard outcomes │ rows │ steps explored      │
 ├──────────┼──────────┼─────────────┼────────────────┼──────┼─────────────────────┤
-│ election │ 10 of 10 │ 55 of 55    │ 102 of 102     │ 350  │ 10,105, max depth 9 │
+│ election │ 10 of 10 │ 55 of 55    │ 102 of 102     │ 346  │ 10,105, max depth 9 │
 └──────────┴──────────┴─────────────┴────────────────┴──────┴─────────────────────┘`,
       },
       {
@@ -51,7 +59,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
     ],
     exits: {
       0: 'every statechart element is covered or declared unreachable',
-      1: 'a statechart element is neither covered nor declared unreachable',
+      1: 'a statechart element is neither covered nor declared unreachable, or a declaration is outdated',
     },
   })
   .action(async (names: readonly string[], options: Options) => {
@@ -60,11 +68,16 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
       makeWritableFolder(output);
       if (chart !== undefined) assertWritableFile(chart);
     }
-    const { suites, files } = generateTests(await findMachines(names, output), options);
+    const sources = await findMachines(names, output);
+    const { suites, files, failures } = generateTests(sources, options);
+    // A user's module may have started timers or servers, which would keep the process running.
+    if (sources.some(({ path }) => path !== undefined))
+      setTimeout(() => process.stdout.write('', () => process.exit())).unref();
     if (!coverage && check) assertUpToDate(files, 'run this command without --check');
     if (!coverage && !check) writeFiles(files);
     const print = createPrinter();
     if (options.json) for (const line of toCoverageLines(suites)) print(JSON.stringify(line));
-    else print(formatCoverageTable(suites));
+    else if (suites.length > 0) print(formatCoverageTable(suites));
+    if (failures.length > 0) throw new OperatorError(failures.join('\n'));
     if (!suites.every((generated) => isCoverageComplete(generated.coverage))) process.exitCode = 1;
   });

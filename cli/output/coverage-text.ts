@@ -32,12 +32,15 @@ export const formatCoverageTable = (all: readonly Generated[]): string => {
   return [table.toString(), ...notes].join('\n');
 };
 
-const formatNotes = ({ machine, uncovered, needless, isExhausted }: Coverage): string[] => [
+const formatNotes = ({ machine, uncovered, needless, isExhausted, limits }: Coverage): string[] => [
   ...uncovered.map(({ kind, name, reason }) => {
-    const defaultReason = isExhausted ? 'unreachable within the search bound' : 'not reached';
+    const defaultReason = isExhausted ? 'unreachable with these inputs and events' : 'not reached';
     const line = `${machine}, ${kind} ${name}: ${reason ?? defaultReason}`;
     return reason === undefined ? pc.red(line) : pc.yellow(line);
   }),
+  ...(uncovered.some(({ reason }) => reason === undefined) ? limits : []).map(
+    (limit) => `${machine}: ${limit}`,
+  ),
   ...needless.map((name) => pc.red(`${machine}: ${name} is declared unreachable, but was reached`)),
 ];
 

@@ -4,7 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { parse, relative, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { AnyStateMachine } from 'xstate';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -14,11 +14,14 @@ import {
   type TestableMachine,
 } from '../../simulation/test-generator/event-domains/all-machines.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
+import { messageOf } from '../../simulation/test-generator/machine-run.ts';
 import type { SourceOptions } from '../../simulation/test-generator/test-source.ts';
 
 /** A machine under test, together with the import details that its generated test file needs. */
 export interface MachineSource extends SourceOptions {
   readonly subject: TestableMachine;
+  /** The path of the user's module. Undefined for a built-in machine. */
+  readonly path?: string;
 }
 
 export const isModulePath = (name: string): boolean => /[./\\]/.test(name);
@@ -58,29 +61,37 @@ const isMachine = (value: unknown): value is AnyStateMachine =>
 
 export const loadMachines = async (path: string, output: string): Promise<MachineSource[]> => {
   if (!existsSync(path)) throw new OperatorError(`${path}: no such file`);
-  const module = (await import(pathToFileURL(resolve(path)).href).catch((error: Error) => {
-    throw new OperatorError(`${path} cannot be loaded: ${error.message}`);
+  const module = (await import(pathToFileURL(resolve(path)).href).catch((error: unknown) => {
+    const remedy = /\.[cm]?tsx?$/.test(path) ? '; compile it to JavaScript first' : '';
+    throw new OperatorError(`${path} cannot be loaded: ${messageOf(error)}${remedy}`);
   })) as MachineModule & Readonly<Record<string, unknown>>;
   const machines = Object.entries(module).filter((entry): entry is [string, AnyStateMachine] =>
     isMachine(entry[1]),
   );
   if (machines.length === 0) {
-    throw new OperatorError(
-      `${path} exports no machine: export the result of createMachine() as a named export`,
-    );
+    throw new OperatorError(`${path} exports no machine: export the result of createMachine()`);
   }
-  return machines.map(([exported, machine]) => {
-    const name = exported.replace(/Machine$/, '') || exported;
-    const eventDomain = { ...DEFAULT_EVENT_DOMAIN, ...module.alphabets?.[exported] };
-    return {
-      subject: { name, machine, eventDomain },
-      machine: name,
-      exported,
-      from: relativeImportPath(output, path),
-      library: 'greenwave/generate',
-      by: `greenwave generate ${path}`,
-    };
-  });
+  const { alphabets } = module;
+  const isRepeatedAsDefault = ([exported, machine]: (typeof machines)[number]) =>
+    exported === 'default' &&
+    machines.some(([name, other]) => name !== exported && other === machine);
+  return machines
+    .filter((entry) => !isRepeatedAsDefault(entry))
+    .map(([exported, machine]) => {
+      const fullName = exported === 'default' ? parse(path).name : exported;
+      const name = fullName.replace(/Machine$/, '') || fullName;
+      const eventDomain = { ...DEFAULT_EVENT_DOMAIN, ...alphabets?.[exported] };
+      return {
+        subject: { name, machine, eventDomain },
+        machine: name,
+        exported,
+        from: relativeImportPath(output, path),
+        library: 'greenwave/generate',
+        by: `greenwave generate ${path}`,
+        alphabets,
+        path,
+      };
+    });
 };
 
 /**
@@ -102,7 +113,7 @@ export const findMachines = async (
     );
   }
   const modules = await Promise.all(
-    names.filter(isModulePath).map((path) => loadMachines(path, output)),
+    [...new Set(names)].filter(isModulePath).map((path) => loadMachines(path, output)),
   );
   const selected = allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
   return [...selected.map((machine) => builtInMachineSource(machine, output)), ...modules.flat()];

@@ -8,34 +8,77 @@ import { type GeneratedFiles, readOrEmpty } from '../../runtime/files/generated-
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Coverage } from '../../simulation/test-generator/coverage.ts';
 import { type Generated, generatePaths } from '../../simulation/test-generator/generate.ts';
+import { messageOf } from '../../simulation/test-generator/machine-run.ts';
 import { sourceOf } from '../../simulation/test-generator/test-source.ts';
+import { assertValidAlphabet } from './alphabet-validation.ts';
 import type { MachineSource } from './machine-modules.ts';
+import { assertReplays } from './replay.ts';
 
 export interface GeneratedTests {
   readonly suites: readonly Generated[];
   readonly files: GeneratedFiles;
+  /** One message for each of the user's machines that has no test file. */
+  readonly failures: readonly string[];
 }
 
-/**
- * Generates a test suite for each machine. `output` is the test directory, and `chart` is the path
- * of the optional coverage file for the web UI.
- */
+interface Options {
+  /** The test directory. */
+  readonly output: string;
+  /** The path of the coverage file for the web UI. */
+  readonly chart?: string;
+  /** Overrides `stepsMax` of every machine. */
+  readonly maxSteps?: number;
+}
+
+/** Runs `body` without console output. A guard that logs would print at every step of a search. */
+const withoutConsole = <T>(body: () => T): T => {
+  const { log, info, debug, warn, error } = console;
+  const ignore = () => {};
+  Object.assign(console, { log: ignore, info: ignore, debug: ignore, warn: ignore, error: ignore });
+  try {
+    return body();
+  } finally {
+    Object.assign(console, { log, info, debug, warn, error });
+  }
+};
+
+const generateFile = (source: MachineSource, { maxSteps }: Options) => {
+  const { machine: name, subject, exported, path } = source;
+  const domainName = path === undefined ? name : `alphabets.${exported}`;
+  const domain = { ...subject.eventDomain, ...(maxSteps !== undefined && { stepsMax: maxSteps }) };
+  assertValidAlphabet(domain, domainName);
+  const generated = withoutConsole(() =>
+    generatePaths(name, subject.machine, domain, { domainName }),
+  );
+  const text = sourceOf(generated.suite, source);
+  if (path !== undefined) assertReplays(generated.suite, source, path);
+  return { generated, text };
+};
+
+/** Generates a test suite for each machine. One that fails does not stop the others. */
 export const generateTests = (
   sources: readonly MachineSource[],
-  { output, chart }: { readonly output: string; readonly chart?: string },
+  options: Options,
 ): GeneratedTests => {
-  const suites = sources.map((source) => ({
-    origin: source,
-    ...generatePaths(source.machine, source.subject.machine, source.subject.eventDomain),
-  }));
-  const files = new Map(
-    suites.map(({ origin: source, suite }) => [
-      join(output, `${source.machine}.test.ts`),
-      sourceOf(suite, source),
-    ]),
-  );
+  const suites: Generated[] = [];
+  const files = new Map<string, string>();
+  const failures: string[] = [];
+  for (const source of sources) {
+    const file = join(options.output, `${source.machine}.test.ts`);
+    try {
+      if (files.has(file))
+        throw new Error(`two machines would write ${file}; rename the export ${source.exported}`);
+      const { generated, text } = generateFile(source, options);
+      suites.push(generated);
+      files.set(file, text);
+    } catch (error) {
+      if (source.path === undefined) throw error;
+      failures.push(`${source.path}: ${messageOf(error).replaceAll(/\s*\n\s*/g, ' ')}`);
+    }
+  }
+  const { chart } = options;
   if (chart !== undefined) files.set(chart, serialiseCoverage(suites, chart));
-  return { suites, files };
+  return { suites, files, failures };
 };
 
 /**

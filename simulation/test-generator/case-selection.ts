@@ -4,16 +4,30 @@
  * for each distinct combination of emitted events, changed context fields and entered states. Cases
  * with a shorter path from the initial state are preferred. Cases that start from the same snapshot
  * and pending timers form one table.
+ * Outside a node, no schema supplies boundary values, so more cases are selected: each guard with
+ * each shape of context, the boundaries of guards, and the events that each state ignores.
  * Rejected alternative: testing every path up to a maximum length, which produces too many
  * redundant cases.
  */
 import { canonicalText } from '../canonical-text.ts';
+import { findBoundaryCases } from './boundary-cases.ts';
 import { visitedElements } from './coverage.ts';
-import { EventNames } from './event-names.ts';
-import type { Exploration, ExploredStep } from './explore.ts';
-import type { MachineEvent, RunState } from './machine-run.ts';
-import { computeOutcome, type Outcome } from './outcome.ts';
-import { abbreviateMoves, formatMove, renderTable, type Situation, type Words } from './table.ts';
+import type { Statement } from './effects.ts';
+import type { EventDomain } from './event-domain.ts';
+import { claimName, EventNames } from './event-names.ts';
+import type { Exploration } from './explore.ts';
+import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
+import { computeOutcome, statesOf } from './outcome.ts';
+import { serialiseValue } from './plain-value.ts';
+import type { ExploredStep } from './search-context.ts';
+import { computeShape } from './state-selection.ts';
+import {
+  abbreviateMoves,
+  formatClockMove,
+  renderTable,
+  type Situation,
+  type Words,
+} from './table.ts';
 
 /**
  * The test cases generated for one machine. Pass a suite to `sourceOf` to get the source of its
@@ -37,31 +51,52 @@ const classifyEvent = (event: MachineEvent): string => {
   return `${message?.type ?? type}${canonicalText(Object.fromEntries(booleanFields))}`;
 };
 
+/** Classifies an effect by its verb and its event or name. */
+const classifyStatement = (statement: Statement): string => {
+  const [keyword, value] = statement[0] ?? [];
+  const isEvent = typeof value === 'object' && value !== null && 'type' in value;
+  if (isEvent) return `${keyword} ${classifyEvent(value as MachineEvent)}`;
+  return keyword === 'calls' ? `${keyword} ${value}` : `${keyword}`;
+};
+
+/** Lists the behaviours that are selected only for a machine outside a node. */
+const listExtraBehaviours = (
+  { before, when, after }: ExploredStep,
+  guardOutcomes: readonly string[],
+): string[] => {
+  const event = when.type === 'receive' ? when.event : undefined;
+  if (after.visited.length === 0)
+    return event ? statesOf(before).map((path) => `${path} ignores ${event.type}`) : [];
+  const shape = computeShape(before.context, before.nowMs);
+  const isExample = when.type === 'receive' && when.varies !== undefined;
+  const label = isExample ? when.varies : serialiseValue(event);
+  return [
+    `${after.visited} by ${label}`,
+    ...guardOutcomes.map((outcome) => `${outcome} with ${shape}`),
+  ];
+};
+
 /**
  * Lists the behaviours that an explored transition exercises. A transition becomes a test row if it
  * exercises at least one behaviour that no earlier row does.
  */
-const listBehaviours = (
-  exploration: Exploration,
-  step: ExploredStep,
-  outcome: Outcome,
-): string[] => {
-  const { entered, emitted, contextChanges } = outcome;
-  const { after, when } = step;
+const listBehaviours = (run: MachineRun, step: ExploredStep): string[] => {
+  const { before, after, when } = step;
+  if (after.throws !== undefined) return [...after.visited];
+  const { transitionNames } = run.machine;
+  const guardOutcomes = after.visited.filter((name) => !transitionNames.has(name));
+  const extra = run.hasBus ? [] : listExtraBehaviours(step, guardOutcomes);
+  if (after.visited.length === 0) return extra;
+  const { entered, statements, contextChanges } = computeOutcome(run, before, after);
   const varies = when.type === 'receive' ? (when.varies ?? []) : [];
-  const guardOutcomes = after.visited.filter(
-    (name) => !exploration.instrumented.transitionNames.has(name),
-  );
-  const elements = visitedElements(exploration, after);
-  const transitions = after.visited.filter((name) =>
-    exploration.instrumented.transitionNames.has(name),
-  );
-  const emittedKinds = [...new Set(emitted.map(classifyEvent))].join();
+  const transitions = after.visited.filter((name) => transitionNames.has(name));
+  const emittedKinds = [...new Set(statements.map(classifyStatement))].join();
   const changedFields = [...new Set(Object.keys(contextChanges).map((path) => path.split('.')[0]))]
     .sort()
     .join();
   return [
-    ...elements,
+    ...visitedElements(after),
+    ...extra,
     ...[`emits ${emittedKinds}`, `changes ${changedFields}`, `enters ${entered}`].map(
       (effect) => `${transitions.join()} ${effect}`,
     ),
@@ -78,67 +113,79 @@ const listBehaviours = (
  * initial state.
  */
 const selectSteps = (exploration: Exploration): ExploredStep[] => {
-  const covered = new Set(
-    exploration.initialStates.flatMap(({ first }) => visitedElements(exploration, first)),
-  );
-  const inOrder = [...exploration.steps].sort((a, b) => a.given.length - b.given.length);
-  return inOrder.filter((step) => {
-    if (step.after.visited.length === 0) return false;
-    const outcome = computeOutcome(step.before, step.after);
-    const behaviours = listBehaviours(exploration, step, outcome).filter(
-      (behaviour) => !covered.has(behaviour),
-    );
+  const { run, initialStates, steps } = exploration;
+  const covered = new Set(initialStates.flatMap(({ runState }) => visitedElements(runState)));
+  const byDepth = (a: ExploredStep, b: ExploredStep) => a.given.length - b.given.length;
+  const selected = steps.toSorted(byDepth).filter((step) => {
+    const behaviours = listBehaviours(run, step).filter((behaviour) => !covered.has(behaviour));
     for (const behaviour of behaviours) covered.add(behaviour);
-    return behaviours.length > 0 || step.isEndOfOpening;
+    return behaviours.length > 0 || (step.isEndOfOpening && step.after.visited.length > 0);
   });
+  if (run.hasBus) return selected;
+  return [...selected, ...findBoundaryCases(exploration, selected)].sort(byDepth);
 };
 
-const countCoveredElements = (
-  exploration: Exploration,
-  runStates: readonly RunState[],
-): Suite['counts'] => {
-  const counts: Record<string, number> = {};
+const countCoveredElements = (runStates: readonly RunState[]): Suite['counts'] => {
+  const counts = new Map<string, number>();
   for (const runState of runStates) {
-    for (const element of new Set(visitedElements(exploration, runState))) {
-      counts[element] = (counts[element] ?? 0) + 1;
-    }
+    for (const element of new Set(visitedElements(runState)))
+      counts.set(element, (counts.get(element) ?? 0) + 1);
   }
-  return counts;
+  return Object.fromEntries(counts);
 };
 
 interface TableDraft {
-  readonly start: string;
   readonly before: RunState;
-  readonly isStart: boolean;
-  readonly rows: { readonly when: string; readonly after: RunState }[];
+  /** The machine's input, if the table describes the initial state. */
+  readonly started?: { readonly input: unknown };
+  /** The state after each move, by the name of the move. */
+  readonly rows: Map<string, RunState>;
 }
 
-export const buildSuite = (exploration: Exploration, starts: Words['starts']): Suite => {
+export const buildSuite = (exploration: Exploration, domain: EventDomain): Suite => {
+  const { run, initialStates, steps } = exploration;
   const names = new EventNames();
-  const nameOf = (move: ExploredStep['when']) => formatMove(move, (event) => names.nameOf(event));
-  const selected = selectSteps(exploration);
+  const eventTypes = new Set(
+    steps.flatMap(({ when }) => (when.type === 'receive' ? [when.event.type] : [])),
+  );
+  const nameOf = (move: Move) =>
+    move.type === 'receive' ? names.nameOf(move.event) : formatClockMove(move, eventTypes);
+  const usedNames = new Set<string>();
+  const startNames = new Map<string, string>();
+  const starts: Record<string, unknown> = {};
   const drafts = new Map<string, TableDraft>();
-  for (const { start, first } of exploration.initialStates) {
-    drafts.set(start, { start, before: first, isStart: true, rows: [] });
+  for (const { start, runState } of initialStates) {
+    const name = claimName(start, usedNames);
+    const input = domain.starts[start];
+    startNames.set(start, name);
+    starts[name] = input;
+    drafts.set(name, { before: runState, started: { input }, rows: new Map() });
   }
-  for (const { start, given, before, when, after } of selected) {
-    const text = abbreviateMoves(start, given.map(nameOf));
-    const draft = drafts.get(text) ?? { start, before, isStart: false, rows: [] };
+  for (const { start, given, before, when, after } of selectSteps(exploration)) {
+    const text = abbreviateMoves(startNames.get(start) ?? start, given.map(nameOf));
+    const draft = drafts.get(text) ?? { before, rows: new Map() };
     drafts.set(text, draft);
-    draft.rows.push({ when: nameOf(when), after });
+    draft.rows.set(nameOf(when), after);
   }
-  const situations = [...drafts].map(([given, { start, before, isStart, rows }]) => ({
-    given,
-    table: renderTable(before, rows, isStart ? { input: starts[start] } : undefined),
-  }));
+  const situations = [...drafts].map(([given, { before, started, rows }]) => {
+    const tableRows = [...rows].map(([when, after]) => ({ when, after }));
+    return { given, table: renderTable(run, before, tableRows, started) };
+  });
   const testedStates = [
-    ...exploration.initialStates.map(({ first }) => first),
-    ...selected.map(({ after }) => after),
+    ...initialStates.map(({ runState }) => runState),
+    ...[...drafts.values()].flatMap(({ rows }) => [...rows.values()]),
   ];
+  const { bus, fakeGlobals } = domain;
   return {
-    words: { starts, events: names.events() },
+    words: {
+      format: 2,
+      ...(bus && { bus }),
+      ...(fakeGlobals && { fakeGlobals }),
+      starts,
+      events: names.events(),
+    },
     situations,
     steps: testedStates.length,
-    counts: countCoveredElements(exploration, testedStates),
+    counts: countCoveredElements(testedStates),
   };
 };

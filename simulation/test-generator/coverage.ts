@@ -3,11 +3,9 @@
  * outcomes of every guard. Each uncovered element is listed, with a reason if it is declared in
  * `unreachable`.
  */
-import type { AnyStateMachine } from 'xstate';
 import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
 import type { EventDomain } from './event-domain.ts';
-import type { Exploration } from './explore.ts';
-import { outcomeName } from './instrumented-machine.ts';
+import { type InstrumentedMachine, outcomeName } from './instrumented-machine.ts';
 import type { RunState } from './machine-run.ts';
 
 export type ElementKind = 'state' | 'transition' | 'guard';
@@ -43,6 +41,8 @@ export interface Coverage {
   readonly depth: number;
   /** True if the search was exhaustive: it skipped only duplicate states. */
   readonly isExhausted: boolean;
+  /** What kept the search from being exhaustive, and the remedies. */
+  readonly limits: readonly string[];
 }
 
 /** Returns the paths of all active states in a state value, including their ancestors. */
@@ -58,16 +58,14 @@ const withAncestors = (path: string): string[] => {
  * Returns the statechart elements that an explored transition and its resulting snapshot cover,
  * including transient states.
  */
-export const visitedElements = (
-  { instrumented }: Pick<Exploration, 'instrumented'>,
-  { snapshot, visited }: RunState,
-) => {
-  const entered = visited.flatMap((elementName) => instrumented.targets.get(elementName) ?? []);
-  return [...activeStates(snapshot.value), ...entered.flatMap(withAncestors), ...visited];
-};
+export const visitedElements = ({ snapshot, entered, visited }: RunState): string[] => [
+  ...activeStates(snapshot.value),
+  ...entered,
+  ...visited,
+];
 
-const listElements = (machine: AnyStateMachine, { instrumented }: Exploration): ChartElement[] => [
-  ...listStateNodes(machine.root)
+const listElements = (instrumented: InstrumentedMachine): ChartElement[] => [
+  ...listStateNodes(instrumented.machine.root)
     .map(pathOf)
     .filter((path) => path !== '')
     .map((name) => ({ kind: 'state' as const, name })),
@@ -77,21 +75,15 @@ const listElements = (machine: AnyStateMachine, { instrumented }: Exploration): 
   ),
 ];
 
-export const computeCoverage = (
-  name: string,
-  machine: AnyStateMachine,
-  domain: EventDomain,
-  exploration: Exploration,
-): Coverage => {
-  const { unreachable = {} } = domain;
+/** Compares the elements that the `reached` states cover with those of the statechart. */
+export const classifyElements = (
+  instrumented: InstrumentedMachine,
+  { unreachable = {} }: EventDomain,
+  reached: readonly RunState[],
+): Pick<Coverage, 'covered' | 'uncovered' | 'needless'> => {
   const visited = new Set<string>();
-  for (const runState of [
-    ...exploration.initialStates.map(({ first }) => first),
-    ...exploration.steps.map(({ after }) => after),
-  ]) {
-    for (const elementName of visitedElements(exploration, runState)) visited.add(elementName);
-  }
-  const elements = listElements(machine, exploration);
+  for (const runState of reached) for (const name of visitedElements(runState)) visited.add(name);
+  const elements = listElements(instrumented);
   const covered = elements.filter(({ name }) => visited.has(name));
   const usedPrefixes = new Set<string>();
   const uncovered = elements
@@ -102,15 +94,6 @@ export const computeCoverage = (
       usedPrefixes.add(prefix);
       return { ...element, reason: unreachable[prefix] as string };
     });
-  const { expandedCount, steps, depth, isExhausted } = exploration;
-  return {
-    machine: name,
-    covered,
-    uncovered,
-    needless: Object.keys(unreachable).filter((prefix) => !usedPrefixes.has(prefix)),
-    moments: expandedCount,
-    steps: steps.length,
-    depth,
-    isExhausted,
-  };
+  const needless = Object.keys(unreachable).filter((prefix) => !usedPrefixes.has(prefix));
+  return { covered, uncovered, needless };
 };

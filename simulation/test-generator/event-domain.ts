@@ -1,15 +1,9 @@
 /**
- * Generates the events that the test generator sends to a machine in each state. For every event
- * type that the machine accepts, examples are built from the schema of the message or local event.
- * Field values are relative to the machine's current context, such as its own term, the next term
- * and the previous term. Each machine can also specify its own test inputs, field values and events
- * (its event domain).
+ * The event domain of a machine: the inputs, events and limits with which the test generator
+ * explores it.
  */
-import type { AnyStateMachine } from 'xstate';
-import { facts, messages } from '../../protocol/cluster/event.ts';
-import { lan } from '../../protocol/district/timing.ts';
-import type { MachineEvent, Move, RunState } from './machine-run.ts';
-import { type Fields, generateExamples, type Schema } from './schema-examples.ts';
+import type { MachineEvent, Move } from './machine-run.ts';
+import type { Fields } from './schema-examples.ts';
 
 export type Context = Readonly<Record<string, unknown>>;
 
@@ -21,7 +15,7 @@ export type Values =
   | readonly unknown[]
   | ((context: Context, partialEvent: Fields) => readonly unknown[]);
 
-type EventMove = Move & { readonly type: 'receive' };
+export type EventMove = Move & { readonly type: 'receive' };
 
 /**
  * Describes the inputs and events with which the test generator explores a machine. The package
@@ -63,9 +57,10 @@ export interface EventDomain {
   /**
    * Event sequences that lead to states far from the initial state. Each sequence is sent to a
    * machine started with the default input, and the search continues from the resulting state. A
-   * test case is always generated for the last event of each sequence.
+   * test case is always generated for the last event of each sequence. The item
+   * `{ type: 'wait' }` fires the next timer, and `{ type: 'receive', event }` sends any event.
    */
-  readonly openings?: readonly (readonly Move[])[];
+  readonly openings?: readonly (readonly (Move | MachineEvent)[])[];
   /**
    * Durations of the process stalls to simulate, in milliseconds. Timers that expire during a stall
    * fire late.
@@ -74,149 +69,26 @@ export interface EventDomain {
   /** Maximum number of structurally distinct contexts to explore in each state. Defaults to 8. */
   readonly contextsMax?: number;
   /**
+   * Maximum number of steps in each search. Defaults to 200,000. In the exhaustive
+   * search, a step counts once for every 500 characters of its state.
+   */
+  readonly stepsMax?: number;
+  /**
+   * If true, `Math.random` returns a fixed sequence and `Date` follows the virtual clock during
+   * each step. Otherwise, a machine that calls either is rejected as not deterministic.
+   */
+  readonly fakeGlobals?: boolean;
+  /**
+   * If true, the machine runs as on the event bus of a Greenwave node: every event gets the virtual
+   * time in its `at` field, `clock.wake` starts a timer, and the protocol's schemas supply example
+   * events. The context must be plain JSON.
+   */
+  readonly bus?: boolean;
+  /**
    * Statechart elements that no test can reach. Each key is an element name or a prefix of one, and
    * each value is the reason.
    */
   readonly unreachable?: Readonly<Record<string, string>>;
 }
 
-const SCHEMAS: Readonly<Record<string, Schema>> = Object.fromEntries([
-  ...Object.entries(messages).map(([type, { payload }]) => [type, withHeader(payload as Schema)]),
-  ...Object.entries(facts).map(([type, schema]) => [type, schema as Schema]),
-]);
-
-/**
- * Fallback schema for event types that the protocol does not define. Example events of these types
- * have only a `type` field.
- */
-const NO_FIELDS: Schema = { type: 'object', properties: {} };
-
-/**
- * Adds the header fields to a payload schema, because machines receive header and payload as one
- * flat event.
- */
-function withHeader(payload: Schema): Schema {
-  const header = {
-    from: { type: 'string' },
-    group: { type: 'string' },
-    incarnation: {},
-    bytes: {},
-  };
-  return {
-    ...payload,
-    properties: { ...header, ...payload.properties },
-    required: [...Object.keys(header), ...(payload.required ?? [])],
-  };
-}
-
-const ownIdOf = ({ id }: Context): string => String(id ?? 'b');
-const PEERS = ['a', 'c'];
-const numberOf = (context: Context, key: string): number => {
-  const value = context[key];
-  return typeof value === 'number' ? value : 1;
-};
-/** Returns boundary values for a number `n`: `n`, `n + 1` and, if `n` is positive, `n - 1`. */
-const withNeighbours = (value: number): number[] =>
-  value > 0 ? [value, value + 1, value - 1] : [value, value + 1];
-
-/** Default candidate values for common field names. */
-const DEFAULT_VALUES: Readonly<Record<string, Values>> = {
-  from: (context) => [...PEERS, ownIdOf(context)],
-  peer: (context) => [...PEERS, ownIdOf(context)],
-  leader: (context, { from }) => [from ?? 'a', ownIdOf(context), 'c'],
-  group: ['g'],
-  incarnation: [1],
-  peerIncarnation: [1],
-  bytes: [100],
-  store: (_, { from, peer }) => [`s${from ?? peer ?? 'a'}`, 'other'],
-  node: ['a', 'c'],
-  voters: (context) => [[...PEERS, ownIdOf(context)].sort().map(voter), [voter('a')]],
-  // Omit the `code` field, because no machine reads it. Only alarms and the journal use it.
-  code: [undefined],
-  former: [undefined],
-  next: [undefined],
-  changes: [['timing.retryMs']],
-  district: ['d', 'other'],
-  host: ['127.0.0.1'],
-  port: [6000],
-  term: (context) => withNeighbours(numberOf(context, 'term')),
-  ticket: (context) => withNeighbours(numberOf(context, 'ticket')),
-  owner: ['x'],
-  reason: ['a reason'],
-  text: ['a word'],
-  problems: [[], ['no']],
-  timing: [{ ...lan(), retryMs: 500 }],
-  phi: [9],
-};
-
 export const voter = (node: string) => ({ node, store: `s${node}` });
-
-/**
- * Returns a function that lists the test inputs for a given state. The inputs are the example
- * events. If a timer is pending, two more kinds of input are included: the timer fires, or the
- * process stalls.
- */
-export const createMoveGenerator = (
-  name: string,
-  machine: AnyStateMachine,
-  domain: EventDomain,
-): ((runState: RunState) => readonly Move[]) => {
-  const { values = {}, events = [], leaves = [], stallsMs = [] } = domain;
-  // Skip the internal events that XState generates for timers. To test such an event explicitly,
-  // list it in the machine's `events` option.
-  const types = machine.events.filter(
-    (type) => !type.startsWith('xstate.') && !type.includes('*') && !leaves.includes(type),
-  );
-  const valuesFor = (context: Context, type: string) => (field: string, partialEvent: Fields) => {
-    const override = values[`${type} ${field}`] ?? values[field];
-    const candidates = override ?? replyAddressValues(name, type, field) ?? DEFAULT_VALUES[field];
-    return typeof candidates === 'function' ? candidates(context, partialEvent) : candidates;
-  };
-  const cache = new WeakMap<object, readonly Move[]>();
-  return ({ snapshot, timers, throws }) => {
-    if (throws !== undefined) return [];
-    const context = snapshot.context as Context;
-    const cached = cache.get(context);
-    const eventMoves =
-      cached ??
-      withoutDuplicates([
-        ...types.flatMap((type) =>
-          generateExamples(SCHEMAS[type] ?? NO_FIELDS, valuesFor(context, type)).map(
-            ({ object, varies }): EventMove => ({
-              type: 'receive',
-              event: { type, ...object },
-              ...(varies.length > 0 && { varies }),
-            }),
-          ),
-        ),
-        // Give each hand-written example event its own label, so that each is treated as a distinct
-        // test case.
-        ...(typeof events === 'function' ? events(context) : events).map(
-          (event, k): EventMove => ({ type: 'receive', event, varies: [`example ${k}`] }),
-        ),
-      ]);
-    cache.set(context, eventMoves);
-    const stalls = stallsMs.map((ms): Move => ({ type: 'stall', ms }));
-    return [...eventMoves, ...(timers.length > 0 ? [{ type: 'wait' } as const, ...stalls] : [])];
-  };
-};
-
-/**
- * Returns candidate values for the fields that correlate a reply with its request. One candidate
- * deliberately matches no request, to simulate a reply that is outdated or addressed to another
- * machine.
- */
-const replyAddressValues = (name: string, type: string, field: string): Values | undefined => {
-  if (type === 'clock.due' && field === 'id') return [`${name}:stranger`];
-  return field === 'owner' ? [name, 'other'] : undefined;
-};
-
-/** Removes duplicate events and keeps the first occurrence of each. */
-const withoutDuplicates = (moves: readonly EventMove[]): Move[] => {
-  const byJson = new Map<string, EventMove>();
-  for (const move of moves) {
-    const text = JSON.stringify(move.event);
-    if (!byJson.has(text)) byJson.set(text, move);
-  }
-  return [...byJson.values()];
-};

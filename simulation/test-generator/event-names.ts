@@ -4,11 +4,21 @@
  */
 import { canonicalText } from '../canonical-text.ts';
 import type { MachineEvent } from './machine-run.ts';
+import { serialiseValue, toPlainValue } from './plain-value.ts';
 
 /** Maximum length of the list of differing fields in an event name. Longer lists are truncated. */
 const DIFFERENCES_CHARS_MAX = 48;
 /** Characters that belong to the table syntax and must not appear in event names. */
-const RESERVED_CHARACTERS = /[;→×`\n]/g;
+const RESERVED_CHARACTERS = /[;→×`\r\n]/g;
+
+/** Removes the table syntax from a name, and numbers the name if it is already in `usedNames`. */
+export const claimName = (text: string, usedNames: Set<string>): string => {
+  const base = text.replace(RESERVED_CHARACTERS, ' ').trim() || 'unnamed';
+  let name = base;
+  for (let count = 2; usedNames.has(name); count += 1) name = `${base} (${count})`;
+  usedNames.add(name);
+  return name;
+};
 
 export class EventNames {
   readonly #named = new Map<string, { readonly name: string; readonly event: MachineEvent }>();
@@ -16,11 +26,10 @@ export class EventNames {
   readonly #usedNames = new Set<string>();
 
   nameOf(event: MachineEvent): string {
-    const key = canonicalText(event);
+    const key = serialiseValue(event);
     const existing = this.#named.get(key);
     if (existing) return existing.name;
-    const name = this.#unusedName(this.#describe(event));
-    this.#usedNames.add(name);
+    const name = claimName(this.#describe(toPlainValue(event) as MachineEvent), this.#usedNames);
     this.#named.set(key, { name, event });
     return name;
   }
@@ -46,13 +55,6 @@ export class EventNames {
     });
     const differences = parts.join(', ').replace(RESERVED_CHARACTERS, ' ');
     return `${event.type}, ${differences.slice(0, DIFFERENCES_CHARS_MAX).trim()}`;
-  }
-
-  #unusedName(name: string): string {
-    if (!this.#usedNames.has(name)) return name;
-    let count = 2;
-    while (this.#usedNames.has(`${name} (${count})`)) count += 1;
-    return `${name} (${count})`;
   }
 }
 

@@ -1,42 +1,32 @@
 /**
- * Explores the state space of a machine with its configured inputs and events, using
- * `xstate/graph`. The search is breadth-first, and `state-selection.ts` decides which of the
- * reached states are expanded.
+ * Explores the state space of a machine with its configured inputs and events. The first search
+ * uses `xstate/graph`, and expands the sample of states that `state-selection.ts` selects. If
+ * elements remain uncovered, `exhaustive-search.ts` looks for them.
  * XState's `createTestModel` is unsuitable: it rejects delayed transitions, and it follows guarded
  * transitions without evaluating the guards.
  */
-import type { ActorLogic, AnyStateMachine, EventObject, Snapshot } from 'xstate';
+import type { ActorLogic, EventObject, Snapshot } from 'xstate';
 import { getAdjacencyMap } from 'xstate/graph';
-import { canonicalText } from '../canonical-text.ts';
-import { createMoveGenerator, type EventDomain } from './event-domain.ts';
-import type { InstrumentedMachine } from './instrumented-machine.ts';
-import { MachineRun, type Move, type RunState, serialiseRunState } from './machine-run.ts';
+import { classifyElements } from './coverage.ts';
+import { type ExhaustiveResult, searchExhaustively } from './exhaustive-search.ts';
+import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
+import {
+  type ExploredStep,
+  SearchContext,
+  type SearchRoot,
+  type Subject,
+} from './search-context.ts';
 import { StateSelection } from './state-selection.ts';
 
-/**
- * An explored transition: a state, the input applied to it (an event, a timer or a stall), and the
- * resulting state.
- */
-export interface ExploredStep {
-  readonly start: string;
-  /** The sequence of inputs that leads from the initial state to `before`. */
-  readonly given: readonly Move[];
-  readonly before: RunState;
-  readonly when: Move;
-  readonly after: RunState;
-  /**
-   * True if this is the last event of a hand-written event sequence. A test case is always
-   * generated for that event.
-   */
-  readonly isEndOfOpening?: true;
-}
-
 export interface Exploration {
-  readonly instrumented: InstrumentedMachine;
+  readonly run: MachineRun;
   /** The initial snapshot and timers for each named machine input. */
-  readonly initialStates: readonly { readonly start: string; readonly first: RunState }[];
-  /** All explored transitions, in breadth-first order. */
+  readonly initialStates: readonly SearchRoot[];
+  /** The explored transitions that may become test cases. */
   readonly steps: readonly ExploredStep[];
+  /** The states after the start and after each of `steps`. */
+  readonly reached: readonly RunState[];
+  readonly stepCount: number;
   /** Number of states that the search expanded. */
   readonly expandedCount: number;
   readonly depth: number;
@@ -45,113 +35,136 @@ export interface Exploration {
    * reach the uncovered statechart elements.
    */
   readonly isExhausted: boolean;
+  /** What kept the search from being exhaustive, and the remedies. */
+  readonly limits: readonly string[];
 }
 
-interface ReachedState {
-  readonly runState: RunState;
-  readonly given: readonly Move[];
-}
+/** Accepts an event in place of the move that delivers it. */
+const toMove = (item: Move | MachineEvent): Move => {
+  const isMove =
+    (item.type === 'receive' && 'event' in item) ||
+    (item.type === 'stall' && 'ms' in item) ||
+    (item.type === 'wait' && Object.keys(item).length === 1);
+  return isMove ? (item as Move) : { type: 'receive', event: item };
+};
 
-export const explore = (
-  name: string,
-  machine: AnyStateMachine,
-  domain: EventDomain,
-): Exploration => {
+export const explore = (subject: Subject): Exploration => {
+  const { name, domain, domainName } = subject;
   const { starts, openings = [] } = domain;
-  const moves = createMoveGenerator(name, machine, domain);
-  const explorers = Object.entries(starts).map(([start, input], k) => {
-    const run = new MachineRun(machine, input);
-    const first = run.start();
-    const explorer = new Explorer({ start, run, moves, contextsMax: domain.contextsMax });
-    explorer.exploreFrom(first, []);
+  if (Object.keys(starts).length === 0)
+    throw new Error(`machine ${name} has no input: ${domainName}.starts needs at least one entry`);
+  const search = new SearchContext(subject);
+  const initialStates = Object.keys(starts).map((start) => ({
+    start,
+    given: [],
+    runState: search.start(start),
+  }));
+  const samplers = initialStates.map((root, k) => {
+    const sampler = new Sampler(search, domain.contextsMax);
+    sampler.exploreFrom(root);
     for (const opening of k === 0 ? openings : [])
-      explorer.exploreFrom(explorer.applyOpening(first, opening), opening);
-    return { run, start, first, explorer };
+      sampler.exploreFrom(sampler.applyOpening(root, opening.map(toMove)));
+    return sampler;
   });
-  const [defaultStart] = explorers;
-  if (!defaultStart)
-    throw new Error(
-      `machine ${name} has no input: its event domain needs at least one entry in \`starts\``,
+  const sampled = samplers.flatMap(({ steps }) => steps);
+  const reached = [
+    ...initialStates.map(({ runState }) => runState),
+    ...sampled.map(({ after }) => after),
+  ];
+  const isSampleComplete = samplers.every(({ isComplete }) => isComplete);
+  const { uncovered } = classifyElements(search.run.machine, domain, reached);
+  const missing = new Set(
+    uncovered.flatMap(({ name, reason }) => (reason === undefined ? [name] : [])),
+  );
+  const roots = samplers.flatMap(({ roots }) => roots);
+  const rest: ExhaustiveResult[] = [];
+  if (missing.size > 0 && !isSampleComplete)
+    rest.push(searchExhaustively(search, roots, missing, (state) => search.listMoves(state)));
+  // Stalls multiply the number of states, so they get a search of their own.
+  if (missing.size > 0 && search.gaps.hasOverlappingTimers)
+    rest.push(
+      searchExhaustively(search, roots, missing, (state) => search.listMovesWithStall(state)),
     );
+  const searches = [...samplers, ...rest];
+  const isAtLimit = rest.some((result) => result.isAtLimit);
+  const stepLimit =
+    `the search stopped at its limit of ${search.stepsMax.toLocaleString('en')} steps; raise it ` +
+    `with --max-steps or ${domainName}.stepsMax, or give a path in ${domainName}.openings`;
+  const limits = [...(isAtLimit ? [stepLimit] : []), ...search.gaps.messages];
   return {
-    instrumented: defaultStart.run.machine,
-    initialStates: explorers.map(({ start, first }) => ({ start, first })),
-    steps: explorers.flatMap(({ explorer }) => explorer.steps),
-    expandedCount: explorers.reduce((sum, { explorer }) => sum + explorer.expandedCount, 0),
-    depth: Math.max(...explorers.map(({ explorer }) => explorer.depth)),
-    isExhausted: explorers.every(({ explorer }) => explorer.isExhausted),
+    run: search.run,
+    initialStates,
+    steps: searches.flatMap(({ steps }) => steps),
+    reached: [...reached, ...rest.flatMap(({ steps }) => steps).map(({ after }) => after)],
+    stepCount: search.stepCount,
+    expandedCount: searches.reduce((sum, { expandedCount }) => sum + expandedCount, 0),
+    depth: Math.max(...searches.map(({ depth }) => depth)),
+    isExhausted: (isSampleComplete || missing.size > 0) && limits.length === 0,
+    limits,
   };
 };
 
-interface ExplorerOptions {
-  readonly start: string;
-  readonly run: MachineRun;
-  readonly moves: (runState: RunState) => readonly Move[];
-  readonly contextsMax: number | undefined;
-}
-
 type Logic = ActorLogic<Snapshot<unknown>, EventObject, unknown>;
 
-class Explorer {
+/** The first search, for one machine input. */
+class Sampler {
+  readonly roots: SearchRoot[] = [];
   readonly steps: ExploredStep[] = [];
   expandedCount = 0;
   depth = 0;
-  readonly #options: ExplorerOptions;
+  readonly #search: SearchContext;
   readonly #selection: StateSelection;
 
-  constructor(options: ExplorerOptions) {
-    this.#options = options;
-    this.#selection = new StateSelection(options.contextsMax);
+  constructor(search: SearchContext, contextsMax: number | undefined) {
+    this.#search = search;
+    this.#selection = new StateSelection(search.run, contextsMax);
   }
 
-  get isExhausted(): boolean {
-    return this.#selection.isComplete;
+  /** True if the search skipped only duplicate states. */
+  get isComplete(): boolean {
+    return this.#selection.isComplete && !this.#isAtLimit;
   }
 
-  /**
-   * Applies a hand-written event sequence, records each transition, and returns the final state.
-   */
-  applyOpening(first: RunState, opening: readonly Move[]): RunState {
-    const { run, start } = this.#options;
-    return opening.reduce((before, when, k) => {
-      const after = run.apply(before, when);
-      const isLast = k === opening.length - 1;
-      const given = opening.slice(0, k);
-      this.steps.push({
-        start,
-        given,
-        before,
-        when,
-        after,
-        ...(isLast && { isEndOfOpening: true }),
-      });
+  get #isAtLimit(): boolean {
+    return this.steps.length >= this.#search.stepsMax;
+  }
+
+  /** Applies a hand-written event sequence, records each transition, and returns where it ends. */
+  applyOpening({ start, runState: first }: SearchRoot, opening: readonly Move[]): SearchRoot {
+    const runState = opening.reduce((before, when, k) => {
+      const after = this.#search.apply(before, when);
+      const step = { start, given: opening.slice(0, k), before, when, after };
+      this.steps.push(k === opening.length - 1 ? { ...step, isEndOfOpening: true } : step);
       return after;
     }, first);
+    return { start, given: opening, runState };
   }
 
-  exploreFrom(first: RunState, opening: readonly Move[]): void {
-    const reached = new Map<RunState, ReachedState>([[first, { runState: first, given: opening }]]);
+  exploreFrom(root: SearchRoot): void {
+    this.roots.push(root);
+    const { start, runState: first } = root;
+    const paths = new Map<RunState, readonly Move[]>([[first, root.given]]);
     const transition = (before: RunState, when: Move): RunState => {
-      const after = this.#options.run.apply(before, when);
-      const { given } = reached.get(before) as ReachedState;
-      reached.set(after, { runState: after, given: [...given, when] });
-      this.steps.push({ start: this.#options.start, given, before, when, after });
+      const after = this.#search.apply(before, when);
+      const given = paths.get(before) ?? [];
+      paths.set(after, [...given, when]);
+      this.steps.push({ start, given, before, when, after });
       return after;
     };
     const isSkipped = (runState: RunState) => {
-      const isAccepted = this.#selection.accepts(runState);
+      const isAccepted = this.#selection.accepts(runState) && !this.#isAtLimit;
       if (!isAccepted && runState !== first) return true;
       this.expandedCount += 1;
-      this.depth = Math.max(this.depth, reached.get(runState)?.given.length ?? 0);
+      this.depth = Math.max(this.depth, paths.get(runState)?.length ?? 0);
       return false;
     };
     // `getAdjacencyMap` expects actor snapshots and events. The casts are needed because it
     // receives the test generator's own state and input types instead.
     getAdjacencyMap({ transition, getInitialSnapshot: () => first } as unknown as Logic, {
-      events: (runState) =>
-        this.#options.moves(runState as unknown as RunState) as readonly EventObject[],
-      serializeState: (runState) => serialiseRunState(runState as unknown as RunState),
-      serializeEvent: (move) => canonicalText(move),
+      events: (runState) => this.#search.listMoves(runState as unknown as RunState),
+      serializeState: (runState) => this.#search.run.serialise(runState as unknown as RunState),
+      // The steps are recorded above, so the edges of the resulting map need no keys.
+      serializeEvent: () => '',
       stopWhen: (runState) => isSkipped(runState as unknown as RunState),
     });
   }

@@ -7,7 +7,7 @@
  */
 import type { AnyStateMachine } from 'xstate';
 import { buildSuite, type Suite } from './case-selection.ts';
-import { type Coverage, computeCoverage } from './coverage.ts';
+import { type Coverage, classifyElements } from './coverage.ts';
 import type { EventDomain } from './event-domain.ts';
 import { explore } from './explore.ts';
 
@@ -34,8 +34,10 @@ export interface Generated {
  * replies addressed to the machine.
  * @param machine - The XState machine to explore.
  * @param domain - The inputs and events to explore the machine with.
+ * @param options - `domainName` is how messages refer to `domain`.
  * @returns The test suite and its statechart coverage.
- * @throws If `domain.starts` is empty, or if the machine throws while it starts.
+ * @throws If `domain.starts` is empty, if the machine throws while it starts, or if it calls
+ * `Math.random` or reads the clock without `domain.fakeGlobals`.
  * @example
  * ```ts
  * const { suite, coverage } = generatePaths('barrier', barrierMachine, {
@@ -48,10 +50,20 @@ export const generatePaths = (
   name: string,
   machine: AnyStateMachine,
   domain: EventDomain,
+  { domainName = 'alphabet' }: { readonly domainName?: string } = {},
 ): Generated => {
-  const exploration = explore(name, machine, domain);
+  const exploration = explore({ name, machine, domain, domainName });
+  const { run, reached, expandedCount, stepCount, depth, isExhausted, limits } = exploration;
   return {
-    suite: buildSuite(exploration, domain.starts),
-    coverage: computeCoverage(name, machine, domain, exploration),
+    suite: buildSuite(exploration, domain),
+    coverage: {
+      machine: name,
+      ...classifyElements(run.machine, domain, reached),
+      moments: expandedCount,
+      steps: stepCount,
+      depth,
+      isExhausted,
+      limits,
+    },
   };
 };

@@ -1,43 +1,48 @@
 /**
  * Steps a copy of a machine as a pure function, and records the transitions taken and the guard
  * outcomes in each step. The copy has the same statechart, guards and actions as the original, plus
- * a marker action on every transition and a recording wrapper around every guard.
+ * a marker action on every state and transition, and a recording wrapper around every guard.
  */
 import {
-  type ActionFunction,
   type AnyActorScope,
   type AnyMachineSnapshot,
   type AnyStateMachine,
+  type AnyStateNode,
   and,
-  createEmptyActor,
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
 import { compiled, isCompiled } from '../stepper/compiled-machine.ts';
-import { formatGuard, listTransitions, type TransitionElement } from './chart-elements.ts';
+import {
+  formatGuard,
+  listStateNodes,
+  listTransitions,
+  pathOf,
+  type TransitionElement,
+} from './chart-elements.ts';
+import type { Action } from './effects.ts';
+import { TestSystem } from './test-system.ts';
 
-/** A side effect that a step requests. */
-export type Effect =
-  | { readonly kind: 'emit'; readonly event: EventObject }
-  | {
-      readonly kind: 'arm';
-      readonly id: string;
-      readonly delayMs: number;
-      readonly event: EventObject;
-    }
-  | { readonly kind: 'disarm'; readonly id: string }
-  /** Any other custom or built-in action with a side effect. */
-  | { readonly kind: 'act'; readonly name: string };
+/** A step that visits more transitions and guards than this is taken to be an infinite loop. */
+const VISITS_PER_STEP_MAX = 20_000;
 
 export interface StepResult {
   readonly snapshot: AnyMachineSnapshot;
-  readonly effects: readonly Effect[];
+  readonly actions: readonly Action[];
+  /** The paths of the states entered in the step. */
+  readonly entered: readonly string[];
   /** The names of the transitions taken and the guard outcomes observed in the step. */
   readonly visited: readonly string[];
 }
 
 /** Returns the name under which the coverage report lists the true or false outcome of a guard. */
 export const outcomeName = (guard: string, isTrue: boolean): string => `${guard} is ${isTrue}`;
+
+export const oppositeOutcome = (outcome: string): string =>
+  outcome.replace(/(true|false)$/, (value) => String(value === 'false'));
+
+/** Creates an action that calls `onReached` when it is recorded. It is never executed. */
+const createMarker = (onReached: () => void) => Object.assign(() => {}, { onReached });
 
 type Guard = NonNullable<TransitionElement['definition']['guard']>;
 /**
@@ -55,6 +60,10 @@ const copyMachine = (machine: AnyStateMachine): AnyStateMachine => {
   return isCompiled(machine) ? compiled(copy) : copy;
 };
 
+/** A history state is never entered, so it counts as covered when it is the target. */
+const listHistoryPaths = (targets: readonly AnyStateNode[]): string[] =>
+  targets.filter(({ type }) => type === 'history').map(pathOf);
+
 export class InstrumentedMachine {
   readonly machine: AnyStateMachine;
   readonly transitions: readonly TransitionElement[];
@@ -65,67 +74,79 @@ export class InstrumentedMachine {
   readonly guards: readonly string[];
   /** The names of all transitions. */
   readonly transitionNames: ReadonlySet<string>;
-  /**
-   * The target state path of each transition, by transition name. Targetless transitions are
-   * omitted.
-   */
-  readonly targets: ReadonlyMap<string, string>;
   readonly #guardNames: string[] = [];
-  #scope = this.#createScope();
-  #effects: Effect[] = [];
+  readonly #system: TestSystem;
+  readonly #scope: AnyActorScope;
+  #actions: Action[] = [];
   #visited: string[] = [];
+  #entered: string[] = [];
 
   /** If `isInstrumented` is false, the machine is used unmodified and no coverage is recorded. */
-  constructor(machine: AnyStateMachine, { isInstrumented = true } = {}) {
+  constructor(machine: AnyStateMachine, { isInstrumented = true, hasParent = true } = {}) {
     this.machine = isInstrumented ? copyMachine(machine) : machine;
+    this.#system = new TestSystem({ hasParent });
+    this.#scope = this.#createScope();
     this.transitions = listTransitions(this.machine);
     this.transitionNames = new Set(this.transitions.map(({ name }) => name));
-    this.targets = new Map(this.transitions.flatMap(({ name, to }) => (to ? [[name, to]] : [])));
-    if (isInstrumented) for (const transition of this.transitions) this.#instrument(transition);
     this.guards = this.#guardNames;
+    if (!isInstrumented) return;
+    for (const transition of this.transitions) this.#instrument(transition);
+    for (const node of listStateNodes(this.machine.root)) {
+      const initial = node.type === 'compound' ? node.initial.target : [];
+      const paths = [pathOf(node), ...listHistoryPaths(initial)].filter((path) => path !== '');
+      node.entry = [createMarker(() => this.#entered.push(...paths)), ...node.entry];
+    }
+  }
+
+  /** The transitions and guard outcomes of the last step, even if that step threw an error. */
+  get visited(): readonly string[] {
+    return this.#visited;
   }
 
   start(input: unknown): StepResult {
-    const scope = this.#createScope();
-    this.#scope = scope;
-    return this.#perform(() => this.machine.getInitialSnapshot(scope, input));
+    this.#system.reset(undefined);
+    return this.#perform(() => this.machine.getInitialSnapshot(this.#scope, input));
   }
 
   /** Applies an event to a snapshot. Rethrows any error from the machine. */
   step(snapshot: AnyMachineSnapshot, event: EventObject): StepResult {
+    this.#system.reset(snapshot);
     return this.#perform(() => this.machine.transition(snapshot, event, this.#scope));
   }
 
   #perform(run: () => unknown): StepResult {
-    this.#effects = [];
+    this.#actions = [];
     this.#visited = [];
+    this.#entered = [];
     const snapshot = run() as AnyMachineSnapshot;
     if (snapshot.status === 'error') throw snapshot.error;
-    return { snapshot, effects: this.#effects, visited: this.#visited };
+    return { snapshot, actions: this.#actions, visited: this.#visited, entered: this.#entered };
   }
 
   #instrument({ name, definition }: TransitionElement): void {
-    const marker: ActionFunction<
-      never,
-      never,
-      never,
-      never,
-      never,
-      never,
-      never,
-      never,
-      never
-    > = () => {
-      throw new Error('a coverage marker must not be executed as an action');
-    };
+    const historyPaths = listHistoryPaths(definition.target ?? []);
+    const marker = createMarker(() => {
+      this.#entered.push(...historyPaths);
+      if (this.#visited.push(name) > VISITS_PER_STEP_MAX)
+        throw new Error(`infinite loop through the transition ${name}`);
+    });
     const marked = definition as unknown as { actions: unknown[]; guard?: Guard };
-    marked.actions = [Object.assign(marker, { marks: name }), ...definition.actions];
+    marked.actions = [marker, ...definition.actions];
     if (definition.guard) marked.guard = this.#wrapGuard(definition.guard, name);
+  }
+
+  /** Names a guard. The inline operands of one composite guard are numbered. */
+  #nameGuard(guard: Guard, transition: string): string {
+    const text = formatGuard(guard);
+    let name = `${transition} [${text}]`;
+    for (let k = 2; text === 'inline' && this.#guardNames.includes(name); k += 1)
+      name = `${transition} [${text} #${k}]`;
+    return name;
   }
 
   /** Wraps a guard, and recursively each of its operands, so that every outcome is recorded. */
   #wrapGuard(guard: Guard, transition: string): Guard {
-    const name = `${transition} [${formatGuard(guard)}]`;
+    const name = this.#nameGuard(guard, transition);
     const composite = guard as unknown as Partial<CheckableGuard>;
     const innerGuard =
       typeof guard === 'function' && composite.guards
@@ -147,7 +168,7 @@ export class InstrumentedMachine {
 
   /** Creates an actor scope that records actions as data instead of executing them. */
   #createScope(): AnyActorScope {
-    const self = createEmptyActor();
+    const { self } = this.#system;
     return {
       self,
       system: self.system,
@@ -162,25 +183,9 @@ export class InstrumentedMachine {
   }
 
   #recordAction({ type, params, exec }: ExecutableActionObject): void {
-    const marker = (exec as { marks?: string } | undefined)?.marks;
-    if (marker !== undefined) {
-      this.#visited.push(marker);
-      return;
-    }
-    const actionParams = (params ?? {}) as {
-      event: EventObject;
-      id: string;
-      delay?: number;
-      sendId?: string;
-    };
-    if (type === 'xstate.emit') this.#effects.push({ kind: 'emit', event: actionParams.event });
-    else if (type === 'xstate.cancel') {
-      this.#effects.push({ kind: 'disarm', id: actionParams.sendId ?? String(params) });
-    } else if (type === 'xstate.raise') {
-      const { id, delay, event } = actionParams;
-      // Ignore an event that was raised without a delay, because the machine has already processed
-      // it in this step.
-      if (delay !== undefined) this.#effects.push({ kind: 'arm', id, delayMs: delay, event });
-    } else this.#effects.push({ kind: 'act', name: type });
+    const onReached = (exec as { onReached?: () => void } | undefined)?.onReached;
+    const missingId = this.#system.takeMissingId();
+    if (onReached) onReached();
+    else this.#actions.push({ type, params, missingId });
   }
 }

@@ -1,13 +1,25 @@
 /**
  * Runs a machine in virtual time, as a pure function from one state to the next. That state
- * consists of the machine's snapshot and its pending timers (`after` delays and `clock.wake`
- * requests). Time advances only through an explicit input, which moves the clock to the next timer.
+ * consists of the machine's snapshot and its pending timers. Time advances only through an explicit
+ * input, which moves the clock to the next timer.
  */
-import type { AnyMachineSnapshot, AnyStateMachine, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { canonicalText } from '../canonical-text.ts';
-import { type Effect, InstrumentedMachine, type StepResult } from './instrumented-machine.ts';
+import { listStateNodes, pathOf } from './chart-elements.ts';
+import { Checkpoint, copyDeeply } from './checkpoint.ts';
+import {
+  describeStep,
+  describeStepInFormat1,
+  type MachineEvent,
+  type Statement,
+  type Timer,
+  updateTimers,
+} from './effects.ts';
+import { FakeGlobals } from './fake-globals.ts';
+import { InstrumentedMachine, type StepResult } from './instrumented-machine.ts';
+import { serialiseValue, toPlainValue } from './plain-value.ts';
 
-export type MachineEvent = EventObject & Readonly<Record<string, unknown>>;
+export type { MachineEvent };
 
 /**
  * One input to the machine under test: an event, the firing of the next timer, or a process stall
@@ -28,80 +40,71 @@ export type Move =
   /** Simulates a process stall: timers that expire during the stall fire late. */
   | { readonly type: 'stall'; readonly ms: number };
 
-interface Timer {
-  readonly id: string;
-  readonly atMs: number;
-  readonly event: MachineEvent;
+/** How a machine is run and how its steps are described. A test file records these settings. */
+export interface RunSettings {
+  /**
+   * The table format. Without it, a table has format 1, which is replayed but never generated.
+   * Format 1 implies `bus`, and omits parameters, sent events, children, tags and output.
+   */
+  readonly format?: 2;
+  /** See `Alphabet.bus`. */
+  readonly bus?: boolean;
+  /** See `Alphabet.fakeGlobals`. */
+  readonly fakeGlobals?: boolean;
 }
 
 export interface RunState {
   readonly snapshot: AnyMachineSnapshot;
+  /** The snapshot's context as plain data. */
+  readonly context: unknown;
   readonly nowMs: number;
-  /**
-   * The machine's pending `after` delays and `clock.wake` timers, in the order in which they were
-   * started.
-   */
+  /** The position in the fake `Math.random` sequence. */
+  readonly randomIndex: number;
+  /** The pending timers, in the order in which they were started. */
   readonly timers: readonly Timer[];
-  /** The ids of the timers that the last step started or restarted. */
-  readonly startedTimers: readonly string[];
-  /** The events that the machine emitted in the last step. */
-  readonly emitted: readonly MachineEvent[];
+  /** The observable effects of the last step. */
+  readonly statements: readonly Statement[];
   /** The transitions taken and the guard outcomes observed in the last step. */
   readonly visited: readonly string[];
+  /** The paths of the states entered in the last step, including transient states. */
+  readonly entered: readonly string[];
   /** The message of the error that the machine threw in the last step. An error ends the run. */
   readonly throws?: string;
 }
 
-/**
- * Converts an emitted `clock.wake` event to a virtual timer, because tests run without the node's
- * clock. Returns undefined for other events.
- */
-const toWakeTimer = (event: MachineEvent): Timer | undefined => {
-  if (event.type !== 'clock.wake') return undefined;
-  const { id, atMs } = event as unknown as { id: string; atMs: number };
-  return { id: `wake ${id}`, atMs, event: { type: 'clock.due', id, atMs } };
-};
+type Origin = Pick<RunState, 'nowMs' | 'randomIndex' | 'timers'> & Partial<RunState>;
 
-const updateTimers = (
-  before: readonly Timer[],
-  effects: readonly Effect[],
-  nowMs: number,
-): Timer[] => {
-  let timers = [...before];
-  const arm = (timer: Timer) => {
-    timers = [...timers.filter(({ id }) => id !== timer.id), timer];
-  };
-  for (const effect of effects) {
-    if (effect.kind === 'disarm') timers = timers.filter(({ id }) => id !== effect.id);
-    if (effect.kind === 'arm') {
-      arm({ id: effect.id, atMs: nowMs + effect.delayMs, event: effect.event as MachineEvent });
-    }
-    const wake = effect.kind === 'emit' ? toWakeTimer(effect.event as MachineEvent) : undefined;
-    if (wake) arm(wake);
-  }
-  return timers;
-};
-
-const timersStartedBy = (effects: readonly Effect[]): string[] =>
-  effects.flatMap((effect) => (effect.kind === 'arm' ? [effect.id] : []));
-
-const eventsEmittedBy = (effects: readonly Effect[]): MachineEvent[] =>
-  effects.flatMap((effect) => {
-    if (effect.kind === 'emit') return [effect.event as MachineEvent];
-    return effect.kind === 'act' ? [{ type: 'acts', action: effect.name }] : [];
-  });
+export const messageOf = (error: unknown): string =>
+  error instanceof Error ? error.message : String(error);
 
 export class MachineRun {
   readonly machine: InstrumentedMachine;
-  readonly #input: unknown;
+  readonly globals: FakeGlobals | undefined;
+  readonly hasBus: boolean;
+  readonly isFormat1: boolean;
+  /** The names of the `after` timers, such as `patience of open`, by timer id. */
+  readonly delayNames: ReadonlyMap<string, string>;
 
-  constructor(machine: AnyStateMachine, input: unknown, options = { isInstrumented: true }) {
-    this.#input = input;
-    this.machine = new InstrumentedMachine(machine, options);
+  constructor(machine: AnyStateMachine, settings: RunSettings, { isInstrumented = true } = {}) {
+    this.isFormat1 = settings.format === undefined;
+    this.hasBus = this.isFormat1 || settings.bus === true;
+    this.globals = settings.fakeGlobals ? new FakeGlobals() : undefined;
+    this.machine = new InstrumentedMachine(machine, { isInstrumented, hasParent: !this.isFormat1 });
+    this.delayNames = new Map(
+      listStateNodes(machine.root).flatMap((node) =>
+        node.after.map(({ eventType, delay }) => [
+          eventType,
+          node.parent ? `${delay} of ${pathOf(node)}` : `${delay}`,
+        ]),
+      ),
+    );
   }
 
-  start(): RunState {
-    return createRunState({ nowMs: 0, timers: [] }, this.machine.start(this.#input));
+  /** Starts the machine. Rethrows any error from the machine. */
+  start(input: unknown): RunState {
+    const origin = { nowMs: 0, randomIndex: 0, timers: [] };
+    const shared = [this.machine.machine.config.context, input];
+    return this.#perform(origin, shared, () => this.machine.start(input));
   }
 
   apply(runState: RunState, move: Move): RunState {
@@ -115,50 +118,89 @@ export class MachineRun {
     return this.#step({ ...runState, nowMs, timers }, next.event);
   }
 
+  /**
+   * Serialises a state as a comparison key. The key excludes the absolute time, the effects and the
+   * coverage data.
+   */
+  serialise({ snapshot, context, nowMs, timers, throws = '' }: RunState): string {
+    const remainingTimers = timers.map(({ id, atMs, event }) => [
+      id,
+      atMs - nowMs,
+      this.hasBus || id === event.type ? '' : serialiseValue(event),
+    ]);
+    // The timing settings of a node are large, and do not select different behaviour.
+    const compared = this.hasBus ? { ...(context as object), timing: undefined } : context;
+    const children = Object.keys(snapshot.children).sort();
+    const history = listHistory(snapshot);
+    return canonicalText([snapshot.value, compared, remainingTimers, children, history, throws]);
+  }
+
   #step(runState: RunState, event: MachineEvent): RunState {
-    const { nowMs } = runState;
-    let result: StepResult;
+    const { snapshot, nowMs } = runState;
+    if (snapshot.status === 'done' && !this.isFormat1) return withoutEffects(runState);
+    const delivered = this.hasBus ? { ...event, at: nowMs } : event;
     try {
-      result = this.machine.step(runState.snapshot, { ...event, at: nowMs } as EventObject);
+      const step = () => this.machine.step(snapshot, delivered);
+      return this.#perform(runState, [snapshot.context, event], step);
     } catch (error) {
-      const throws = error instanceof Error ? error.message : String(error);
-      return { ...withoutEffects(runState), throws };
+      // A child's error that no guard accepts is behaviour to test. Other errors cover nothing.
+      const isUnhandled = event.type.startsWith('xstate.error.actor.') && error === event['error'];
+      const visited = isUnhandled ? this.machine.visited : [];
+      return { ...withoutEffects(runState), visited, throws: messageOf(error) };
     }
-    return createRunState(runState, result);
+  }
+
+  /** Performs a step, and undoes any in-place change that it makes to the `shared` values. */
+  #perform(origin: Origin, shared: unknown, step: () => StepResult): RunState {
+    // The machines of a node are pure, and their contexts are plain JSON.
+    const checkpoint = this.hasBus ? undefined : new Checkpoint(shared);
+    let isIntact = false;
+    try {
+      const after = this.#toRunState(origin, this.globals?.run(origin, step) ?? step());
+      isIntact = !checkpoint?.isModified;
+      if (isIntact) return after;
+      const context = copyDeeply(after.snapshot.context);
+      return { ...after, snapshot: { ...after.snapshot, context } };
+    } finally {
+      if (!isIntact) checkpoint?.restore();
+    }
+  }
+
+  #toRunState(origin: Origin, { snapshot, actions, visited, entered }: StepResult): RunState {
+    const { hasBus, isFormat1 } = this;
+    const { nowMs } = origin;
+    return {
+      snapshot,
+      context: hasBus ? snapshot.context : toPlainValue(snapshot.context),
+      nowMs,
+      randomIndex: this.globals?.randomIndex ?? 0,
+      timers: updateTimers(origin.timers, actions, { nowMs, hasBus, isFormat1 }),
+      statements: isFormat1
+        ? describeStepInFormat1(actions)
+        : describeStep(actions, origin.snapshot, snapshot),
+      visited,
+      entered,
+    };
   }
 }
 
-const createRunState = (
-  { nowMs, timers }: Pick<RunState, 'nowMs' | 'timers'>,
-  { snapshot, effects, visited }: StepResult,
-): RunState => ({
-  snapshot,
-  nowMs,
-  timers: updateTimers(timers, effects, nowMs),
-  startedTimers: timersStartedBy(effects),
-  emitted: eventsEmittedBy(effects),
-  visited,
-});
-
-const withoutEffects = ({ snapshot, nowMs, timers }: RunState): RunState => ({
-  snapshot,
-  nowMs,
-  timers,
-  startedTimers: [],
-  emitted: [],
+const withoutEffects = ({ throws: _, ...runState }: RunState): RunState => ({
+  ...runState,
+  statements: [],
   visited: [],
+  entered: [],
 });
 
 /** Returns the timer that expires first. A tie goes to the timer that was started first. */
-export const nextTimer = ({ timers }: Pick<RunState, 'timers'>): Timer | undefined =>
+export const nextTimer = ({ timers }: RunState): Timer | undefined =>
   timers.reduce<Timer | undefined>((a, b) => (a && a.atMs <= b.atMs ? a : b), undefined);
 
-/**
- * Serialises a snapshot and its pending timers as a comparison key. The key excludes the absolute
- * time, the emitted events and the coverage data.
- */
-export const serialiseRunState = ({ snapshot, nowMs, timers, throws }: RunState): string => {
-  const { timing: _, ...context } = snapshot.context as Record<string, unknown>;
-  const remainingTimers = timers.map(({ id, atMs }) => [id, atMs - nowMs]);
-  return canonicalText([snapshot.value, context, remainingTimers, throws ?? '']);
-};
+/** Lists the states that each history state has recorded. */
+export const listHistory = ({ historyValue }: AnyMachineSnapshot): string[] =>
+  Object.entries<readonly AnyStateNode[]>(historyValue ?? {})
+    .flatMap(([historyId, nodes]) => nodes.map(({ id }) => `${historyId} ${id}`))
+    .sort();
+
+/** True if the machine has reached a final state or has thrown an error. */
+export const hasEnded = ({ snapshot, throws }: RunState): boolean =>
+  throws !== undefined || snapshot.status === 'done';

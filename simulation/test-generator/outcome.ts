@@ -1,17 +1,19 @@
 /**
- * Computes the observable outcome of a transition: the states entered, the events emitted, the
+ * Computes the observable outcome of a transition: the states entered, the effects, the
  * context changes, and the timers that started or ended. Each row of a generated test asserts one
  * outcome.
  */
 import { canonicalText } from '../canonical-text.ts';
 import { toStatePaths } from './chart-elements.ts';
-import type { MachineEvent, RunState } from './machine-run.ts';
+import type { Statement, Timer } from './effects.ts';
+import type { MachineRun, RunState } from './machine-run.ts';
+import { toPlainValue } from './plain-value.ts';
 
 export interface Outcome {
   /** The paths of the states that were entered. Empty if the state did not change. */
   readonly entered: readonly string[];
-  /** All events emitted and custom actions executed, in order. */
-  readonly emitted: readonly MachineEvent[];
+  /** The emitted and sent events, custom actions and other effects, in order. */
+  readonly statements: readonly Statement[];
   /**
    * The changed context fields by path, such as `peers.a.atMs`. A removed field has the value null.
    */
@@ -46,17 +48,23 @@ const diffFields = (before: unknown, after: unknown, pathPrefix = ''): Record<st
 
 const DELAY_ID_PATTERN = /^xstate\.after\.([^.]+)\.[^.]+\.?(.*)$/;
 
-const parseDelayName = (id: string): string | undefined => {
+/** Names the timer of a delayed transition. Returns undefined for other timers. */
+const nameDelay = (run: MachineRun, { id = '' }: Timer): string | undefined => {
+  if (!run.isFormat1) return run.delayNames.get(id);
   const [, delay, state] = DELAY_ID_PATTERN.exec(id) ?? [];
   return state ? `${delay} of ${state}` : delay;
 };
 
-const diffDelays = (before: Pick<RunState, 'timers'>, after: RunState): Outcome['delayChanges'] => {
-  const started = after.timers.filter(({ id }) => after.startedTimers.includes(id));
-  const ended = before.timers.filter(({ id }) => after.timers.every((other) => other.id !== id));
+const diffDelays = (
+  run: MachineRun,
+  before: readonly Timer[],
+  after: RunState,
+): Outcome['delayChanges'] => {
+  const started = after.timers.filter((timer) => !before.includes(timer));
+  const ended = before.filter(({ id }) => after.timers.every((other) => other.id !== id));
   const all = [
-    ...started.map(({ id, atMs }) => [parseDelayName(id), atMs - after.nowMs] as const),
-    ...ended.map(({ id }) => [parseDelayName(id), null] as const),
+    ...started.map((timer) => [nameDelay(run, timer), timer.atMs - after.nowMs] as const),
+    ...ended.map((timer) => [nameDelay(run, timer), null] as const),
   ];
   return Object.fromEntries(all.filter(([name]) => name !== undefined));
 };
@@ -64,13 +72,13 @@ const diffDelays = (before: Pick<RunState, 'timers'>, after: RunState): Outcome[
 /** Returns the paths of the machine's active states, one for each parallel region. */
 export const statesOf = ({ snapshot }: RunState): readonly string[] => toStatePaths(snapshot.value);
 
-export const computeOutcome = (before: RunState, after: RunState): Outcome => {
+export const computeOutcome = (run: MachineRun, before: RunState, after: RunState): Outcome => {
   const previousStates = statesOf(before);
   return {
     entered: statesOf(after).filter((path) => !previousStates.includes(path)),
-    emitted: after.emitted,
-    contextChanges: diffFields(before.snapshot.context, after.snapshot.context),
-    delayChanges: diffDelays(before, after),
+    statements: after.statements,
+    contextChanges: diffFields(before.context, after.context),
+    delayChanges: diffDelays(run, before.timers, after),
     ...(after.throws !== undefined && { throws: after.throws }),
   };
 };
@@ -79,9 +87,9 @@ export const computeOutcome = (before: RunState, after: RunState): Outcome => {
  * Returns the outcome of starting a machine. Context changes are computed by comparing the initial
  * context with the machine's input.
  */
-export const computeStartOutcome = (input: unknown, first: RunState): Outcome => ({
+export const computeStartOutcome = (run: MachineRun, input: unknown, first: RunState): Outcome => ({
   entered: statesOf(first),
-  emitted: first.emitted,
-  contextChanges: diffFields(input, first.snapshot.context),
-  delayChanges: diffDelays({ timers: [] }, first),
+  statements: first.statements,
+  contextChanges: diffFields(run.hasBus ? input : toPlainValue(input), first.context),
+  delayChanges: diffDelays(run, [], first),
 });

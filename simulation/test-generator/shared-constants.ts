@@ -11,6 +11,13 @@ import { Reference, Variation } from './source-layout.ts';
  */
 const CONSTANT_CHARS_MIN = 160;
 
+const RESERVED_WORDS = new Set(
+  `arguments await break case catch class const continue debugger default delete else enum eval
+  export extends false finally for function implements import instanceof interface let new null
+  package private protected public return static super switch this throw true try typeof undefined
+  var void while with yield`.split(/\s+/),
+);
+
 export interface ExtractedConstants {
   /**
    * The constants as name and value pairs. Each constant precedes the constants that refer to it.
@@ -24,7 +31,7 @@ type Visitor = (key: string, value: unknown) => unknown;
 
 const mapChildren = (value: unknown, visit: Visitor, key: string): unknown => {
   if (Array.isArray(value)) return value.map((child) => visit(key, child));
-  if (typeof value !== 'object' || value === null) return value;
+  if (typeof value !== 'object' || value === null || value instanceof Reference) return value;
   if (value instanceof Variation) {
     const fields = mapChildren(value.fields, visit, key) as Variation['fields'];
     return new Variation(value.of, fields);
@@ -36,10 +43,11 @@ const mapChildren = (value: unknown, visit: Visitor, key: string): unknown => {
 
 const canBeConstant = (key: string, value: unknown, text: string): boolean =>
   /^[a-z][A-Za-z]{2,}$/.test(key) &&
+  !RESERVED_WORDS.has(key) &&
   typeof value === 'object' &&
   value !== null &&
   !Array.isArray(value) &&
-  !(value instanceof Variation) &&
+  !(value instanceof Variation || value instanceof Reference) &&
   text.length > CONSTANT_CHARS_MIN;
 
 /**

@@ -6,16 +6,16 @@
  */
 const WIDTH = 100;
 const INDENT_WIDTH = 2;
-const IDENTIFIER_PATTERN = /^[A-Za-z_$][A-Za-z0-9_$]*$/;
+export const IDENTIFIER_PATTERN = /^[A-Za-z_$][A-Za-z0-9_$]*$/;
 
-const quote = (text: string): string => {
+export const quote = (text: string): string => {
   const json = JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"');
   return `'${json.replaceAll("'", "\\'")}'`;
 };
 
 const formatKey = (key: string): string => (IDENTIFIER_PATTERN.test(key) ? key : quote(key));
 
-/** A reference to a named constant in the generated file. */
+/** An expression in the generated file, such as the name of a constant. */
 export class Reference {
   readonly name: string;
 
@@ -51,7 +51,7 @@ const listElements = (value: unknown): Elements | undefined => {
   });
 };
 
-const formatInline = (value: unknown): string => {
+export const formatInline = (value: unknown): string => {
   if (value instanceof Reference) return value.name;
   if (typeof value === 'string') return quote(value);
   const elements = listElements(value);

@@ -7,7 +7,7 @@
  */
 import { canonicalText } from '../canonical-text.ts';
 import { toStatePaths } from './chart-elements.ts';
-import { type RunState, serialiseRunState } from './machine-run.ts';
+import { listHistory, type MachineRun, type RunState } from './machine-run.ts';
 
 /**
  * Default limit on the number of structurally distinct contexts to expand in each state. The
@@ -23,11 +23,13 @@ const SAME_SHAPE_MAX = 4;
 export class StateSelection {
   /** True as long as the search is exhaustive: it has skipped only duplicate states. */
   isComplete = true;
+  readonly #run: MachineRun;
   readonly #contextsMax: number;
   readonly #seen = new Set<string>();
   readonly #counts = new Map<string, number>();
 
-  constructor(contextsMax: number | undefined) {
+  constructor(run: MachineRun, contextsMax: number | undefined) {
+    this.#run = run;
     this.#contextsMax = contextsMax ?? NEW_SHAPES_MAX;
   }
 
@@ -35,11 +37,12 @@ export class StateSelection {
    * Returns true if the search should expand this state. Must be called only once for each state.
    */
   accepts(runState: RunState): boolean {
-    const key = serialiseRunState(runState);
+    const key = this.#run.serialise(runState);
     if (this.#seen.has(key)) return false;
     this.#seen.add(key);
-    const state = toStatePaths(runState.snapshot.value).join(' ');
-    const shape = computeRunStateShape(runState);
+    const { snapshot } = runState;
+    const state = [...toStatePaths(snapshot.value), ...listHistory(snapshot)].join(' ');
+    const shape = `${state} ${computeRunStateShape(runState)}`;
     const isNew = !this.#seen.has(shape);
     this.#seen.add(shape);
     const [kind, limit] = isNew ? ['new', this.#contextsMax] : ['alike', SAME_SHAPE_MAX];
@@ -50,9 +53,9 @@ export class StateSelection {
   }
 }
 
-const computeRunStateShape = ({ snapshot, nowMs, timers, throws }: RunState): string => {
+const computeRunStateShape = ({ context, nowMs, timers, throws }: RunState): string => {
   const ids = timers.map(({ id }) => id).sort();
-  return canonicalText([snapshot.value, computeShape(snapshot.context, nowMs), ids, throws ?? '']);
+  return canonicalText([computeShape(context, nowMs), ids, throws ?? '']);
 };
 
 const DEPTH_MAX = 3;
@@ -67,7 +70,7 @@ const TIMESTAMP_FIELD_PATTERN = /(At|Ms)$/;
  * its sign, and an array to its first elements. A timestamp is reduced to whether it is before, at
  * or after the current time. Short strings are kept, because they are usually identifiers.
  */
-const computeShape = (value: unknown, nowMs: number, depth = 0): string => {
+export const computeShape = (value: unknown, nowMs: number, depth = 0): string => {
   if (value === null || value === undefined) return '-';
   if (typeof value === 'number') return String(Math.sign(value));
   if (typeof value === 'string') return value.length <= NAME_CHARS_MAX ? value : 'text';

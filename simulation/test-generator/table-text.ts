@@ -17,6 +17,9 @@ const CONTINUATION_INDENT = '      ';
 const UNQUOTED_PATTERN = /^[\w*/.:-]+( [\w*/.:-]+)*$/;
 const NON_STRING_LITERAL_PATTERN = /^(true|false|null|-?\d+(\.\d+)?)$/;
 
+/** Escapes line breaks, which would start a new row. */
+const formatKey = (key: string): string => (/[\r\n]/.test(key) ? JSON.stringify(key) : key);
+
 const stringify = (value: unknown): string => {
   if (typeof value === 'string') {
     return UNQUOTED_PATTERN.test(value) && !NON_STRING_LITERAL_PATTERN.test(value)
@@ -28,7 +31,7 @@ const stringify = (value: unknown): string => {
   const { type, ...rest } = value as Readonly<Record<string, unknown>>;
   const [name, shown] = typeof type === 'string' ? [type, rest] : ['', value];
   const fields = Object.entries(shown).flatMap(([key, field]) =>
-    field === undefined ? [] : [`${key}: ${stringify(field)}`],
+    field === undefined ? [] : [`${formatKey(key)}: ${stringify(field)}`],
   );
   if (fields.length === 0) return name || '{}';
   return `${name}${name && ' '}{${fields.join(', ')}}`;
@@ -42,15 +45,17 @@ export const formatOutcomeValue = (value: unknown): string => {
   return `${name}${text.length} characters, digest ${digestOf(text)}`;
 };
 
-const outcomeParts = ({ emitted, contextChanges, delayChanges, throws }: Outcome): string[] => {
+const outcomeParts = ({ statements, contextChanges, delayChanges, throws }: Outcome): string[] => {
   const assignments = Object.entries(contextChanges).map(
-    ([path, value]) => `${path} = ${formatOutcomeValue(value)}`,
+    ([path, value]) => `${formatKey(path)} = ${formatOutcomeValue(value)}`,
   );
   const delays = Object.entries(delayChanges).map(([name, ms]) =>
     ms === null ? `no ${name}` : `${name} in ${ms} ms`,
   );
   return [
-    ...emitted.map((event) => `says ${formatOutcomeValue(event)}`),
+    ...statements.map((clauses) =>
+      clauses.map(([keyword, value]) => `${keyword} ${formatOutcomeValue(value)}`).join(' '),
+    ),
     ...[assignments, delays].flatMap((texts) => (texts.length > 0 ? [texts.join('; ')] : [])),
     ...(throws === undefined ? [] : [`throws ${formatOutcomeValue(throws)}`]),
   ];
@@ -94,11 +99,14 @@ export const formatOutcomeRow = (when: string, outcome: Outcome): string => {
 
 /**
  * Extracts the name of the input (an event, `wait` or `stall N`) from each row of a table, in
- * order.
+ * order. Trimming removes the indentation of the heading, whose values may contain an arrow.
  */
 export const parseMoveNames = (table: string): string[] =>
-  table.split('\n').flatMap((line) => {
-    const isRow =
-      line.startsWith(ROW_INDENT) && line[ROW_INDENT.length] !== ' ' && line.includes(ARROW);
-    return isRow ? [line.slice(ROW_INDENT.length, line.indexOf(ARROW))] : [];
-  });
+  table
+    .trimStart()
+    .split('\n')
+    .flatMap((line) => {
+      const isRow =
+        line.startsWith(ROW_INDENT) && line[ROW_INDENT.length] !== ' ' && line.includes(ARROW);
+      return isRow ? [line.slice(ROW_INDENT.length, line.indexOf(ARROW))] : [];
+    });

@@ -5,12 +5,18 @@
  * again, and expects identical text.
  */
 import type { AnyStateMachine } from 'xstate';
-import { type MachineEvent, MachineRun, type Move, type RunState } from './machine-run.ts';
+import {
+  type MachineEvent,
+  MachineRun,
+  type Move,
+  type RunSettings,
+  type RunState,
+} from './machine-run.ts';
 import { computeOutcome, computeStartOutcome, statesOf } from './outcome.ts';
 import { formatGivenRow, formatOutcomeRow, formatStartRow, parseMoveNames } from './table-text.ts';
 
-/** The machine inputs and events that a generated test refers to by name. */
-export interface Words {
+/** The machine inputs and events that a generated test refers to by name, and its settings. */
+export interface Words extends RunSettings {
   /** The machine inputs, by name. */
   readonly starts: Readonly<Record<string, unknown>>;
   /** The example events, by name. */
@@ -55,16 +61,23 @@ const expandMoves = (names: readonly string[]): string[] =>
     return name === undefined ? [text] : Array.from({ length: Number(count) }, () => name);
   });
 
-export const formatMove = (move: Move, nameOfEvent: (event: MachineEvent) => string): string => {
-  if (move.type === 'receive') return nameOfEvent(move.event);
-  return move.type === 'wait' ? 'wait' : `stall ${move.ms}`;
+/** Marks `wait` and `stall N` as moves of the clock if the machine has an event of that name. */
+const CLOCK_SUFFIX = ' (clock)';
+
+export const formatClockMove = (
+  move: Exclude<Move, { type: 'receive' }>,
+  eventTypes: ReadonlySet<string>,
+): string => {
+  const name = move.type === 'wait' ? 'wait' : `stall ${move.ms}`;
+  return eventTypes.has(name) ? name + CLOCK_SUFFIX : name;
 };
 
 const parseMove = (name: string, { events }: Words): Move => {
-  const event = events[name];
+  const event = Object.hasOwn(events, name) ? events[name] : undefined;
   if (event) return { type: 'receive', event };
-  if (name === 'wait') return { type: 'wait' };
-  const [, ms] = /^stall (\d+)$/.exec(name) ?? [];
+  const clockMove = name.replace(CLOCK_SUFFIX, '');
+  if (clockMove === 'wait') return { type: 'wait' };
+  const [, ms] = /^stall ([\d.]+)$/.exec(clockMove) ?? [];
   if (ms === undefined)
     throw new Error(`unknown move ${name}: expected an event name, wait, or stall with a duration`);
   return { type: 'stall', ms: Number(ms) };
@@ -80,15 +93,16 @@ export interface TableRow {
  * input when the table describes the initial state, and undefined otherwise.
  */
 export const renderTable = (
+  run: MachineRun,
   before: RunState,
   rows: readonly TableRow[],
   started: { readonly input: unknown } | undefined,
 ): string => {
   const head = started
-    ? formatStartRow(computeStartOutcome(started.input, before))
+    ? formatStartRow(computeStartOutcome(run, started.input, before))
     : formatGivenRow(statesOf(before));
   const lines = rows.map(({ when, after }) =>
-    formatOutcomeRow(when, computeOutcome(before, after)),
+    formatOutcomeRow(when, computeOutcome(run, before, after)),
   );
   return `\n${[head, ...lines].join('\n')}\n`;
 };
@@ -98,13 +112,15 @@ export const renderTable = (
  * equals the original table if the machine's behaviour has not changed.
  *
  * @param machine - The machine under test.
- * @param definitions - The inputs and events that the names in the table refer to.
+ * @param definitions - The inputs and events that the names in the table refer to, and the table
+ * format.
  * @param situation - The moves that lead to the state under test, and the expected table.
  * @returns The table, rendered from the machine's actual behaviour.
  * @throws If a move is not a defined event, `wait` or `stall N`.
  * @example
  * ```ts
- * const actual = retold(barrierMachine, { starts, events }, { given: 'a barrier', table });
+ * const definitions = { format: 2, starts, events } as const;
+ * const actual = retold(barrierMachine, definitions, { given: 'a barrier', table });
  * expect(actual).toBe(table);
  * ```
  */
@@ -115,10 +131,10 @@ export const retold = (
 ): string => {
   const [start = '', ...moves] = given.split(SEPARATOR);
   const input = definitions.starts[start];
-  const run = new MachineRun(machine, input, { isInstrumented: false });
+  const run = new MachineRun(machine, definitions, { isInstrumented: false });
   const applyMove = (runState: RunState, name: string) =>
     run.apply(runState, parseMove(name, definitions));
-  const before = expandMoves(moves).reduce(applyMove, run.start());
+  const before = expandMoves(moves).reduce(applyMove, run.start(input));
   const rows = parseMoveNames(table).map((when) => ({ when, after: applyMove(before, when) }));
-  return renderTable(before, rows, moves.length === 0 ? { input } : undefined);
+  return renderTable(run, before, rows, moves.length === 0 ? { input } : undefined);
 };

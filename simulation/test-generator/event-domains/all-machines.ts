@@ -65,5 +65,5 @@ export const allMachines: readonly TestableMachine[] = Object.entries({
     throw new Error(
       `the machine ${name} has no event domain in simulation/test-generator/event-domains`,
     );
-  return { name, machine, eventDomain };
+  return { name, machine, eventDomain: { ...eventDomain, bus: true } };
 });

@@ -40,7 +40,10 @@ const suites: Readonly<
 test.each(Object.entries(suites))(
   'the generated tests of the %s machine are complete and up to date',
   (name, suite) => {
-    const { suite: made, coverage } = generatePaths(name, suite.machine, suite.domain);
+    const { suite: made, coverage } = generatePaths(name, suite.machine, {
+      ...suite.domain,
+      bus: true,
+    });
     const source = sourceOf(made, {
       machine: name,
       exported: `${name}Machine`,

@@ -53,8 +53,8 @@ describe('generated tests', () => {
   test('show the initial state, and have a row for each event even if nothing changes', () => {
     expect(tables['a turnstile']).toBe(`
   starts in locked; paid = 0
-  push → stays
   coin → stays; paid = 1
+  push → stays
 `);
   });
 

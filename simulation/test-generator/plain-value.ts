@@ -1,0 +1,63 @@
+/**
+ * Converts any value to plain data that can be compared and printed. A value that JSON cannot
+ * express, such as a Set or an actor, becomes an object whose `type` field names its kind.
+ */
+import type { AnyActorRef } from 'xstate';
+import { canonicalText } from '../canonical-text.ts';
+
+export const isPlainObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === 'object' &&
+  value !== null &&
+  [Object.prototype, null].includes(Object.getPrototypeOf(value));
+
+/** Uses duck typing, because the user's module may load its own copy of XState. */
+const isActor = (value: object): value is AnyActorRef =>
+  'sessionId' in value && 'send' in value && 'getSnapshot' in value;
+
+/** XState's default ids come from a process-wide counter, so they differ between runs. */
+const DEFAULT_ID_PATTERN = /^x:\d+$/;
+
+export const idOfActor = ({ id }: AnyActorRef): string =>
+  DEFAULT_ID_PATTERN.test(id) ? 'anonymous' : id;
+
+/** `visited` holds the ancestors of the value, and every class instance converted so far. */
+const convert = (value: unknown, visited: Set<object>): unknown => {
+  if (typeof value === 'function') return { type: 'function' };
+  if (typeof value !== 'object' || value === null) return value;
+  if (isActor(value)) return { type: 'actor', id: idOfActor(value) };
+  if (visited.has(value)) return { type: 'reference' };
+  visited.add(value);
+  const convertChild = (child: unknown) => convert(child, visited);
+  const converted = convertCollection(value, convertChild);
+  if (converted === undefined) return convertInstance(value, convertChild);
+  visited.delete(value);
+  return converted;
+};
+
+type Convert = (child: unknown) => unknown;
+
+const convertFields = (value: object, convertChild: Convert): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(value).map(([key, child]) => [key, convertChild(child)]));
+
+const convertCollection = (value: object, convertChild: Convert): unknown => {
+  if (Array.isArray(value)) return value.map(convertChild);
+  if (isPlainObject(value)) return convertFields(value, convertChild);
+  if (value instanceof Set) return { type: 'Set', values: [...value].map(convertChild) };
+  if (value instanceof Map) return { type: 'Map', entries: [...value].map(convertChild) };
+  if (value instanceof Date) return { type: 'Date', value: value.toJSON() };
+  return undefined;
+};
+
+const convertInstance = (value: object, convertChild: Convert): unknown => {
+  const type = value.constructor?.name || 'object';
+  if (value instanceof RegExp) return { type, value: String(value) };
+  if ('toJSON' in value && typeof value.toJSON === 'function')
+    return { type, value: convertChild(value.toJSON()) };
+  const message = value instanceof Error ? value.message : undefined;
+  return { type, message, ...convertFields(value, convertChild) };
+};
+
+export const toPlainValue = (value: unknown): unknown => convert(value, new Set());
+
+/** Serialises any value as a comparison key. */
+export const serialiseValue = (value: unknown): string => canonicalText(toPlainValue(value));
