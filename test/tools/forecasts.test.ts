@@ -21,12 +21,16 @@ const createDistrictWith = (control: Control): District => {
   return { ...plain, intersections: plain.intersections.map((one) => ({ ...one, control })) };
 };
 
-/** Two intersections that state every timing rule. The second has a tight waiting limit. */
+/**
+ * Two intersections that state every timing rule. The second has a tight waiting limit and a push
+ * button.
+ */
 const createTimedDistrict = (control: Control, isActuated: boolean): District => {
   const { nodes: _, ...single } = timed;
-  const intersections = [{}, { maxWaitS: 80 }].map((limit, k) => ({
+  const groups = single.groups.map((one) => (one.id === 'walk' ? { ...one, onCall: true } : one));
+  const intersections = [{}, { maxWaitS: 80, groups }].map((changes, k) => ({
     ...single,
-    ...limit,
+    ...changes,
     id: `x${k + 1}`,
     node: `n${k + 1}`,
     position: [300 * k, 0] as [number, number],

@@ -59,6 +59,8 @@ const STEP_MS = 1_000;
  */
 const STEPS_PER_FORECAST = 3;
 const FORECAST_OFFSET_MS = 137;
+/** Interval between push button calls at each intersection. They are not disturbances. */
+const STEPS_PER_BUTTON_PRESS = 37;
 /**
  * Time margin around a disturbance, such as a preemption or a fault. The margin allows for the time
  * that a command takes to reach its intersection, and for the time that the benchmark takes to
@@ -127,6 +129,7 @@ class EvaluationRun {
       const stepMs = TRAFFIC_START_MS + step * STEP_MS;
       await simulation.run(stepMs);
       if (hasDisturbances && stepMs > RECORDING_START_MS / 2) this.#injectDisturbances(step);
+      if (step % STEPS_PER_BUTTON_PRESS === 0) this.#pressButtons(step);
       this.#traffic.advanceTo(stepMs);
       await simulation.run(stepMs + FORECAST_OFFSET_MS);
       this.#detectDisturbances();
@@ -212,6 +215,17 @@ class EvaluationRun {
   #recordDisturbance(intersection: string): void {
     const times = this.#disturbances.get(intersection) ?? [];
     this.#disturbances.set(intersection, [...times, this.#simulation.now()]);
+  }
+
+  /** Calls one random `onCall` group at each intersection that has a single node. */
+  #pressButtons(step: number): void {
+    const rng = createRandom(this.#options.seed, `button ${step}`);
+    for (const { node, groups } of this.#simulation.district.intersections) {
+      const buttons = groups.filter(({ onCall }) => onCall);
+      if (node === undefined || buttons.length === 0) continue;
+      const group = rng.pick(buttons).id;
+      this.#simulation.place(node).cabinet?.input({ input: 'call', group, active: true });
+    }
   }
 
   /**
