@@ -3,8 +3,9 @@
  * `plan-builder.ts` and `cycle-and-splits.ts`.
  *
  * Minimums count per signal group, so consecutive stages share the minimum of a group that they all
- * serve. Nodes of earlier releases accept only plans in which each stage has its whole minimum. They
- * cannot read a file with `intergreensS` or `opposing`, so only such files get the shorter splits.
+ * serve. Nodes of earlier releases accept only plans in which each stage has its whole minimum.
+ * They cannot read a file with `intergreensS` or `opposing`, so only such files get the shorter
+ * splits.
  */
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';

@@ -6,7 +6,8 @@
  * unless that would create a yellow trap.
  *
  * A computed plan may replace a configured one. An intersection then keeps what only an engineer
- * can decide: its coordinated groups and fixed force-offs with their stage order, and its own cycle.
+ * can decide: its coordinated groups and fixed force-offs with their stage order, and its own
+ * cycle.
  */
 
 import type { State } from '../../protocol/cluster/log-commands.ts';

@@ -186,8 +186,8 @@ export const computeGreenLimitMs = ({ intersection, limitMs }: GrantInput, group
   limitMs - tailMs(group) - computeLongestGapMs(intersection, group.id);
 
 /**
- * Returns a delay of at least `delayMs` after which no start equals that of an existing lease of its
- * signal group. The start time identifies a lease, so it must not be reused even if the earlier
+ * Returns a delay of at least `delayMs` after which no start equals that of an existing lease of
+ * its signal group. The start time identifies a lease, so it must not be reused even if the earlier
  * lease was released.
  */
 export const chooseUniqueDelayMs = (

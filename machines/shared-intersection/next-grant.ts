@@ -165,7 +165,9 @@ const findStage = (intersection: Intersection, id: string): Stage | undefined =>
 const ifExtending = (last: RightOfWay['last'], command: GrantCommand | undefined) =>
   command && command.last.greenUntilMs > last.greenUntilMs ? command : undefined;
 
-/** Adjusts the planned end of the last scheduled stage for transit priority and the waiting limit. */
+/**
+ * Adjusts the planned end of the last scheduled stage for transit priority and the waiting limit.
+ */
 const replanLastStage = (
   input: GrantInput,
   last: RightOfWay['last'],

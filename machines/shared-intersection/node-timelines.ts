@@ -51,7 +51,9 @@ const endGreenAt = (input: TimelineInput, endMs: number): TimelineInput => {
   return { ...input, spans };
 };
 
-/** Holds back a walk that has missed its start, for as long as it cannot lead the yielding turns. */
+/**
+ * Holds back a walk that has missed its start, for as long as it cannot lead the yielding turns.
+ */
 const withoutLateWalk = (
   { yields }: Intersection,
   input: TimelineInput,

@@ -79,8 +79,9 @@ export const listPreemptionCalls = (
     });
 
 /**
- * Returns the call to serve. Nodes time calls on their own clocks, so they can disagree on the order
- * of arrival. Among calls of equal rank, they all keep the one that the log shows as being served.
+ * Returns the call to serve. Nodes time calls on their own clocks, so they can disagree on the
+ * order of arrival. Among calls of equal rank, they all keep the one that the log shows as being
+ * served.
  */
 export const selectPreemption = (
   state: State,

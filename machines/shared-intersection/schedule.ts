@@ -92,7 +92,9 @@ export interface Context extends ScheduleInput {
   readonly transits: readonly TransitVehicle[];
   /** The latest report of pedestrian calls and lamp availability from each node. */
   readonly cabinets: CabinetReports;
-  /** The waiting limits of the signal groups of each shared intersection, on this leader's clock. */
+  /**
+   * The waiting limits of the signal groups of each shared intersection, on this leader's clock.
+   */
   readonly deadlines: Readonly<Record<string, Deadlines>>;
   readonly ticket: number;
   /**

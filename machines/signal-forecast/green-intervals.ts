@@ -1,6 +1,6 @@
 /**
- * Collects the green intervals of each signal group, from a series of stages or from a sequence that
- * was sent to the lamp driver.
+ * Collects the green intervals of each signal group, from a series of stages or from a sequence
+ * that was sent to the lamp driver.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';

@@ -1,7 +1,7 @@
 /**
- * Forecasts the signals of an intersection whose stages depend on sensors. Changes that were already
- * sent to the lamp driver occur as sent. After them any stage may follow, so the earliest time of a
- * change follows from the timing rules alone, and the latest time from the waiting limit.
+ * Forecasts the signals of an intersection whose stages depend on sensors. Changes that were
+ * already sent to the lamp driver occur as sent. After them any stage may follow, so the earliest
+ * time of a change follows from the timing rules alone, and the latest time from the waiting limit.
  */
 import type { Group } from '../../protocol/district/district.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';

@@ -7,7 +7,9 @@ import type { Problem } from '../assert.ts';
 import type { Intersection } from './district.ts';
 import { hasPair } from './signal-rules.ts';
 
-/** Returns the rules that several nodes cannot guarantee, with paths relative to the intersection. */
+/**
+ * Returns the rules that several nodes cannot guarantee, with paths relative to the intersection.
+ */
 export const checkSharedRules = (intersection: Intersection): Problem[] => {
   const { nodes, groups, yields, opposing = [], yellowTraps = [] } = intersection;
   if (!nodes) return [];
