@@ -2,6 +2,7 @@
  * Removes one timing rule at a time from the lamp driver, and shows that a case of
  * `timing-cases.ts` detects it. Each rule is removed once from the validation of sequences and once
  * from the switching of lamps. In the second case, the driver's safety checker must latch.
+ * @module-tag long
  */
 import { expect, onTestFinished, test } from 'vitest';
 import type * as Drivers from '../../cabinet/driver.ts';

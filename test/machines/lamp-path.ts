@@ -37,7 +37,7 @@ export const createCabinet = (intersection: Intersection, lateMs: () => number =
 };
 
 /** Connects a stage controller to a lamp driver on one virtual clock. Timers of both fire late. */
-export const lampPath = (intersection: Intersection, random: Random) => {
+export const lampPath = (intersection: Intersection, random: Random, machine = phasesMachine) => {
   const lateMs = () => 200 * random() ** 3;
   const cabinet = createCabinet(intersection, lateMs);
   const { clock, driver } = cabinet;
@@ -48,7 +48,7 @@ export const lampPath = (intersection: Intersection, random: Random) => {
   let reportedChanges = 0;
   const start = () => {
     incarnation += 1;
-    return new MachineRunner(phasesMachine, input, { nowMs: clock.now(), lateMs });
+    return new MachineRunner(machine, input, { nowMs: clock.now(), lateMs });
   };
   let runner = start();
   /**
