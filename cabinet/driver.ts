@@ -36,7 +36,7 @@ import { type DriverClock, DriverTimer, readClock } from './driver-timer.ts';
 import { type OverrideDisplay, SignalHeads, type TargetLookup } from './heads.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { isTimelineFinished, nextChangeMs, targetStateAt } from './timeline.ts';
-import { computeStartUpRedMs } from './timing-rules.ts';
+import { computeStartUpRedMs, createTimingRules } from './timing-rules.ts';
 
 /**
  * A timer that is late by more than this indicates that the host was suspended or the process was
@@ -190,9 +190,9 @@ class LampDriver implements Driver {
     this.#show = show;
     this.#report = report;
     this.#readFault = fault;
+    this.#safetyChecker = this.#createSafetyChecker();
     const nowMs = clock.now();
     this.#heads = new SignalHeads(intersection, nowMs);
-    this.#safetyChecker = this.#createSafetyChecker();
     this.#fence = new CommandFence(intersection);
     this.#timer = new DriverTimer(clock, (atMs) => this.#step(atMs));
     this.#greenFromMs = Number.POSITIVE_INFINITY;
@@ -457,7 +457,7 @@ class LampDriver implements Driver {
 
   /** A yellow trap between the groups of two nodes is beyond the driver's control: no latch. */
   #createSafetyChecker(): SafetyChecker {
-    const { opposing } = this.#heads.rules;
+    const { opposing } = createTimingRules(this.intersection);
     const pairs = opposing.map(({ turn, oncoming }): [string, string] => [turn, oncoming]);
     return createSafetyChecker([{ ...this.intersection, opposing: pairs }]);
   }

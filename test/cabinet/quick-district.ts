@@ -8,6 +8,7 @@ import { crossing, sharedCrossing } from './crossing.ts';
 
 const quick = (intersection: Intersection): Intersection => ({
   ...intersection,
+  opposing: [['left', 'south']],
   groups: intersection.groups.map((group) => ({
     ...group,
     minGreenS: 0.6,
