@@ -9,7 +9,6 @@
 import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { DEFAULT_MIN_RED_S } from '../../protocol/district/signal-rules.ts';
 import { findEndingGroups } from './ending-groups.ts';
 import {
   createGreenTimes,
@@ -28,9 +27,6 @@ import { ALL_RED, transition } from './transition.ts';
  * before this interval ends, the lamps start flashing.
  */
 export const TAIL_RED_MS = 3000;
-
-/** Red revert: the default minimum red of a signal group that returns to green. */
-export const RED_REVERT_MS = DEFAULT_MIN_RED_S * 1000;
 
 /** A start of green so long ago that every minimum green has elapsed. */
 const LONG_AGO_MS = -3_600_000;

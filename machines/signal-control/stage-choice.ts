@@ -44,18 +44,6 @@ import { computeLatenessMs, findMostUrgentStage } from './waiting-limit.ts';
 /** Default green time of a stage when there is no plan. */
 const DEFAULT_GREEN_MS = 20_000;
 
-/** Returns the stages in the order in which they run. */
-export const stageOrderOf = (state: ControllerState): Stage[] =>
-  splitsOf(state).map(({ stage }) => stage);
-
-/** Returns the planned end of a green of `stage` whose signal groups all start at `startMs`. */
-export const greenEndMs = (state: ControllerState, stage: Stage, startMs: number): number => {
-  const splits = splitsOf(state);
-  const index = findNextSplitIndex(state, splits, Math.max(0, findSplitIndex(splits, stage.id)));
-  const lit = stageToRun(state, splits[index] as Split);
-  return plannedEndMs(state, { splits, index }, startStage(state.intersection, lit, startMs));
-};
-
 /** Returns the first green after start-up, which starts at `fromMs`. */
 export const firstGreen = (state: ControllerState, fromMs: number): Green => {
   const call = activePreemption(state.calls, fromMs);
