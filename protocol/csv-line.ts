@@ -16,7 +16,7 @@ export const splitLine = (line: string, separator: string): string[] => {
   const fields: string[] = [];
   let at = 0;
   while (at <= line.length) {
-    const isQuoted = line.startsWith('"', at);
+    const isQuoted = line[at] === '"';
     const quote = isQuoted ? findClosingQuote(line, at) : at;
     const next = line.indexOf(separator, quote);
     const end = next < 0 ? line.length : next;

@@ -3,11 +3,12 @@
  * logs of any controller. Results are written to standard output or to files, and diagnostics to
  * standard error.
  */
+import { setFlagsFromString } from 'node:v8';
 import { InvalidArgumentError, Option } from 'commander';
 import {
   BIN_MINUTES,
   BIN_MINUTES_DEFAULT,
-  computeMeasures,
+  computeMeasureBatches,
   MEASURE_NAMES,
 } from '../../integrations/event-log/measures/compute-measures.ts';
 import type { MeasureInfo, MeasureName } from '../../integrations/event-log/measures/measure.ts';
@@ -116,8 +117,20 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
   })
   .action((logs: string[], options: Options) => run(logs, options));
 
+/**
+ * V8 flags that keep the heap small, because few events are alive at a time: objects start in the
+ * young generation, and the old one is collected early. They save up to 50 MB of peak memory. Such
+ * small collections are cheaper on one thread.
+ */
+const V8_FLAGS = [
+  '--no-allocation-site-pretenuring',
+  '--heap-growing-percent=30',
+  '--no-parallel-scavenge',
+];
+
 const run = async (paths: readonly string[], options: Options): Promise<void> => {
-  const { measures, rows } = await computeMeasures(paths, {
+  for (const flag of V8_FLAGS) setFlagsFromString(flag);
+  const { measures, batches } = await computeMeasureBatches(paths, {
     measures: options.measure,
     detectorFile: options.detectors,
     binMinutes: options.bin,
@@ -127,7 +140,7 @@ const run = async (paths: readonly string[], options: Options): Promise<void> =>
     onWarning: printError,
   });
   const writer = createRowWriter(options, measures);
-  for await (const row of rows) writer.write(row);
+  for await (const rows of batches) for (const row of rows) writer.write(row);
   writer.end();
 };
 

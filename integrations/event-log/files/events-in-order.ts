@@ -1,8 +1,8 @@
 /**
  * Merges logs into one chronological stream without duplicates. One controller usually has a file
  * per hour, and the files may overlap. A city has hundreds of logs that cover the same period. To
- * limit memory use, only the logs that cover the current time slice are open, and only a few
- * minutes of events are buffered.
+ * limit memory use, only the logs that cover the current time slice are open, and only one
+ * minute of events is buffered.
  */
 import type { Reporter } from '../formats/log-source.ts';
 import { compareEvents, type LogEvent } from '../log-event.ts';
@@ -10,10 +10,10 @@ import { formatCount } from '../message-text.ts';
 import type { ScannedLog } from './log-scan.ts';
 import { RepeatedHourFilter } from './repeated-hour.ts';
 
-const SLICE_MS = 5 * 60_000;
+const SLICE_MS = 60_000;
 
 /**
- * Yields batches of a few minutes of events, sorted by time, code and parameter. After the last
+ * Yields batches of one minute of events, sorted by time, code and parameter. After the last
  * batch, it reports the events that it left out.
  */
 export async function* mergeLogs(

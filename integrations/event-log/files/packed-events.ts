@@ -45,8 +45,10 @@ export class PackedEvents {
       while (cursor.index < block.length) {
         const step = read(cursor);
         at += step % 2 === 0 ? step / 2 : -(step + 1) / 2;
-        const origin = this.#origins[read(cursor)];
-        events.push(new UnpackedEvent(at, origin, read(cursor), read(cursor)));
+        const { device = '', offsetMinutes } = this.#origins[read(cursor)] ?? {};
+        // `| 0` makes V8 store small integers instead of allocating floating-point numbers.
+        const code = read(cursor) | 0;
+        events.push({ at, device, code, parameter: read(cursor) | 0, offsetMinutes });
       }
       yield events;
     }
@@ -74,27 +76,6 @@ export class PackedEvents {
     const index = this.#origins.push({ device, offsetMinutes }) - 1;
     this.#originIndexes.set(device, new Map(byOffset).set(offsetMinutes, index));
     return index;
-  }
-}
-
-/**
- * A class instead of an object literal. V8 may decide to allocate all objects of a literal in the
- * old generation (pretenuring), which adds 40 MB to the peak memory.
- */
-class UnpackedEvent implements LogEvent {
-  readonly at: number;
-  readonly device: string;
-  readonly code: number;
-  readonly parameter: number;
-  readonly offsetMinutes: number | undefined;
-
-  constructor(at: number, origin: Origin | undefined, code: number, parameter: number) {
-    this.at = at;
-    this.device = origin?.device ?? '';
-    // `| 0` makes V8 store small integers instead of allocating floating-point numbers.
-    this.code = code | 0;
-    this.parameter = parameter | 0;
-    this.offsetMinutes = origin?.offsetMinutes;
   }
 }
 

@@ -5,6 +5,7 @@
 import { splitLine } from '../../../protocol/csv-line.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
+import { parseDigits } from './cells.ts';
 import { type CsvLayout, findLayout, type Line, parseHeader } from './csv-header.ts';
 import type { LogSource } from './log-source.ts';
 import type { RowBatch, TableReader, TableSpec } from './table.ts';
@@ -60,12 +61,18 @@ async function* readRows(source: LogSource) {
       const isOpen = open ? !hasOddQuotes(text) : hasOddQuotes(text) && OPEN_QUOTE.test(text);
       open = isOpen && (open || !isUnterminated) ? line : undefined;
       if (open && open.text.length > ROW_LENGTH_MAX) throw createQuoteError(open);
-      if (!open && !DECORATION.test(line.text) && text !== DOS_END_OF_FILE) rows.push(line);
+      if (!open && !isDecoration(line.text)) rows.push(line);
     });
     yield { lines: rows, isUnterminated };
   }
   if (open) throw createQuoteError(open);
 }
+
+// Nearly every row starts with a digit, which is much faster to test than a regular expression.
+const startsWithDigit = (text: string): boolean => parseDigits(text, 0, 1) >= 0;
+const hasDigit = (text: string): boolean => startsWithDigit(text) || /\d/.test(text);
+const isDecoration = (text: string): boolean =>
+  !startsWithDigit(text) && (DECORATION.test(text) || text === DOS_END_OF_FILE);
 
 const hasOddQuotes = (text: string): boolean => {
   let isOdd = false;
@@ -84,7 +91,7 @@ const splitAtHeaders = (lines: readonly Line[], layout: CsvLayout, spec: TableSp
   const sections = [section];
   for (const line of lines) {
     // Every row contains numbers, so nearly all lines are ruled out cheaply.
-    const mayBeHeader = line.text === section.layout.text || !/\d/.test(line.text);
+    const mayBeHeader = line.text === section.layout.text || !hasDigit(line.text);
     const next = mayBeHeader ? parseHeader(line.text, spec) : undefined;
     if (next) {
       section = { layout: next, lines: [] };

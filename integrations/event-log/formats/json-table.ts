@@ -143,14 +143,15 @@ class RowFinder {
   }
 
   *#findRows(value: unknown, outer: Fields, depth: number): Generator<[readonly string[], Cells]> {
+    if (Array.isArray(value) && value.length === 0) return;
     if (depth > DEPTH_MAX) {
       throw new LogError(`${this.#file} exceeds the limit of ${DEPTH_MAX} levels of nesting`);
     }
-    if (Array.isArray(value)) {
+    if (Array.isArray(value) && value.some(isNested)) {
       for (const element of value) yield* this.#findRows(element, outer, depth + 1);
       return;
     }
-    const fields: Fields = isNested(value) ? { ...value } : {};
+    const fields: Fields = isNested(value) && !Array.isArray(value) ? { ...value } : {};
     const names = Object.keys(fields);
     const { header, isRow, inherited } = this.#shapeOf(names, Object.keys(outer));
     if (isRow) {

@@ -62,8 +62,8 @@ export class TimestampParser {
     this.hasSeconds = colon >= 0 || NUMERIC.test(text);
     if (colon < 0) return this.#readDate(text);
     const start = colon - (parseDigits(text, colon - 2, colon) >= 0 ? 2 : 1);
-    if (start !== this.#date?.length || !text.startsWith(this.#date)) {
-      const date = text.slice(0, start);
+    const date = text.slice(0, start);
+    if (date !== this.#date) {
       const dateMs = this.#readDate(date.trimEnd().replace(/[T,]$/, ''));
       if (dateMs === undefined) return undefined;
       [this.#date, this.#dateMs] = [date, dateMs];

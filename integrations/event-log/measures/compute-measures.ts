@@ -74,6 +74,22 @@ export const computeMeasures = async (
   files: readonly string[],
   options: MeasureOptions = {},
 ): Promise<MeasureResult> => {
+  const { measures, batches } = await computeMeasureBatches(files, options);
+  const flatten = async function* () {
+    for await (const rows of batches) for (const row of rows) yield row;
+  };
+  return { measures, rows: flatten() };
+};
+
+interface BatchedResult extends Pick<MeasureResult, 'measures'> {
+  readonly batches: AsyncIterable<readonly MeasureRow[]>;
+}
+
+/** Like `computeMeasures`, but yields rows in batches, which saves several promises for each row. */
+export const computeMeasureBatches = async (
+  files: readonly string[],
+  options: MeasureOptions,
+): Promise<BatchedResult> => {
   const { detectorFile, binMinutes = BIN_MINUTES_DEFAULT, onWarning = () => {} } = options;
   assertOneOf('binMinutes', binMinutes, BIN_MINUTES);
   const requested = findMeasures(options.measures ?? MEASURE_NAMES);
@@ -96,7 +112,7 @@ export const computeMeasures = async (
   const measures = selectSupported(requested, input, onWarning);
   return {
     measures: measures.map(({ name, title, columns }) => ({ name, title, columns: [...columns] })),
-    rows: streamRows(mergeLogs(logs, toReporter(options)), {
+    batches: streamRows(mergeLogs(logs, toReporter(options)), {
       measures,
       detectors,
       to,
@@ -130,7 +146,7 @@ const selectSupported = (
 async function* streamRows(
   batches: AsyncIterable<readonly LogEvent[]>,
   options: AggregationSettings,
-): AsyncGenerator<MeasureRow> {
+): AsyncGenerator<MeasureRow[]> {
   const pending: MeasureRow[] = [];
   const count = createEventAggregator({
     ...options,
@@ -138,7 +154,7 @@ async function* streamRows(
   });
   for await (const events of batches) {
     for (const event of events) count.add(event);
-    for (const row of pending.splice(0)) yield row;
+    yield pending.splice(0);
   }
-  for (const _ of count.endInSteps()) for (const row of pending.splice(0)) yield row;
+  for (const _ of count.endInSteps()) yield pending.splice(0);
 }
