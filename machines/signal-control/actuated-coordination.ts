@@ -13,7 +13,7 @@ import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { createGreenTimes, hasGreenAfter, lastGreenOf } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { hasVehicleGreen, scheduleWalkEnds, withoutGroups } from '../intersection-model/walks.ts';
-import { isExtended } from './actuation.ts';
+import { hasActuation } from './actuation.ts';
 import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
 import { activePriority } from './preemption-calls.ts';
 import { type ControllerState, findPlan, followsPlan } from './splits.ts';
@@ -77,8 +77,9 @@ const demandOf = (
       group.onCall
         ? walks.includes(id)
         : isCrossing || !expected || group.recall !== undefined || detected.has(id),
+    // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
     isExtended: ({ timing: { group } }) =>
-      !expected || group.recall === 'maximum' || isExtended(expected, group),
+      !expected || group.recall === 'maximum' || hasActuation(expected, group),
     isCutShort: (group) => transit !== undefined && !areCompatible(group, transit),
     deadlineMs: ({ timing: { id } }) =>
       deadlines.find(({ group }) => group === id)?.atMs ?? Number.POSITIVE_INFINITY,

@@ -43,14 +43,18 @@ const findEndingGroups = ({ intersection, stage: from }: TrafficView, to: Stage)
   return intersection.groups.filter(({ id }) => lit.includes(id) && !continuing.has(id));
 };
 
-/** True if a vehicle arrives within the passage time of a signal group and extends its green. */
-export const isExtended = (
-  { lanes, stuck, barred }: TrafficEstimate,
+/** True if a vehicle is at the stop line of a signal group, or arrives within its passage time. */
+export const hasActuation = (
+  { lanes }: TrafficEstimate,
   { id, passageS = DEFAULT_PASSAGE_S }: Group,
 ): boolean =>
-  !stuck.includes(id) &&
-  !barred.includes(id) &&
   lanes.some(({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS);
+
+/** True if a vehicle extends the green of a signal group. A blocked queue does not. */
+const isExtended = (expected: TrafficEstimate, group: Group): boolean =>
+  !expected.stuck.includes(group.id) &&
+  !expected.barred.includes(group.id) &&
+  hasActuation(expected, group);
 
 /**
  * Classifies the termination of the current green by a change to `to` as gap-out or max-out.

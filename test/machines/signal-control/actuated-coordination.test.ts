@@ -31,6 +31,11 @@ test.each([
   expect(run.cycleAt(200)).toEqual(planned);
 });
 
+test('a standing queue extends a green until its force-off, as a constant call does', () => {
+  const constant = { plan, seconds: 400, traffic: always('12345678'), stuck: [...'12345678'] };
+  expect(runSignals(dualRing(), constant).cycleAt(200)).toEqual(planned);
+});
+
 test('a plan with a short stage and no coordinated groups runs pretimed', () => {
   const { coordinated: _, ...pretimed } = plan;
   const run = runSignals(dualRing(), { plan: pretimed, traffic: always(''), seconds: 400 });

@@ -90,6 +90,8 @@ export interface Run {
   readonly traffic?: Traffic;
   /** Time that the vehicles need to reach the stop line. Default: 0. */
   readonly etaS?: number;
+  /** The groups whose first vehicle does not move during green. */
+  readonly stuck?: readonly string[];
   /** Cabinet inputs that become active, by second. */
   readonly inputs?: Record<number, readonly ['call' | 'preempt', string]>;
   readonly seconds: number;
@@ -130,7 +132,7 @@ export const runSignals = (intersection: Intersection, run: Run) => {
       lane,
       vehicles: [{ groups: [lane], etaS: run.etaS ?? 0, waitedS: 0 }],
     }));
-    deliver(runner.send(expecting(traffic([], [], { lanes }))));
+    deliver(runner.send(expecting(traffic([], [], { lanes, stuck: [...(run.stuck ?? [])] }))));
   }
   expect(checker.verdict().unsafe).toEqual([]);
   /** Returns the [start, end] seconds of each completed period in which a lamp matches. */
