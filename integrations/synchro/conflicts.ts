@@ -4,7 +4,7 @@
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
-import { isOncoming } from './movements.ts';
+import { isOncoming, isOpposite } from './movements.ts';
 import { canOverlap, changeOf, type Phase } from './phases.ts';
 import { type PhasedGroup, timingPhasesOf } from './signal-groups.ts';
 import { findRuns, type Timeline } from './timeline.ts';
@@ -28,6 +28,23 @@ export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly
       other.protectedBy.some((phase) => protectedBy.includes(phase));
     return lamps.some((through) => opposes(turn, through) && isBeside(through));
   };
+  /**
+   * True if a right turn is permitted during a crossing on the far side of the street, which it
+   * never reaches. Otherwise every late walk there would interrupt the turn.
+   */
+  const isAcrossStreet = (turn: PhasedGroup, crossing: PhasedGroup) => {
+    const [phase = 0] = crossing.protectedBy;
+    const beside = lamps.flatMap(({ movements }) =>
+      movements.filter((one) => one.turn === 's' && one.protectedBy.includes(phase)),
+    );
+    return (
+      crossing.group.kind === 'pedestrian' &&
+      !turn.permittedBy.includes(phase) &&
+      canOverlap(phases, turn.permittedBy, [phase]) &&
+      beside.length > 0 &&
+      turn.movements.every((own) => own.turn === 'r' && beside.every((one) => isOpposite(own, one)))
+    );
+  };
   const conflicts: Pair[] = [];
   const yields: Pair[] = [];
   const opposing: Pair[] = [];
@@ -35,6 +52,7 @@ export const computeConflicts = (lamps: readonly PhasedGroup[], phases: readonly
     for (const b of lamps.slice(k + 1)) {
       const isConcurrent = canOverlap(phases, timingPhasesOf(a), timingPhasesOf(b));
       if (isConcurrent && !crosses(a, b) && !crosses(b, a)) continue;
+      if (isAcrossStreet(a, b) || isAcrossStreet(b, a)) continue;
       conflicts.push([a.group.id, b.group.id]);
       for (const [one, other] of [[a, b] as const, [b, a] as const]) {
         if (!canOverlap(phases, one.permittedBy, [...other.protectedBy, ...other.permittedBy]))

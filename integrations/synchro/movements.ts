@@ -123,12 +123,15 @@ export const defaultExitOf = ({ heading, turn }: Pick<Movement, 'heading' | 'tur
 /** True for a left turn or a U-turn, both of which cross oncoming traffic. */
 export const isLeftTurn = ({ turn }: Movement): boolean => turn === 'l' || turn === 't';
 
+/** True if `other` is the through movement that runs against the approach of `movement`. */
+export const isOpposite = (movement: Movement, other: Movement): boolean =>
+  other.turn === 's' &&
+  other.node === movement.node &&
+  (other.exit ?? defaultExitOf(other)) === HEADINGS[movement.heading];
+
 /** True if `other` is the oncoming through movement that the turn crosses. */
 export const isOncoming = (turn: Movement, other: Movement): boolean =>
-  isLeftTurn(turn) &&
-  other.turn === 's' &&
-  other.node === turn.node &&
-  (other.exit ?? defaultExitOf(other)) === HEADINGS[turn.heading];
+  isLeftTurn(turn) && isOpposite(turn, other);
 
 /** Formats a movement as in the UTDF column headers, such as `NBT`. */
 export const formatMovement = ({ heading, turn }: Movement): string =>

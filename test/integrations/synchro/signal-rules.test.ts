@@ -116,6 +116,15 @@ describe('turns', () => {
     expect(intersection?.conflicts).not.toContainEqual(['S-l', 'S-sr']);
   });
 
+  test('a right turn with an overlap yields only to the crossing on its own side', () => {
+    const { intersection } = importNode(
+      withRows('Phase1,1,3,8,,7,4,,5,2,3,1,6', 'PermPhase1,1,8,,,4,,,2,,2,6'),
+    );
+    expect(intersection?.yields).toContainEqual(['W-r', 'W-ped']);
+    expect(intersection?.conflicts).not.toContainEqual(['W-r', 'E-ped']);
+    expect(intersection?.conflicts).toContainEqual(['W-r', 'N-ped']);
+  });
+
   test('the matrix holds the longer change interval of a permitted phase', () => {
     const row = importNode(mainStreet).intersection?.intergreensS?.['W-l'];
     expect(row).toMatchObject({ 'S-l': 5, 'N-sr': 5 });
