@@ -1,0 +1,38 @@
+/**
+ * `npm run compare:synchro -- UTDF.csv`: imports a UTDF file, runs every controller in each mode,
+ * and compares its greens, cycle and offset with the file. Exits with 1 if an exception has no
+ * known reason.
+ */
+import { readFileSync } from 'node:fs';
+import { Command } from 'commander';
+import { importSynchro } from '../../integrations/synchro/index.ts';
+import { MODES, TOLERANCE_S } from './timing-comparison.ts';
+import { judgeController } from './timing-exceptions.ts';
+import { readFiledControllers } from './utdf-reader.ts';
+
+const command = new Command('compare:synchro')
+  .description('Compares the lamps of imported controllers with their UTDF file.')
+  .argument('<utdf>', 'comma-separated UTDF file with one timing plan')
+  .option('--only <ids...>', 'controllers to compare (default: all)')
+  .parse();
+const { only } = command.opts<{ only?: string[] }>();
+const [utdf = ''] = command.args;
+const { district } = await importSynchro(utdf);
+const controllers = readFiledControllers(readFileSync(utdf, 'utf8')).filter(
+  ({ id }) => only?.includes(id) ?? true,
+);
+
+for (const mode of MODES) {
+  const verdicts = controllers.map((filed) => judgeController(district, filed, mode));
+  const matching = verdicts.filter(({ excessive }) => excessive.length === 0);
+  const errorsS = matching.flatMap(({ deviations }) => deviations.map(({ errorS }) => errorS));
+  console.log(
+    `${mode}: ${matching.length} of ${verdicts.length} controllers within ${TOLERANCE_S} s ` +
+      `(${errorsS.length} values, largest error ${Math.max(0, ...errorsS).toFixed(1)} s)`,
+  );
+  for (const { id, excessive, reason } of verdicts.filter((one) => !matching.includes(one))) {
+    const details = excessive.map(({ subject, errorS }) => `${subject} ${errorS.toFixed(1)} s`);
+    console.log(`  ${id}: ${reason ?? `unexplained: ${details.join(', ')}`}`);
+    if (reason === undefined) process.exitCode = 1;
+  }
+}

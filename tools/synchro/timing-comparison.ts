@@ -1,0 +1,207 @@
+/**
+ * Compares the lamps of an imported controller with its UTDF file. The expected greens come from
+ * `Start`, `End`, `Yellow` and `AllRed`; the import is used only as a black box.
+ */
+import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type {
+  DistrictFile,
+  Intersection,
+  NumberedIntersection,
+} from '../../protocol/district/district.ts';
+import { findGroupId, findSpans, type LampChange, type Span } from './lamp-records.ts';
+import { startController } from './stand-alone-controller.ts';
+import type { FiledController, FiledPhase } from './utdf-reader.ts';
+
+export const MODES = ['fixed', 'coordinated, no sensors', 'coordinated, constant queues'] as const;
+export type Mode = (typeof MODES)[number];
+
+export const TOLERANCE_S = 1;
+const WARM_UP_CYCLES = 3;
+const COMPARED_CYCLES = 2;
+const QUEUE_VEHICLES = 10;
+
+export interface Deviation {
+  /** What was compared, such as `NBL (phase 3)`, `cycle` or `offset`. */
+  readonly subject: string;
+  /** The largest difference from the file. Infinite if a green is missing or added. */
+  readonly errorS: number;
+}
+
+export interface RunOptions {
+  readonly mode: Mode;
+  /** Presses the buttons of the phases that serve only pedestrians. */
+  readonly callsPedestrianPhases?: boolean;
+}
+
+/** Runs one controller, and returns the deviation of every green, the cycle and the offset. */
+export const compareTiming = (
+  district: DistrictFile,
+  filed: FiledController,
+  options: RunOptions,
+): Deviation[] => {
+  const intersection = district.intersections.find(({ id }) => id === filed.id);
+  if (!intersection) return [{ subject: 'import', errorS: Number.POSITIVE_INFINITY }];
+  const { changes, violations } = run(district, { filed, intersection }, options);
+  const signals = listSignals(filed, intersection).map((signal) => ({
+    ...signal,
+    shown: findShownGreens(changes, signal, filed.cycleS),
+  }));
+  return [
+    ...violations.map((subject) => ({ subject, errorS: Number.POSITIVE_INFINITY })),
+    ...signals.map(({ subject, phases, shown }) => ({
+      subject,
+      errorS: compareGreens(computeFiledGreens(phases, filed.cycleS), shown, filed.cycleS),
+    })),
+    ...compareCycleAndOffset(filed, signals),
+  ];
+};
+
+/** Returns the phases that have a crossing and no vehicle movement. */
+export const listPedestrianPhases = (filed: FiledController): FiledPhase[] =>
+  listPhasesWithoutVehicles(filed).filter(({ hasCrossing }) => hasCrossing);
+
+const listPhasesWithoutVehicles = ({ phases, movements }: FiledController): FiledPhase[] => {
+  const used = movements.flatMap((one) => [...one.protectedPhases, ...one.permittedPhases]);
+  return phases.filter(({ number }) => !used.includes(number));
+};
+
+const run = (
+  district: DistrictFile,
+  { filed, intersection }: { filed: FiledController; intersection: NumberedIntersection },
+  { mode, callsPedestrianPhases = false }: RunOptions,
+) => {
+  const control = mode === 'fixed' ? 'fixed' : 'coordinated';
+  const controller = startController(district, filed.id, control);
+  const called = callsPedestrianPhases ? listPedestrianPhases(filed).map((one) => one.number) : [];
+  const people = intersection.groups
+    .filter(({ kind, number = 0 }) => kind === 'pedestrian' && called.includes(number))
+    .map(({ id }) => ({ group: id, waiting: 1 }));
+  const endS = (WARM_UP_CYCLES + COMPARED_CYCLES + 1) * filed.cycleS;
+  for (let atS = 1; mode === 'coordinated, constant queues' && atS < endS; atS += 1) {
+    controller.run(atS);
+    controller.sense({ ...reportQueues(intersection, controller.lamps()), people });
+  }
+  controller.run(endS);
+  return { changes: controller.changes, violations: controller.findViolations() };
+};
+
+/** Reports a queue for every vehicle signal group. The queue moves during green, but never ends. */
+const reportQueues = ({ groups }: Intersection, lamps: Lamps): SensorFrame => ({
+  sensing: 'lanes',
+  stepS: 1,
+  readings: groups
+    .filter(({ kind }) => kind === 'vehicle')
+    .map(({ id }) => ({
+      kind: 'lane',
+      nearM: 0,
+      farM: 200,
+      lanes: [id],
+      groups: [id],
+      vehicles: QUEUE_VEHICLES,
+      queue: lamps[id]?.startsWith('green') ? QUEUE_VEHICLES - 2 : QUEUE_VEHICLES,
+    })),
+});
+
+/** A signal group, and the phases in which the file gives it green. */
+interface Signal {
+  readonly subject: string;
+  readonly group: string | undefined;
+  readonly phases: readonly FiledPhase[];
+  /** True if only the protected green is compared. */
+  readonly isProtected: boolean;
+}
+
+/** Lists one signal for each movement that has a phase, and one for each dummy phase. */
+const listSignals = (filed: FiledController, intersection: NumberedIntersection) => [
+  ...filed.movements.flatMap((movement): Signal[] => {
+    const { node, column, protectedPhases, permittedPhases } = movement;
+    const isProtected = protectedPhases.length > 0;
+    const numbers = isProtected ? protectedPhases : permittedPhases;
+    const phases = filed.phases.filter(({ number }) => numbers.includes(number));
+    const subject = `${node === filed.id ? '' : `${node} `}${column} (phase ${numbers.join(', ')})`;
+    const group = findGroupId(intersection, movement);
+    return phases.length > 0 ? [{ subject, group, phases, isProtected }] : [];
+  }),
+  ...listPhasesWithoutVehicles(filed)
+    .filter(({ hasCrossing }) => !hasCrossing)
+    .map((phase): Signal => {
+      const group = intersection.groups.find(({ number }) => number === phase.number)?.id;
+      return { subject: `dummy phase ${phase.number}`, group, phases: [phase], isProtected: true };
+    }),
+];
+
+const findShownGreens = (
+  changes: readonly LampChange[],
+  { group = '', isProtected }: Signal,
+  cycleS: number,
+): Span[] =>
+  findSpans(changes, ({ lamps }) =>
+    isProtected ? lamps[group] === 'green' : lamps[group]?.startsWith('green') === true,
+  ).filter(({ fromS }) => fromS >= WARM_UP_CYCLES * cycleS);
+
+const wrap = (seconds: number, cycleS: number): number => ((seconds % cycleS) + cycleS) % cycleS;
+
+/** Returns the distance between two points of the cycle. */
+const distanceS = (aS: number, bS: number, cycleS: number): number =>
+  Math.min(wrap(aS - bS, cycleS), wrap(bS - aS, cycleS));
+
+/** Returns the greens of a movement. Consecutive phases form one green, as an overlap does. */
+const computeFiledGreens = (phases: readonly FiledPhase[], cycleS: number): Span[] => {
+  const follows = (a: FiledPhase, b: FiledPhase) =>
+    a !== b && distanceS(a.endS, b.startS, cycleS) < 0.01;
+  return phases
+    .filter((phase) => !phases.some((other) => follows(other, phase)))
+    .map((first) => {
+      const last = phases.reduce((end) => phases.find((next) => follows(end, next)) ?? end, first);
+      const greenS = wrap(last.endS - first.startS, cycleS) - last.changeS;
+      return { fromS: first.startS, untilS: first.startS + greenS };
+    });
+};
+
+/** Returns the largest error in the start, end or duration of a green. */
+const compareGreens = (filed: readonly Span[], shown: readonly Span[], cycleS: number): number => {
+  const errorS = (a: Span, b: Span) =>
+    Math.max(
+      distanceS(a.fromS, b.fromS, cycleS),
+      distanceS(a.untilS, b.untilS, cycleS),
+      Math.abs(a.untilS - a.fromS - (b.untilS - b.fromS)),
+    );
+  if (shown.length < COMPARED_CYCLES * filed.length) return Number.POSITIVE_INFINITY;
+  return Math.max(...shown.map((green) => Math.min(...filed.map((one) => errorS(green, one)))));
+};
+
+/** The values of `Referenced To`. */
+const REFERENCE = { lastGreen: 0, yellow: 1, red: 2, firstGreen: 3 };
+
+/** Compares the cycle and the offset, both measured at the reference phases. */
+const compareCycleAndOffset = (
+  { cycleS, offsetS, referenceEvent, referencePhases, isCoordinated }: FiledController,
+  signals: readonly (Signal & { readonly shown: readonly Span[] })[],
+): Deviation[] => {
+  const references = referencePhases.flatMap((number) => {
+    const signal = signals.find(
+      ({ phases }) => phases.length === 1 && phases[0]?.number === number,
+    );
+    const [first, second] = signal?.shown ?? [];
+    if (!signal?.phases[0] || !first || !second) return [];
+    const eventS =
+      referenceEvent === REFERENCE.yellow
+        ? first.untilS
+        : referenceEvent === REFERENCE.red
+          ? first.untilS + signal.phases[0].changeS
+          : first.fromS;
+    const lateS = wrap(eventS - offsetS + cycleS / 2, cycleS) - cycleS / 2;
+    return [{ lateS, cycleErrorS: Math.abs(second.fromS - first.fromS - cycleS) }];
+  });
+  if (references.length === 0) return [{ subject: 'cycle', errorS: Number.POSITIVE_INFINITY }];
+  const pick = referenceEvent === REFERENCE.lastGreen ? Math.max : Math.min;
+  const offset = {
+    subject: 'offset',
+    errorS: Math.abs(pick(...references.map((one) => one.lateS))),
+  };
+  return [
+    { subject: 'cycle', errorS: Math.max(...references.map(({ cycleErrorS }) => cycleErrorS)) },
+    ...(isCoordinated ? [offset] : []),
+  ];
+};
