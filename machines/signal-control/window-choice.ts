@@ -234,7 +234,12 @@ const findWaitingTurn = (
     group.isCoordinated || (isUrgent && isCrossing)
       ? startMs <= Math.max(window.forceOffMs, latestStartMs)
       : startMs <= latestStartMs;
-  if (!fits || hasWalked) window = following;
+  // A walk that starts late interrupts the turns that yield to it, and with them their oncoming
+  // traffic. It therefore waits for the start of a window.
+  const waitsForWindow = !isUrgent && wouldInterruptTurn(situation, id);
+  const isLate = waitsForWindow && atMs > window.fromMs + TOLERANCE_MS;
+  if (!fits || hasWalked || isLate) window = following;
+  if (waitsForWindow && window.opensMs > atMs) return undefined;
   const isDue =
     demand.deadlineMs(group) < nextWindow(cycle, group, 'untilMs', window.untilMs + 1).fromMs;
   if (!group.isCoordinated && !demand.isCalled(group) && !isDue) return undefined;
@@ -246,6 +251,12 @@ const findWaitingTurn = (
     window.opensMs > atMs;
   return wouldBackUp ? undefined : { group, window };
 };
+
+/** True if a turn that yields to a crossing has a permissive green. */
+const wouldInterruptTurn = ({ intersection, times }: Situation, id: string): boolean =>
+  timingTableOf(intersection).crossings.some(
+    ([turn, crossing]) => crossing === id && openGreenOf(times, turn)?.lamp === 'greenPermissive',
+  );
 
 /** Returns the earliest start of a signal group if all conflicting greens ended now. */
 const estimateStartMs = ({ intersection, times, atMs }: Situation, group: PlannedGroup): number => {

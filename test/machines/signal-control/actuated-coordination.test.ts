@@ -1,6 +1,14 @@
 /** Tests actuated coordination against the behaviour of a NEMA controller (NTCIP 1202). */
 import { describe, expect, test } from 'vitest';
-import { crossing, dualRing, fromStages, runSignals, splits, vehicles } from './dual-ring.ts';
+import {
+  crossing,
+  dualRing,
+  fromStages,
+  type Run,
+  runSignals,
+  splits,
+  vehicles,
+} from './dual-ring.ts';
 
 /** Phase 1 has 14 s and phase 5 has 15 s, so the stage between their ends lasts only 1 s. */
 const plan = {
@@ -140,4 +148,47 @@ test('a coordinated crossing that rests in walk ends one clearance before the yi
   };
   const run = runSignals(intersection, { plan: resting, traffic: () => ['side'], seconds: 400 });
   expect(run.cycleAt(200)).toEqual({ main: '0-66', walk: '0-51', side: '70-96' });
+});
+
+describe('a walk that would interrupt a permissive turn waits for the start of its window', () => {
+  const run = (walk: Parameters<typeof crossing>[1], rest: Partial<Run>) => {
+    const stages = ['main+walk+(left)', 'side'];
+    const groups = [
+      ...['main', 'left', 'side'].map((id) => vehicles(id, { skipWhenEmpty: true })),
+      crossing('walk', walk),
+    ];
+    const intersection = fromStages(
+      groups,
+      { stages },
+      {
+        control: 'coordinated',
+        conflicts: ['main', 'left', 'walk'].map((id) => [id, 'side']),
+        yields: [
+          ['left', 'main'],
+          ['left', 'walk'],
+        ],
+        opposing: [['left', 'main']],
+      },
+    );
+    const halves = stages.map((stage) => ({ stage, splitS: 50 }));
+    const timing = { offsetS: 0, splits: halves, coordinated: ['main'] };
+    return runSignals(intersection, { plan: timing, seconds: 400, ...rest });
+  };
+
+  test('so a crossing on recall is not recycled after an early return', () => {
+    const { cycleAt } = run(
+      { recall: 'minimum' },
+      { traffic: (second) => (second % 100 >= 20 && second % 100 < 52 ? ['side'] : []) },
+    );
+    expect(cycleAt(200)).toMatchObject({ side: '50-55', main: '59-146', walk: '59-66' });
+  });
+
+  test('so a late call does not stop the coordinated phase', () => {
+    const { cycleAt } = run(
+      { onCall: true },
+      { traffic: () => ['side'], inputs: { 210: ['call', 'walk'] } },
+    );
+    expect(cycleAt(199)).toMatchObject({ main: '1-47' });
+    expect(cycleAt(299)).toMatchObject({ main: '1-47', walk: '1-8' });
+  });
 });
