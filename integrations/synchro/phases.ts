@@ -30,6 +30,8 @@ export interface Phase {
    */
   readonly walkS: number;
   readonly flashingDontWalkS: number;
+  /** True if the file counts push button calls (`PedCalls`) for the phase. */
+  readonly hasPushButton: boolean;
 }
 
 interface PhaseContext {
@@ -119,6 +121,7 @@ const readPhase = (cells: Cells, number: number, context: PhaseContext): Phase =
     recall: readActuation('Recall', integers(0, 4), 'it has no recall') ?? RECALL.none,
     gapS: readActuation('VehExt', { min: 0, max: 30 }, 'the default passage time applies'),
     isForcedOffByClock: cells.optional('InhibitMax', integers(0, 1)) === 1,
+    hasPushButton: cells.optional('PedCalls', { min: 0, max: 10_000 }) !== undefined,
     ...readPedestrianTimes(cells),
   };
 };

@@ -116,9 +116,9 @@ const describeRecall = (phases: readonly Phase[]): Pick<NumberedGroup, 'recall'>
 };
 
 /**
- * Builds a crossing. It is served in every cycle on pedestrian recall. It also is if its phase
- * always runs for the full split and the crossing fits into it, or if its phase is on recall and
- * serves no vehicles. Any other crossing has a push button.
+ * Builds a crossing. It is served in every cycle on pedestrian recall. It also is if it fits
+ * into a phase that is pretimed, or on maximum recall without a push button, and if its phase is on
+ * recall and serves no vehicles. Any other crossing runs on call.
  */
 const buildPedestrianGroup = (
   id: string,
@@ -128,14 +128,14 @@ const buildPedestrianGroup = (
   const { number, recall, walkS, flashingDontWalkS } = phase;
   const bufferS = Math.max(BUFFER_MIN_S, roundToMs(changeOf(phase)));
   const longestWalkS = roundToMs(phase.splitS - flashingDontWalkS - bufferS);
-  const runsFullSplit = control === 'fixed' || recall === RECALL.maximum;
+  const walksWithPhase = control === 'fixed' || (recall === RECALL.maximum && !phase.hasPushButton);
   const isExclusive = movements.every(
     ({ protectedBy, permittedBy }) => ![...protectedBy, ...permittedBy].includes(number),
   );
   const isRecalled =
     recall === RECALL.pedestrian ||
     recall === RECALL.restInWalk ||
-    (runsFullSplit && longestWalkS >= walkS) ||
+    (walksWithPhase && longestWalkS >= walkS) ||
     (isExclusive && recall !== RECALL.none);
   return {
     id,

@@ -148,6 +148,10 @@ describe('crossings', () => {
     });
   });
 
+  test('a crossing with pedestrian calls has a push button, even beside a coordinated phase', () => {
+    expect(importNode(withRows('PedCalls,1,,0,,5,,0,,5')).group('W-ped')?.onCall).toBe(true);
+  });
+
   test('a crossing that is longer than its split runs on call, and the splits are unchanged', () => {
     const { group, parts, messages } = importNode(withRows('DontWalk,1,,40,,14,,12,,14'));
     expect(group('W-ped')?.onCall).toBe(true);

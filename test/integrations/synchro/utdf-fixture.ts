@@ -7,13 +7,15 @@ export const mainStreet = readFileSync(new URL('main-street.csv', import.meta.ur
 
 /**
  * Replaces rows of the file. Each new row, such as `Recall,1,0,2`, replaces the last row with the
- * same record name and node. A row named `Phase2` or `InhibitMax` is added.
+ * same record name and node. A record that the file lacks, such as `Phase2`, is added.
  */
 export const withRows = (...rows: readonly string[]): string =>
   rows.reduce((text, row) => {
     const [record = '', node] = row.split(',');
     const lines = text.split('\n');
-    const neighbour = { Phase2: 'Phase1', InhibitMax: 'BRP', Name: 'Speed' }[record];
+    const neighbour = { Phase2: 'Phase1', InhibitMax: 'BRP', PedCalls: 'BRP', Name: 'Speed' }[
+      record
+    ];
     const at = lines.findLastIndex((line) => line.startsWith(`${neighbour ?? record},${node},`));
     if (at < 0) throw new Error(`main-street.csv has no row for ${row}`);
     return lines.toSpliced(at, neighbour ? 0 : 1, row).join('\n');
