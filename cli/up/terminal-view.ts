@@ -35,7 +35,7 @@ const LAMP_SYMBOLS: Record<Lamp, string> = {
   red: pc.red('■'),
   redAmber: pc.yellow('◪'),
   green: pc.green('●'),
-  flashingGreen: pc.green('●'),
+  flashingGreen: pc.green('◐'),
   greenPermissive: pc.green('○'),
   amber: pc.yellow('▲'),
   flashingAmber: pc.yellow('△'),

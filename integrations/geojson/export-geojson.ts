@@ -50,8 +50,8 @@ export const exportGeojson = (
       plans: plans.flatMap((plan) => {
         const planned = plan.intersections.find((one) => one.id === id);
         if (!planned) return [];
-        const { offsetS, splits } = planned;
-        return [{ id: plan.id, cycleS: plan.cycleS, offsetS, splits }];
+        const { cycleS = plan.cycleS, offsetS, splits } = planned;
+        return [{ id: plan.id, cycleS, offsetS, splits }];
       }),
       now: statusOf?.(id),
     },

@@ -83,7 +83,10 @@ export const adoptPlan = async (
   });
   const startMs = performance.now();
   const committed: Committed = await observer.commit({ kind: 'plan.adopt', plan });
-  const cycleS = Math.max(plan.cycleS, state.plan?.cycleS ?? 0);
+  const ownCyclesS = [plan, state.plan].flatMap(
+    (one) => one?.intersections.map(({ cycleS = one.cycleS }) => cycleS) ?? [],
+  );
+  const cycleS = Math.max(plan.cycleS, ...ownCyclesS);
   await new Promise<void>((resolve) => {
     setTimeout(resolve, WAIT_CYCLES * cycleS * 1000 + WAIT_MARGIN_MS);
     onStop(resolve);

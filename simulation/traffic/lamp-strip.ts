@@ -3,15 +3,10 @@
  * of signal groups over a period, or the states that the plan prescribes. Planned bars use the same
  * timing calculation as the nodes. All times use the same clock as the journal's timestamps.
  */
-import {
-  changeMs,
-  findContinuingGroups,
-} from '../../machines/intersection-model/stage-sequence.ts';
-import { splitsOf } from '../../machines/signal-control/splits.ts';
-import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Group, Intersection, Stage } from '../../protocol/district/district.ts';
+import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { buildPlannedTimelines } from './planned-timelines.ts';
 
 export interface TimeRange {
   readonly fromMs: number;
@@ -36,8 +31,8 @@ export interface LampChange {
  * the most permissive state among them.
  */
 const MOST_PERMISSIVE_FIRST: readonly Lamp[] = [
-  ...(['green', 'greenPermissive', 'amber', 'redAmber', 'flashingAmber'] as const),
-  ...(['flashingRed', 'red', 'dark'] as const),
+  ...(['green', 'greenPermissive', 'flashingGreen', 'amber', 'redAmber'] as const),
+  ...(['flashingAmber', 'flashingRed', 'red', 'dark'] as const),
 ];
 
 const mostPermissive = (lamps: readonly (Lamp | undefined)[]): Lamp | undefined =>
@@ -78,19 +73,17 @@ export const buildPlannedStrip = (
 ): LampInterval[] => {
   const timing = plan.intersections.find(({ id }) => id === intersection.id);
   if (!timing || !(toMs > fromMs)) return [];
-  const cycleMs = plan.cycleS * 1000;
-  const signalGroups = groups.flatMap(
-    (id) => intersection.groups.find((group) => group.id === id) ?? [],
-  );
-  const cycles = signalGroups.map((group) => computeGroupCycle(intersection, group, plan));
-  const switchTimes = [
-    ...new Set(cycles.flat().flatMap((interval) => [interval.fromMs, interval.toMs])),
-  ];
+  const cycleMs = (timing.cycleS ?? plan.cycleS) * 1000;
+  const timelines = buildPlannedTimelines(intersection, timing);
+  const cycles = groups
+    .filter((id) => Object.hasOwn(timelines, id))
+    .map((id) => timelines[id] ?? []);
+  const switchTimes = cycles.flat().map(({ untilMs }) => untilMs);
   const boundaries = [...switchTimes, 0, cycleMs].filter((ms) => ms >= 0 && ms <= cycleMs);
   const sorted = [...new Set(boundaries)].sort((a, b) => a - b);
   const cycle = sorted.slice(1).flatMap((untilMs, k): LampInterval[] => {
     const beginMs = sorted[k] as number;
-    const lamp = mostPermissive(cycles.map((intervals) => lampAt(intervals, beginMs)));
+    const lamp = mostPermissive(cycles.map((steps) => lampAt(steps, beginMs)));
     return lamp ? [{ fromMs: beginMs, toMs: untilMs, lamp }] : [];
   });
   const zeroMs = timing.offsetS * 1000 - aheadMs;
@@ -115,45 +108,8 @@ export const buildPlannedStrip = (
   return mergeIntervals(unrolled);
 };
 
-/**
- * Returns the green and amber intervals of a signal group in one cycle, measured from the start of
- * the first stage. The group is red at all other times.
- */
-const computeGroupCycle = (
-  intersection: Intersection,
-  group: Group,
-  plan: Plan,
-): LampInterval[] => {
-  const splits = splitsOf({ intersection, plan, offsetMs: 0, current: null, calls: [], walks: [] });
-  const result: LampInterval[] = [];
-  let startMs = 0;
-  for (const [index, { stage, splitMs }] of splits.entries()) {
-    const endMs = startMs + (splitMs ?? 0);
-    const next = (splits[(index + 1) % splits.length] as (typeof splits)[number]).stage;
-    if (greenGroupsOf(stage).includes(group.id)) {
-      const lamp = greenLampOf(stage, group.id);
-      const offMs = endMs - changeMs(intersection, stage, next);
-      result.push({ fromMs: startMs, toMs: offMs, lamp });
-      if (findContinuingGroups(intersection, { from: stage, to: next }).has(group.id)) {
-        // The signal group stays green during the stage change. This green is permissive if the
-        // group has a permissive green in either of the two stages.
-        const transitionLamp = greenLampOf(next, group.id) === lamp ? lamp : 'greenPermissive';
-        result.push({ fromMs: offMs, toMs: endMs, lamp: transitionLamp });
-      } else {
-        const redMs = Math.min(endMs, offMs + group.amberS * 1000);
-        result.push({ fromMs: offMs, toMs: redMs, lamp: 'amber' });
-      }
-    }
-    startMs = endMs;
-  }
-  return result;
-};
-
-const greenLampOf = (stage: Stage, group: string): Lamp =>
-  stage.green.includes(group) ? 'green' : 'greenPermissive';
-
-const lampAt = (intervals: readonly LampInterval[], atMs: number): Lamp =>
-  intervals.find(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs)?.lamp ?? 'red';
+const lampAt = (steps: readonly { lamp: Lamp; untilMs: number }[], atMs: number): Lamp =>
+  steps.find(({ untilMs }) => atMs < untilMs)?.lamp ?? 'red';
 
 /** Removes empty intervals and merges adjacent intervals that have the same lamp state. */
 const mergeIntervals = (intervals: readonly LampInterval[]): LampInterval[] => {
@@ -170,7 +126,7 @@ const mergeIntervals = (intervals: readonly LampInterval[]): LampInterval[] => {
 
 /** Returns the periods of protected or permissive green in a sequence of lamp states. */
 export const findGreenPeriods = (strip: readonly LampInterval[]): TimeRange[] => {
-  const greens = strip.filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive');
+  const greens = strip.filter(({ lamp }) => isGreen(lamp));
   return mergeIntervals(greens.map((interval) => ({ ...interval, lamp: 'green' as const }))).map(
     ({ fromMs, toMs }) => ({ fromMs, toMs }),
   );

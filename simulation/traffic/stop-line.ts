@@ -5,7 +5,7 @@
  * time.
  */
 
-import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { dot } from './approaches.ts';
 import type { Lane, Turn } from './roads.ts';
@@ -126,12 +126,11 @@ export class StopLine {
     const { lamp, sinceMs, wasPermissive } = signal;
     switch (lamp) {
       case 'green':
-      case 'greenPermissive': {
-        if (lamp === 'greenPermissive' && this.#hasPriorityTraffic(priority.priorityTurns))
-          return undefined;
-        if (turn.isGuessed && this.#hasPriorityTraffic(priority.priorityTurns)) return undefined;
+      case 'greenPermissive':
+      case 'flashingGreen': {
+        const mustYield = wasPermissive || turn.isGuessed;
+        if (mustYield && this.#hasPriorityTraffic(priority.priorityTurns)) return undefined;
         const readyMs = isStopped ? sinceMs + START_UP_LOST_TIME_MS : nowMs;
-        const mustYield = lamp === 'greenPermissive' || turn.isGuessed;
         return mustYield
           ? Math.max(readyMs, this.#lastCrossingMs(priority.priorityTurns))
           : readyMs;
@@ -231,8 +230,6 @@ interface CrossingAttempt {
  */
 const isWaitingForGap = ({ m, speedMps, turn }: Vehicle, lengthM: number): boolean =>
   speedMps === 0 && m >= lengthM && (turn?.direction === 'l' || turn?.direction === 't');
-
-const isGreen = (lamp: Lamp | undefined): boolean => lamp === 'green' || lamp === 'greenPermissive';
 
 const isFlashingOrDark = (lamp: Lamp): boolean =>
   lamp === 'flashingAmber' || lamp === 'flashingRed' || lamp === 'dark';

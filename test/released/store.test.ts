@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { openLevelStore } from '../../index.ts';
+import { openLevelStore, readDistrict } from '../../index.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { hasReleases, RELEASES, releasedFile } from './releases.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -49,6 +51,28 @@ test.skipIf(!hasReleases).each(RELEASES)(
       );
       expect(log.entries, node).toHaveLength(entries);
       expect(plans.at(-1), node).toBe(plan);
+    }
+  },
+);
+
+test.skipIf(!hasReleases).each(RELEASES)(
+  'the district file of $release yields exactly the intersections in its store, without defaults',
+  async ({ release }) => {
+    const path = createTempFolder();
+    execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', path]);
+    const { log } = await recoverStore(join(path, 'store', 'n1'));
+    const stored = new Map(
+      log.entries.flatMap(({ command }) =>
+        command.kind === 'district.admit' ? [[command.intersection?.id, command.intersection]] : [],
+      ),
+    );
+    expect(stored.size).toBe(6);
+    // The shipped file has to open the stores of earlier releases too.
+    for (const file of [releasedFile(release, 'arterial.json'), shippedDistrict]) {
+      for (const intersection of readDistrict(file).intersections) {
+        expect(intersection).toStrictEqual(stored.get(intersection.id));
+        expect(digestOf(intersection)).toBe(digestOf(stored.get(intersection.id)));
+      }
     }
   },
 );

@@ -149,6 +149,28 @@ describe('a signal timing strip', () => {
     ]);
   });
 
+  test('for a plan has the half cycle, the flashing green and the red-amber of the intersection', () => {
+    const groups = crossing.groups.map((one) => ({ ...one, flashingGreenS: 4, redAmberS: 1 }));
+    const splits = ['ns', 'ew'].map((stage) => ({ stage, splitS: 15 }));
+    const half = { ...plan, intersections: [{ id: crossing.id, cycleS: 30, offsetS: 0, splits }] };
+    const span = { fromMs: 0, toMs: 35e3 };
+    const planned = buildPlannedStrip(
+      { ...crossing, groups },
+      ['NS'],
+      { plan: half, aheadMs: 0 },
+      span,
+    );
+    expect(planned.map(({ toMs, lamp }) => [toMs / 1000, lamp])).toEqual([
+      [6, 'green'],
+      [10, 'flashingGreen'],
+      [13, 'amber'],
+      [29, 'red'],
+      [30, 'redAmber'],
+      [35, 'green'],
+    ]);
+    expect(pairsOf(findGreenPeriods(planned))[0]).toEqual([0, 10e3]);
+  });
+
   test('for a plan is aligned to cluster time', () => {
     expect(strip(['NS'], 4000, { fromMs: 0, toMs: 30e3 })).toEqual([
       [0, 6, 'red'],

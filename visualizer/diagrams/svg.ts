@@ -98,7 +98,7 @@ path.up, path.down { fill: none; stroke-width: 0.9; opacity: 0.75; }
 .up.band, .down.band { stroke: none; opacity: 0.16; }
 path.up.band { fill: var(--up); }
 path.down.band { fill: var(--down); }
-.green { fill: var(--green); }
+.green, .flashingGreen { fill: var(--green); }
 .greenPermissive { fill: var(--paper); stroke: var(--green); }
 .amber, .redAmber { fill: var(--amber); }
 .red { fill: var(--red); }

@@ -34,7 +34,7 @@ export const createPlanEvents = ({
   const computeParameters = (plan: Plan | undefined): [code: number, parameter: number][] => {
     const planned = plan?.intersections.find(({ id }) => id === intersection.id);
     if (!plan || !planned) return [];
-    const { cycleS } = plan;
+    const { cycleS = plan.cycleS } = planned;
     const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
       const phase = numbers.groups.get(id) ?? Infinity;
       const stages = intersection.stages.filter((stage) => greenGroupsOf(stage).includes(id));

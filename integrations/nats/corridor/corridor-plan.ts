@@ -100,9 +100,10 @@ export const planCorridor = (parts: CorridorParts): Pick<CorridorPlan, 'cycleS' 
       district,
       digest: digestOf(part),
       intersections: part.planned.flatMap(({ id }) => {
-        const { splits } = rescaledPlans.get(qualifyId(district, id)) ?? {};
+        const timing = rescaledPlans.get(qualifyId(district, id));
         const offsetS = offsets.get(qualifyId(district, id));
-        return splits && offsetS !== undefined ? [{ id, offsetS, splits }] : [];
+        if (!timing || offsetS === undefined) return [];
+        return [{ ...timing, id, offsetS: offsetS % (timing.cycleS ?? cycleS) }];
       }),
     })),
   };

@@ -182,11 +182,15 @@ export const maxOffsetDifferenceS = (a: Plan, b: Plan): number => {
   const others = new Map(b.intersections.map((one) => [one.id, one]));
   return Math.max(
     0,
-    ...a.intersections.map(({ id, offsetS, splits }) => {
-      const other = others.get(id);
-      if (!other || JSON.stringify(other.splits) !== JSON.stringify(splits)) return Infinity;
-      const deltaS = mod(offsetS - other.offsetS, a.cycleS);
-      return Math.min(deltaS, a.cycleS - deltaS);
+    ...a.intersections.map((one) => {
+      const other = others.get(one.id);
+      if (!other || formatTiming(other) !== formatTiming(one)) return Infinity;
+      const { cycleS = a.cycleS } = one;
+      const deltaS = mod(one.offsetS - other.offsetS, cycleS);
+      return Math.min(deltaS, cycleS - deltaS);
     }),
   );
 };
+
+const formatTiming = ({ cycleS, coordinated, fixedForceOffs, splits }: IntersectionPlan): string =>
+  JSON.stringify([cycleS, coordinated, fixedForceOffs, splits]);

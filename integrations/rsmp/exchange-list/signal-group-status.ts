@@ -9,6 +9,7 @@ export const encodeSignalGroupStatus = (
   // Report yellow flash for every signal group of the intersection, even for those that flash red
   // or are dark.
   if (position === 'flash') return 'c';
+  if (lamp === 'flashingGreen') return '9';
   if (isGreen(lamp)) {
     if (sinceS < minGreenS) return '1';
     // In the RSMP status S0001, `3` means that green is being extended by demand. `4` means that

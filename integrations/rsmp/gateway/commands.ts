@@ -3,10 +3,12 @@
  * `greenwave plan`, `preempt` or `priority`, and is committed to the replicated log in the same
  * way.
  */
+
 import { isLampOrder } from '../../../machines/replicated-state/orders.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { cycleSecondsOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Arguments, SupportedCommand } from '../exchange-list/commands.ts';
@@ -251,8 +253,8 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
     const { id: intersection } = context.view.intersection;
     const command = buildChangePlanCommand(Number(plan), {
       ...toPlanContext(context),
-      changes: ({ cycleS }) => ({
-        offsets: [{ intersection, offsetS: Number(status) % cycleS }],
+      changes: (timed) => ({
+        offsets: [{ intersection, offsetS: Number(status) % cycleSecondsOf(timed, intersection) }],
       }),
     });
     return commitIfAny(context, command);

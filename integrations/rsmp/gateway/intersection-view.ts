@@ -2,6 +2,7 @@
  * Collects the state that a site reports about its intersection. The sources are the replicated
  * log, the messages that an observer receives, and the cabinet if it is on this host.
  */
+
 import { createHash } from 'node:crypto';
 import { isAutomaticPlan } from '../../../machines/coordination/plan-selection.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
@@ -15,6 +16,7 @@ import {
   type IntersectionNumbers,
   numbersOf,
 } from '../../../protocol/district/numbers.ts';
+import { cycleSecondsOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
 import { VERSION } from '../../../runtime/version.ts';
@@ -228,7 +230,7 @@ export class IntersectionView {
     const { id: intersection } = this.intersection;
     const plans = toTimePlans(district, this.numbers, { intersection, plan });
     if (!plan) return { plans, isPlanForced: false };
-    const { cycleS } = plan;
+    const cycleS = cycleSecondsOf(plan, intersection);
     const offsetS = plan.intersections.find(({ id }) => id === intersection)?.offsetS ?? 0;
     const nowS = (commonMs() ?? 0) / 1000;
     return {

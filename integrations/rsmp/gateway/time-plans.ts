@@ -30,7 +30,7 @@ const timingsAt = (
   const planned = intersections.find((one) => one.id === id);
   const baseSplits = configuredPlan?.intersections.find((one) => one.id === id)?.splits ?? [];
   return {
-    cycleS,
+    cycleS: planned?.cycleS ?? cycleS,
     offsetS: planned?.offsetS ?? 0,
     extensionsS: (planned?.splits ?? []).map(({ stage, splitS }) => {
       const baseSplitS = baseSplits.find((split) => split.stage === stage)?.splitS ?? splitS;

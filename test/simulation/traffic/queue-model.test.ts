@@ -5,6 +5,7 @@
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {
   CRITICAL_GAP_S,
@@ -155,6 +156,26 @@ test('yielding vehicles wait for a gap in the priority traffic', () => {
     if (next) expect(next.atMs - atMs).toBeGreaterThan((CRITICAL_GAP_S - 1) * 1000);
   }
   expect(model.statistics().left).toBeGreaterThan(1000);
+});
+
+test('vehicles treat a flashing green like the protected or permissive green before it', () => {
+  const district = readBundledDistrict('arterial');
+  const crossingsWith = (isFlashing: boolean) => {
+    const model = modelOf({ district, perHour: 3000 });
+    const show = (lamps: Lamps) => model.setLamps('a3', lamps, 0);
+    show({ 'E-sr': 'green', 'W-l': 'greenPermissive' });
+    if (isFlashing) show({ 'E-sr': 'flashingGreen', 'W-l': 'flashingGreen' });
+    for (const { id, groups } of district.intersections.filter((one) => one.id !== 'a3')) {
+      model.setLamps(id, Object.fromEntries(groups.map((one) => [one.id, 'green'])), 0);
+    }
+    return Array.from({ length: 600 }, () => model.step())
+      .flat()
+      .filter(({ turn }) => turn.lane.road.to === 'a3')
+      .map(({ turn, atMs }) => `${turn.group} ${atMs}`);
+  };
+  const steady = crossingsWith(false);
+  expect(steady.some((crossing) => crossing.startsWith('W-l'))).toBe(true);
+  expect(crossingsWith(true)).toEqual(steady);
 });
 
 test('vehicles pass one at a time where the lamps flash red or are dark', () => {

@@ -1,6 +1,7 @@
 /**
  * Draws each lamp colour with its own shape, for colour-blind users: ● green, ○ permissive green, ▲
- * amber, ■ red. Flashing lamps are hollow and blink. The terminal output uses the same shapes.
+ * amber, ■ red. Flashing lamps blink, and are hollow unless they are green. The terminal output
+ * uses the same shapes.
  */
 
 import { isFlashing, type Lamp } from '../../../protocol/cabinet/lamp.ts';
@@ -13,10 +14,14 @@ const FLASH_PERIOD_MS = 1000;
 /** Returns true if flashing lamps are lit at the given time. */
 export const isFlashOn = (nowMs: number): boolean => nowMs % FLASH_PERIOD_MS < FLASH_PERIOD_MS / 2;
 
+export const isBlinking = (lamp: Lamp | undefined): boolean =>
+  isFlashing(lamp) || lamp === 'flashingGreen';
+
 export const lampColour = (lamp: Lamp | undefined, paint: Paint): string => {
   switch (lamp) {
     case 'green':
     case 'greenPermissive':
+    case 'flashingGreen':
       return paint.green;
     case 'amber':
     case 'redAmber':
@@ -40,7 +45,7 @@ export const drawLamp = (
   context.fillStyle = colour;
   context.strokeStyle = colour;
   context.lineWidth = Math.max(1, radius * 0.32);
-  context.globalAlpha = isFlashing(lamp) && !isLit ? 0.3 : 1;
+  context.globalAlpha = isBlinking(lamp) && !isLit ? 0.3 : 1;
   context.beginPath();
   traceOutline(context, { x, y }, lamp, radius);
   const isHollow = lamp === 'greenPermissive' || isFlashing(lamp);
@@ -69,7 +74,8 @@ const traceOutline = (
   switch (lamp) {
     case 'green':
     case 'greenPermissive':
-      context.arc(x, y, lamp === 'green' ? radius : radius * 0.85, 0, 2 * Math.PI);
+    case 'flashingGreen':
+      context.arc(x, y, lamp === 'greenPermissive' ? radius * 0.85 : radius, 0, 2 * Math.PI);
       return;
     case 'amber':
     case 'flashingAmber':

@@ -1,6 +1,5 @@
 /** Manages an open map: its camera, its pointer and keyboard input, and its render loop. */
 import { effect } from '@preact/signals';
-import { isFlashing } from '../../../protocol/cabinet/lamp.ts';
 import { Gestures } from '../../elements/gestures.ts';
 import { type Paint, readPaint } from '../../elements/paint.ts';
 import type { Streets } from '../../model/district-view.ts';
@@ -14,7 +13,7 @@ import {
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { fitCamera, panCamera, zoomCamera } from './camera.ts';
 import { computeMapDimensions, drawMap } from './draw.ts';
-import { isFlashOn } from './lamp-shape.ts';
+import { isBlinking, isFlashOn } from './lamp-shape.ts';
 import { splitNodesByLine } from './partition-line.ts';
 import { buildMapScene, type MapScene } from './scene.ts';
 import { findBoundaryRoadLengthM } from './streets.ts';
@@ -153,7 +152,7 @@ export class MapSession {
     const hasFlashingLamps = () =>
       district.intersections
         .values()
-        .some(({ lamps }) => lamps !== undefined && Object.values(lamps).some(isFlashing));
+        .some(({ lamps }) => lamps !== undefined && Object.values(lamps).some(isBlinking));
     const hasFlashToggled = isFlashOn(nowMs) !== this.#wasFlashOn;
     if (!this.#needsRedraw && !(hasFlashToggled && hasFlashingLamps())) return;
     this.#needsRedraw = false;

@@ -4,7 +4,7 @@
  * thin line is red, and a dashed line is flashing. The thin bar alongside shows the planned green.
  */
 
-import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
+import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { LampInterval } from '../../../simulation/traffic/lamp-strip.ts';
 
 /** Thickness of the bars for the actual lamp state and for the planned green. */
@@ -33,7 +33,7 @@ export const StripBar = ({ shown, planned, x, y, isUp }: Props) => {
         <LampBar key={interval.fromMs} x={x} y={shownY} {...interval} />
       ))}
       {planned
-        .filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive')
+        .filter(({ lamp }) => isGreen(lamp))
         .map(({ fromMs, toMs }) => (
           <rect
             key={fromMs}
