@@ -13,12 +13,16 @@ export const parseDigits = (text: string, from: number, to: number): number => {
   return value;
 };
 
-/** Parses a cell such as `82`, `82.0` or `82,0`. Returns NaN if the cell is not an integer. */
+const DECIMAL = /^[+-]?\d+(?:,0*|(?:\.\d*)?(?:e[+-]?\d+)?)$/i;
+
+/** Parses a cell such as `82`, `82.0`, `82,0` or `8.2E+01`. Returns NaN if it is not an integer. */
 export const parseIntegerCell = (value: unknown): number => {
   if (typeof value === 'number') return Number.isInteger(value) ? value : Number.NaN;
   if (typeof value !== 'string' || value === '') return Number.NaN;
   const number = parseDigits(value, 0, value.length);
-  return number >= 0 ? number : Number(/^\s*([+-]?\d+)(?:[.,]0*)?\s*$/.exec(value)?.[1]);
+  if (number >= 0) return number;
+  const text = value.trim();
+  return DECIMAL.test(text) ? parseIntegerCell(Number(text.replace(/,0*$/, ''))) : Number.NaN;
 };
 
 export const isIntegerCell = (value: unknown): boolean => !Number.isNaN(parseIntegerCell(value));
@@ -32,7 +36,9 @@ export const formatCell = (value: unknown): string =>
 
 /** Normalises a device id, so that the ids in the log and in the detector file match. */
 export const normaliseDeviceId = (value: unknown): string =>
-  formatCell(value).replace(/^(\d+)[.,]0+$/, '$1');
+  formatCell(value)
+    .replace(/^(\d+)[.,]0+$/, '$1')
+    .replace(/^\d(\.\d+)?E\+\d+$/i, (number) => `${Number(number)}`);
 
 const QUOTED_LENGTH_MAX = 80;
 

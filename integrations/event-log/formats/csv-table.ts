@@ -21,7 +21,7 @@ const DECORATION = /^(?:[-+\s,;|"]*$|\(\d+ rows?(?: affected)?\)$|Completion tim
 const DOS_END_OF_FILE = '\x1a';
 /** Matches the lines of an Econolite header, which the vendors' decoders copy into their output. */
 const DECODER_HEADER =
-  /^\s*\d+[-/.][^,;\t]*[,;\t]+(?:Version #|Intersection #|IP Address|MAC Address|Controller Data Log Beginning|Phases in use|[^,;\t]*\.datz?[,;\s]*$)/i;
+  /^[\s"]*\d+[-/.][^,;\t]*[,;\t][\s"]{0,4}(?:Version #|Intersection #|IP Address|MAC Address|Controller Data Log Beginning|Phases in use|[^,;\t]*\.datz?[,;\s"]*$)/i;
 /** Matches a line that ends inside a quoted value, if the line has an odd number of quotes. */
 const OPEN_QUOTE = /(?:^|[,;\t|])"[^"]*(?:""[^"]*)*$/;
 

@@ -53,6 +53,8 @@ const assignRoles = (columns: readonly Column[], date: Column) => {
   if (!EventId) return undefined;
   const position = numeric.indexOf(EventId);
   const Parameter = numeric[position + 1] ?? numeric[position - 1];
+  // A number before the time is a device id, so such a log lacks its code or its parameter.
+  if (!Parameter || Parameter.index < date.index !== EventId.index < date.index) return undefined;
   const DeviceId = columns.find((column) => column !== EventId && column !== Parameter);
   return { DeviceId, EventId, Parameter };
 };

@@ -57,6 +57,10 @@ test('a row number is not taken for a device id in a log without a header', asyn
   await expect(read('', 'N,D H,C,P')).rejects.toThrow('has no column TimeStamp');
 });
 
+test('a device id is not taken for a missing parameter', async () => {
+  await expect(read('', '12,D H,C,')).rejects.toThrow('has no column TimeStamp');
+});
+
 test('times whose seconds were set to zero cause a warning', async () => {
   const { notes } = await read('Timestamp,EventId,Param', 'D 08:00:00,C,P');
   expect(notes).toEqual([expect.stringContaining('all times are whole minutes')]);

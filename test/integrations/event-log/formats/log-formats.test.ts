@@ -55,7 +55,9 @@ test('an Econolite log that a decoder converted to text is read as text', async 
     .map((line) => `2026-05-12 08:00:00.0,${line}\n`)
     .join('');
   const text = header + CSV.replace(/^.*\n/, '').replaceAll(',12,', ',');
-  expect((await writeAndReadLogs({ log: text + text }, '12')).events).toEqual(EVENTS);
+  for (const log of [text + text, text.replace(/[^,\n]+/g, '"$&"'), text.replaceAll(',', ', ')]) {
+    expect((await writeAndReadLogs({ log }, '12')).events).toEqual(EVENTS);
+  }
 });
 
 describe('a CSV log is parsed', () => {
@@ -87,6 +89,7 @@ describe('a CSV log is parsed', () => {
       'with mixed case and spaces in column names',
       CSV.replace(/^.*/, 'TIME STAMP,device_id, Event ID ,PARAMETER'),
     ],
+    ['with numbers in scientific notation', CSV.replaceAll(',12,82,', ',1.2E+01,8.2E+01,')],
     ['with a repeated header', `${rows.slice(0, 3).join('\n')}\n${CSV}`],
     [
       'with a second header in another order',
