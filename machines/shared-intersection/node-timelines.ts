@@ -75,13 +75,35 @@ const withoutLateWalk = (
   return isTooLate ? { ...input, spans: spans.filter(({ fromMs }) => fromMs >= nowMs) } : input;
 };
 
+/** Delays a turn until each walk has had its leading interval, counted from its real start. */
+const afterLeadingIntervals = (
+  { yields }: Intersection,
+  turn: TimelineInput,
+  all: readonly TimelineInput[],
+): TimelineInput => {
+  const leads = all.flatMap((crossing) => {
+    const { id, leadingIntervalS } = crossing.group;
+    if (!leadingIntervalS || !hasPair(yields, turn.group.id, id)) return [];
+    return listGreens(buildGroupTimeline(crossing)).map(({ fromMs: walkMs }) => {
+      const fromMs = walkMs - redAmberMs(turn.group);
+      return { fromMs, untilMs: fromMs + leadingIntervalS * 1000 };
+    });
+  });
+  const spans = turn.spans.map((span) => {
+    const begun = leads.filter(({ fromMs }) => fromMs <= span.fromMs);
+    return { ...span, fromMs: Math.max(span.fromMs, ...begun.map(({ untilMs }) => untilMs)) };
+  });
+  return { ...turn, spans };
+};
+
 /** Returns the timeline of each signal group, without the red that follows its last amber. */
 export const buildNodeTimelines = (
   intersection: Intersection,
   groups: readonly TimelineInput[],
 ): Timelines => {
+  const walking = groups.map((one) => withoutLateWalk(intersection, one, groups));
   const inputs = new Map(
-    groups.map((one) => [one.group.id, withoutLateWalk(intersection, one, groups)]),
+    walking.map((one) => [one.group.id, afterLeadingIntervals(intersection, one, walking)]),
   );
   const pairs = guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsFiledTraps: true });
   // End the oncoming green with the turn. If its minimum green prevents that, hold the turn.
