@@ -58,11 +58,20 @@ export const hasGreenAfter = (times: GreenTimes, group: string, atMs: number): b
 export const withLast = (greens: readonly GreenTime[], change: Partial<GreenTime>): GreenTime[] =>
   greens.map((green, k) => (k === greens.length - 1 ? { ...green, ...change } : green));
 
+/** Returns the changed times, or the same object if `change` keeps the greens of every group. */
 export const mapGreenTimes = (
   times: GreenTimes,
   change: (greens: readonly GreenTime[], group: string) => readonly GreenTime[],
-): GreenTimes =>
-  Object.fromEntries(Object.entries(times).map(([id, greens]) => [id, change(greens, id)]));
+): GreenTimes => {
+  let changed: Record<string, readonly GreenTime[]> | undefined;
+  for (const [id, greens] of Object.entries(times)) {
+    const mapped = change(greens, id);
+    if (mapped === greens) continue;
+    changed ??= { ...times };
+    changed[id] = mapped;
+  }
+  return changed ?? times;
+};
 
 /** Removes the greens that can no longer delay anything after `atMs`. */
 export const pruneGreenTimes = (

@@ -8,7 +8,6 @@
  * that order at once. Control is therefore free until the last moment.
  */
 import type { Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import {
   type GreenTimes,
@@ -111,27 +110,41 @@ export const computeLatenessMs = (
   { atMs, untilMs }: { readonly atMs: number; readonly untilMs: number },
 ): number => {
   const { intersection } = state;
-  let waiting = findDeadlines(state, green.times, atMs);
+  const waiting = findDeadlines(state, green.times, atMs);
   const turnsMs = [...timingTableOf(intersection).groups.values()].map(
     ({ minGreenMs, longestMs, group }) =>
       minGreenMs + longestMs + (group.leadingIntervalS ?? 0) * 1000,
   );
-  const boundMs = (waiting.length + 1) * (2 * Math.max(...turnsMs) + DECISION_MS);
-  if ((waiting[0]?.atMs ?? Number.POSITIVE_INFINITY) > untilMs + boundMs) return 0;
+  // Timing the changes is costly, so it is skipped while an upper bound meets every deadline.
+  const boundMs = 2 * Math.max(...turnsMs) + DECISION_MS;
+  const isSafe = ([first]: readonly Deadline[], changes: number) =>
+    !first || first.atMs > untilMs + (changes + 1) * boundMs;
+  if (isSafe(waiting, waiting.length)) return 0;
+  const order = listServingStages(state, waiting);
+  if (order.every(({ served }, k) => isSafe(served, k + 1))) return 0;
   let [last, changeMs, latenessMs] = [green, untilMs, 0];
-  while (waiting.length > 0) {
-    const stage = findServingStage(state, waiting);
-    if (!stage) break;
-    const calls = waiting.map(({ group }) => group);
+  for (const { stage, calls, served } of order) {
     const { next } = changeStage(intersection, last, stage, { atMs: changeMs, calls });
-    const lit = greenGroupsOf(stage);
-    for (const { group, atMs: deadlineMs } of waiting) {
-      const startMs = lit.includes(group) ? lastGreenOf(next.times, group)?.fromMs : undefined;
-      latenessMs = Math.max(latenessMs, (startMs ?? deadlineMs) - deadlineMs);
+    for (const { group, atMs: deadlineMs } of served) {
+      const startMs = lastGreenOf(next.times, group)?.fromMs ?? deadlineMs;
+      latenessMs = Math.max(latenessMs, startMs - deadlineMs);
     }
-    waiting = waiting.filter(({ group }) => !lit.includes(group));
     last = { ...next, times: endWalksAtMinimum(intersection, next, next.fromMs) };
     changeMs = next.fromMs + DECISION_MS;
   }
   return latenessMs;
+};
+
+/** Returns the stages that serve the waiting groups in the order of their deadlines. */
+const listServingStages = (state: ControllerState, deadlines: readonly Deadline[]) => {
+  const order: { stage: Stage; calls: string[]; served: Deadline[] }[] = [];
+  let waiting = deadlines;
+  while (waiting.length > 0) {
+    const stage = findServingStage(state, waiting);
+    if (!stage) break;
+    const served = waiting.filter(({ group }) => lampIn(stage, group));
+    order.push({ stage, calls: waiting.map(({ group }) => group), served });
+    waiting = waiting.filter((deadline) => !served.includes(deadline));
+  }
+  return order;
 };
