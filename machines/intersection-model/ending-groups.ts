@@ -21,6 +21,8 @@ export interface EndingOptions {
   readonly atMs: number;
   /** True if the change follows the configured sequence, which keeps its accepted yellow traps. */
   readonly keepsFiledTraps?: boolean;
+  /** Wanted greens that must be interrupted in any case. */
+  readonly interrupted?: readonly string[];
 }
 
 /** Returns the pairs [turn, oncoming] that a stage change must not trap. */
@@ -49,6 +51,7 @@ export const findEndingGroups = (
       return greens[k + 1]?.fromMs === untilMs && untilMs >= options.atMs;
     });
   const ending = new Set([
+    ...(options.interrupted ?? []),
     ...lit.filter((id) => !lampIn(wanted, id) || yieldsToNewWalk(id)),
     ...findGroupsLosingProtection(
       intersection,

@@ -96,13 +96,14 @@ const noticeMs = (greens: readonly GreenTime[], k: number, redAmberMs: number): 
 /**
  * Cancels every start and end of green that road users cannot have seen by `atMs`. A turn that has
  * begun to flash keeps the end of its oncoming green too, because otherwise it would be trapped.
+ * A through signal that has begun to end keeps the end of the permissive turn beside it.
  */
 export const cancelChangesAfter = (
   intersection: Intersection,
   times: GreenTimes,
   atMs: number,
 ): GreenTimes => {
-  const { groups, opposing } = timingTableOf(intersection);
+  const { groups, opposing, adjacent } = timingTableOf(intersection);
   const started = mapGreenTimes(times, (greens, id) =>
     greens.filter((_, k) => noticeMs(greens, k, groups.get(id)?.redAmberMs ?? 0) < atMs),
   );
@@ -118,6 +119,11 @@ export const cancelChangesAfter = (
     for (const [turn, oncoming] of opposing) {
       if (turn === id && endOf(turn) >= atMs && endOf(oncoming) <= endOf(turn)) kept.add(oncoming);
     }
+    const redMs = endOf(id) + (groups.get(id)?.amberMs ?? 0);
+    for (const [turn, through] of adjacent) {
+      const isPermissive = lastGreenOf(started, turn)?.lamp === 'greenPermissive';
+      if (through === id && isPermissive && !isSwitch(turn) && endOf(turn) <= redMs) kept.add(turn);
+    }
   }
   return mapGreenTimes(started, (greens, id) =>
     kept.has(id) ? greens : withLast(greens, { untilMs: null }),
@@ -127,14 +133,15 @@ export const cancelChangesAfter = (
 /**
  * Postpones the vehicle greens that road users cannot have seen by `atMs`, so that none of them
  * starts (with red-amber) before `untilMs`. Walks are not postponed, so they still lead the turns.
+ * Nothing is postponed if a permissive turn would then start before its through signal.
  */
 export const postponeStarts = (
   intersection: Intersection,
   times: GreenTimes,
   { atMs, untilMs }: { readonly atMs: number; readonly untilMs: number },
 ): GreenTimes => {
-  const { groups } = timingTableOf(intersection);
-  return mapGreenTimes(times, (greens, id) => {
+  const { groups, adjacent } = timingTableOf(intersection);
+  const postponed = mapGreenTimes(times, (greens, id) => {
     const [timing, last] = [groups.get(id), greens.at(-1)];
     if (!timing || timing.isCrossing || last?.untilMs !== null) return greens;
     const beginMs = noticeMs(greens, greens.length - 1, timing.redAmberMs);
@@ -142,10 +149,18 @@ export const postponeStarts = (
     const fromMs = last.fromMs + untilMs - beginMs;
     const earlier = greens.slice(0, -1);
     const isSwitch = earlier.at(-1)?.untilMs === last.fromMs;
-    if (isSwitch && last.lamp === 'greenPermissive') return greens;
+    // A turn must not stay permissive for longer than its through signal allows.
+    const isTied = last.lamp === 'greenPermissive' || adjacent.some(([turn]) => turn === id);
+    if (isSwitch && isTied) return greens;
     return [
       ...(isSwitch ? withLast(earlier, { untilMs: fromMs }) : earlier),
       { ...last, fromMs, sinceMs: fromMs },
     ];
   });
+  const isTurnEarly = adjacent.some(([turn, through]) => {
+    const [turning, straight] = [openGreenOf(postponed, turn), openGreenOf(postponed, through)];
+    const isMoved = straight !== undefined && straight !== openGreenOf(times, through);
+    return isMoved && turning?.lamp === 'greenPermissive' && turning.fromMs < straight.fromMs;
+  });
+  return isTurnEarly ? times : postponed;
 };

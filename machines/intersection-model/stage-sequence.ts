@@ -28,6 +28,12 @@ import { ALL_RED, transition } from './transition.ts';
  */
 export const TAIL_RED_MS = 3000;
 
+/**
+ * A sequence repeats the lamp changes of this period before the current green. The lamp driver may
+ * be late with such a change, and needs its scheduled time to make up for the delay.
+ */
+const HISTORY_MS = 2000;
+
 /** A start of green so long ago that every minimum green has elapsed. */
 const LONG_AGO_MS = -3_600_000;
 
@@ -195,13 +201,9 @@ export const buildSequence = (
   { current, next }: { current: Green | null; next: Green },
 ): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => {
   const { times } = transition(intersection, next.times, ALL_RED, { atMs: next.untilMs });
-  // `transition` drops the greens that are over by the end of `next`, but the driver needs them.
-  const complete = mapGreenTimes(next.times, (greens, id) =>
-    withLast(greens, { untilMs: lastGreenOf(times, id)?.untilMs ?? null }),
-  );
   const endsMs = Object.values(times).flatMap((greens) => greens.at(-1)?.untilMs ?? []);
-  const timelines = buildTimelines(intersection, complete, {
-    fromMs: current?.fromMs ?? Number.NEGATIVE_INFINITY,
+  const timelines = buildTimelines(intersection, times, {
+    fromMs: (current?.fromMs ?? Number.NEGATIVE_INFINITY) - HISTORY_MS,
     untilMs: Math.max(next.untilMs, ...endsMs) + longestAmberMs(intersection, times) + TAIL_RED_MS,
   });
   return { timelines, notAfterMs: current ? current.untilMs : next.fromMs };

@@ -7,6 +7,7 @@
  *     start[g] ≥ end[g] + amber[g] + minRed[g] + redAmber[g]
  *     start[turn] ≥ start[crossing] + leadingInterval[crossing]
  *     end[turn]   ≥ end[oncoming]            for a permissive turn (no yellow trap)
+ *     end[turn]   ≤ end[through] + amber     for a permissive turn without a flashing yellow arrow
  *
  * Every group starts as early as these rules allow. Every group then ends as late as it can without
  * delaying a start. That is why a pedestrian clearance runs during the parallel vehicle green, and
@@ -26,7 +27,6 @@ import {
   lastGreenOf,
   mapGreenTimes,
   openGreenOf,
-  pruneGreenTimes,
   withLast,
 } from './green-times.ts';
 import { type GroupTiming, type TimingTable, timingTableOf } from './timing-table.ts';
@@ -80,6 +80,11 @@ export const transition = (
   const lastStartMs = Math.max(options.atMs, options.startMs ?? options.atMs, ...starts.values());
   holdTurns(change, starts);
   const ends = computeLatestEnds(change, { earliestEnds, starts, lastStartMs });
+  const outlasting = findOutlastingTurns(change, ends, starts);
+  if (outlasting.length > 0) {
+    const interrupted = [...(options.interrupted ?? []), ...outlasting];
+    return transition(intersection, times, wanted, { ...options, interrupted });
+  }
   const timingOf = (id: string) => table.groups.get(id) as GroupTiming;
   const clearedMs = [...ends]
     .filter(([id]) => starts.size === 0 && ending.has(id) && !timingOf(id).isCrossing)
@@ -93,11 +98,24 @@ export const transition = (
     [...ends].some(([id, ms]) => ms < (lastGreenOf(times, id)?.untilMs ?? ms)) ||
     [...table.groups.keys()].some((id) => isLosingProtection(change, id));
   return {
-    times: pruneGreenTimes(intersection, applyChange(change, ends, starts), options.atMs),
+    times: applyChange(change, ends, starts),
     beginMs: isImmediate ? options.atMs : Math.max(options.atMs, Math.min(...edgesMs)),
     startMs: Math.max(lastStartMs, ...clearedMs),
     ending,
   };
+};
+
+/** Returns the continuing turns that would be permissive beside a red through signal. */
+const findOutlastingTurns = (change: Change, ends: Instants, starts: Instants): string[] => {
+  const { table, times, ending, atMs } = change;
+  const isOutlasting = ([turn, through]: readonly [string, string]) => {
+    if (!openGreenOf(times, turn) || ending.has(turn)) return false;
+    if (isLosingProtection(change, turn)) return (starts.get(through) ?? atMs) > atMs;
+    const [protectedMs, endMs] = [starts.get(turn), ends.get(through)];
+    if (protectedMs === undefined || endMs === undefined) return false;
+    return protectedMs > endMs + (table.groups.get(through)?.amberMs ?? 0);
+  };
+  return table.adjacent.filter(isOutlasting).map(([turn]) => turn);
 };
 
 /** True if a protected green turns permissive without amber, because nothing conflicts with it. */
@@ -120,20 +138,36 @@ const computeEarliestEnds = (change: Change): Instants => {
     );
     ends.set(id, Math.min(endMs, last.untilMs ?? endMs));
   }
-  const pairs = findEndingTurns(change);
-  repeatUntilStable(pairs, ([turn, oncoming]) => {
-    const oncomingMs = ends.get(oncoming) ?? lastGreenOf(times, oncoming)?.untilMs ?? atMs;
-    return raise(ends, turn, oncomingMs);
+  repeatUntilStable(findEndOrders(change), ({ first, second, slackMs }) => {
+    const firstMs = ends.get(first) ?? lastGreenOf(times, first)?.untilMs ?? atMs;
+    return raise(ends, second, firstMs - slackMs);
   });
   return ends;
 };
 
+/** The green of `first` may end at most `slackMs` after the green of `second`. */
+interface EndOrder {
+  readonly first: string;
+  readonly second: string;
+  readonly slackMs: number;
+}
+
+/** A permissive turn ends after its oncoming green, and before its through signal turns red. */
+const findEndOrders = (change: Change): EndOrder[] => [
+  ...findEndingTurns(change).map(([second, first]) => ({ first, second, slackMs: 0 })),
+  ...change.table.adjacent
+    .filter(([turn, through]) => isEndingPermissive(change, turn) && change.ending.has(through))
+    .map(([first, second]) => {
+      return { first, second, slackMs: change.table.groups.get(second)?.amberMs ?? 0 };
+    }),
+];
+
+const isEndingPermissive = ({ ending, times }: Change, id: string): boolean =>
+  ending.has(id) && openGreenOf(times, id)?.lamp === 'greenPermissive';
+
 /** Returns the pairs [turn, oncoming] in which a permissive green of the turn ends. */
 const findEndingTurns = (change: Change) =>
-  guardedPairsOf(change.table, change).filter(
-    ([turn]) =>
-      change.ending.has(turn) && openGreenOf(change.times, turn)?.lamp === 'greenPermissive',
-  );
+  guardedPairsOf(change.table, change).filter(([turn]) => isEndingPermissive(change, turn));
 
 /** Sets a group's time to at least `atMs`. Returns true if the time changed. */
 const raise = (instants: Instants, id: string, atMs: number): boolean => {
@@ -237,7 +271,11 @@ const holdTurns = ({ table, times, wanted, atMs }: Change, starts: Instants): vo
   }
   for (const [turn, through] of table.adjacent) {
     if (lampIn(wanted, turn) !== 'greenPermissive') continue;
-    raise(starts, turn, starts.get(through) ?? openGreenOf(times, through)?.fromMs ?? atMs);
+    const throughMs = starts.get(through) ?? openGreenOf(times, through)?.fromMs;
+    if (throughMs === undefined) continue;
+    // The turn's red-amber must not come first, because only the through start could be cancelled.
+    const [turnMs = 0, ownMs = 0] = [turn, through].map((id) => table.groups.get(id)?.redAmberMs);
+    raise(starts, turn, throughMs + Math.max(0, turnMs - ownMs));
   }
 };
 
@@ -262,13 +300,14 @@ const computeLatestEnds = (
     if (limitsMs.length === 0) limitsMs.push(lastStartMs - clearanceMs);
     ends.set(id, Math.max(earliestMs, Math.min(...limitsMs)));
   }
+  repeatUntilStable(findEndOrders(change), ({ first, second, slackMs }) => {
+    const latestMs = (ends.get(second) as number) + slackMs;
+    const isLate = (ends.get(first) ?? latestMs) > latestMs;
+    if (isLate) ends.set(first, latestMs);
+    return isLate;
+  });
   // A permissive turn and its oncoming traffic end together.
   const pairs = findEndingTurns(change).filter(([, oncoming]) => ends.has(oncoming));
-  repeatUntilStable(pairs, ([turn, oncoming]) => {
-    const [turnMs, oncomingMs] = [ends.get(turn) as number, ends.get(oncoming) as number];
-    if (oncomingMs > turnMs) ends.set(oncoming, turnMs);
-    return oncomingMs > turnMs;
-  });
   for (const turn of new Set(pairs.map(([id]) => id))) {
     const oncomingMs = pairs.flatMap(([id, other]) => (id === turn ? (ends.get(other) ?? []) : []));
     ends.set(turn, Math.max(earliestEnds.get(turn) as number, ...oncomingMs));

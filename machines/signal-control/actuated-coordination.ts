@@ -17,7 +17,13 @@ import { hasActuation } from './actuation.ts';
 import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
 import { activePriority } from './preemption-calls.ts';
 import { type ControllerState, findPlan, followsPlan } from './splits.ts';
-import { changeStage, STAGE_MS_MIN, type StartedGreen, startStage } from './stage-change.ts';
+import {
+  carriesTurn,
+  changeStage,
+  STAGE_MS_MIN,
+  type StartedGreen,
+  startStage,
+} from './stage-change.ts';
 import { findDeadlines } from './waiting-limit.ts';
 import {
   chooseWindowStage,
@@ -101,7 +107,7 @@ const wantedStageOf = (state: ControllerState, green: StartedGreen, choice: Wind
   const { intersection, walks } = state;
   const isUnserved = (id: string) => {
     const { kind, onCall } = intersection.groups.find((group) => group.id === id) ?? {};
-    if (choice.served.includes(id)) return false;
+    if (choice.served.includes(id) || carriesTurn(intersection, choice.stage, id)) return false;
     if (kind !== 'pedestrian') return onCall === true && !walks.includes(id);
     return lastGreenOf(green.times, id)?.untilMs !== null;
   };

@@ -276,7 +276,8 @@ const INTERGREEN_TOLERANCE_MS = 40;
 
 /**
  * Returns the time by which the changes of a program must be postponed. The timetable keeps all
- * rules, but an interval that was shortened may have been part of a long intergreen or minimum red.
+ * rules, but an interval that was shortened may have been part of a minimum green, a long intergreen
+ * or a minimum red.
  */
 const computeDelayMs = (
   intersection: Intersection,
@@ -295,7 +296,11 @@ const computeDelayMs = (
       return waitMs ? [last.untilMs + waitMs - untilMs - atMs] : [];
     }),
   );
-  const delayMs = Math.max(0, ...delaysMs);
+  const shortfallsMs = edges.flatMap(({ group, lamp, atMs }) => {
+    const open = lamp === null && openGreenOf(times, group);
+    return open ? [open.sinceMs + (groups.get(group)?.minGreenMs ?? 0) - untilMs - atMs] : [];
+  });
+  const delayMs = Math.max(0, ...delaysMs, ...shortfallsMs);
   return delayMs > INTERGREEN_TOLERANCE_MS ? delayMs : 0;
 };
 

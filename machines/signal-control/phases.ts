@@ -39,7 +39,7 @@
  * one.
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
@@ -52,7 +52,12 @@ import {
   isCallActive,
   nextBoundaryMs,
 } from '../intersection-model/active-calls.ts';
-import { hasGreenAfter, openGreenOf } from '../intersection-model/green-times.ts';
+import {
+  hasGreenAfter,
+  lastGreenOf,
+  openGreenOf,
+  pruneGreenTimes,
+} from '../intersection-model/green-times.ts';
 import {
   buildExtendedSequence,
   buildSequence,
@@ -108,6 +113,8 @@ import {
  * `sequenceLeadMs`.
  */
 const HOLD_LEADS = 3;
+/** Delay of a green that the lamp driver makes up for without a new sequence. */
+const LATE_START_MS = 2 * TIMER_MARGIN_MS;
 /**
  * Validity period of one flash command. If the node crashes, the lamp driver continues a flashing
  * override for this long.
@@ -207,6 +214,16 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
     intersection.control === 'fixed' || isInFallback(forecasts, at) || isUnplanned;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
   return { ...state, program, ...(isFixed && { expected: null }) };
+};
+
+/** Stores a call for each of the signal groups that is neither green nor already called. */
+const addCalls = ({ walks, walkCallsMs, shown }: Context, groups: string[], at: number) => {
+  const added = groups.filter((group) => !isGreen(shown?.[group]) && !walks.includes(group));
+  if (added.length === 0) return {};
+  return {
+    walks: [...walks, ...added].sort(),
+    walkCallsMs: { ...walkCallsMs, ...Object.fromEntries(added.map((group) => [group, at])) },
+  };
 };
 
 /** True if the current stage serves the call. */
@@ -346,9 +363,17 @@ export const phasesMachine = setup({
       if (event.command.kind !== 'plan.adopt') return {};
       return { plan: event.command.plan };
     }),
-    storeEstimate: assign(({ event }) => {
+    /** Stores a traffic estimate. A detected vehicle calls a signal group that is served on call. */
+    storeEstimate: assign(({ context, event }) => {
       assertEvent(event, ['arrivals.expected', 'arrivals.lost']);
-      return { expected: event.type === 'arrivals.expected' ? event : null };
+      if (event.type === 'arrivals.lost') return { expected: null };
+      const detected = (context.intersection?.groups ?? [])
+        .filter(({ kind, onCall }) => onCall && kind !== 'pedestrian')
+        .map(({ id }) => id)
+        .filter((id) =>
+          event.lanes.some(({ vehicles }) => vehicles.some(({ groups }) => groups.includes(id))),
+        );
+      return { expected: event, ...addCalls(context, detected, event.at) };
     }),
     storeClockOffset: assign(({ event }) => {
       assertEvent(event, 'timekeeper.synced');
@@ -389,15 +414,8 @@ export const phasesMachine = setup({
     storePedestrianCall: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'lamps.input');
       if (event.input !== 'call' || !event.active) return;
-      const { intersection, walks, walkCallsMs, shown } = context;
-      const isLocalGroup = intersection?.groups.some(({ id }) => id === event.group);
-      const isWalking =
-        shown?.[event.group] === 'green' || shown?.[event.group] === 'flashingGreen';
-      if (!isLocalGroup || isWalking || walks.includes(event.group)) return;
-      enqueue.assign({
-        walks: [...walks, event.group].sort(),
-        walkCallsMs: { ...walkCallsMs, [event.group]: event.at },
-      });
+      const isLocalGroup = context.intersection?.groups.some(({ id }) => id === event.group);
+      if (isLocalGroup) enqueue.assign(addCalls(context, [event.group], event.at));
     }),
     /**
      * Removes expired calls, selects the calls to serve, and schedules a timer for the next call
@@ -471,12 +489,14 @@ export const phasesMachine = setup({
       if (!intersection || !state) return;
       // The all-red interval at start-up must be long enough for traffic from any earlier green to
       // clear the intersection. The lamp driver verifies this independently.
-      const redMs = Math.max(timing.startUpRedMs, clearanceMs(intersection)) + TIMER_MARGIN_MS;
+      const redAmberS = Math.max(...intersection.groups.map((group) => group.redAmberS ?? 0));
+      const clearMs = clearanceMs(intersection) + redAmberS * 1000;
+      const redMs = Math.max(timing.startUpRedMs, clearMs) + TIMER_MARGIN_MS;
       const fromMs = event.at + redMs;
       const next = firstGreen({ ...state, startedMs: fromMs }, fromMs);
       enqueue.assign({ current: null, next, startedMs: fromMs });
       enqueue.emit({ type: 'lamps.show', ...buildSequence(intersection, { current: null, next }) });
-      enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: fromMs });
+      enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: next.fromMs });
     }),
     /**
      * Decides the next stage and sends it to the lamp driver while the current stage is still
@@ -510,13 +530,17 @@ export const phasesMachine = setup({
         : plannedMinGreenMs(intersection, current.stage);
       const holdMs = isCallActive(call, event.at) ? timing.sequenceLeadMs * HOLD_LEADS : 0;
       const extensionMs = Math.max(holdMs, minMs);
-      const untilMs = Math.max(current.untilMs, event.at + extensionMs);
+      const neededMs = Math.max(current.untilMs, event.at + extensionMs);
+      // A green that has just begun is long enough already. A late lamp driver may still be ending
+      // the previous greens, and would reject the repeated sequence.
+      const isCovered = context.next === null && neededMs <= current.untilMs + LATE_START_MS;
+      const untilMs = isCovered ? current.untilMs : neededMs;
       const held = { ...current, untilMs, call: call.id };
       enqueue.assign({ current: held, next: null });
-      enqueue.emit({
-        type: 'lamps.show',
-        ...buildExtendedSequence(intersection, held, current.untilMs),
-      });
+      if (!isCovered) {
+        const sequence = buildExtendedSequence(intersection, held, current.untilMs);
+        enqueue.emit({ type: 'lamps.show', ...sequence });
+      }
       const atMs = untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
@@ -606,10 +630,14 @@ export const phasesMachine = setup({
       const status = { moment: 'lit' as const, ...greenFields({ ...current, call: call.id }) };
       if (isServed)
         for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
-      enqueue.emit({
-        type: 'lamps.show',
-        ...buildExtendedSequence(intersection, adjusted, current.untilMs),
-      });
+      const endOf = ({ times }: Green, group: string) => lastGreenOf(times, group)?.untilMs;
+      const hasNewEnd =
+        adjusted.untilMs !== current.untilMs ||
+        intersection.groups.some(({ id }) => endOf(adjusted, id) !== endOf(current, id));
+      if (hasNewEnd) {
+        const sequence = buildExtendedSequence(intersection, adjusted, current.untilMs);
+        enqueue.emit({ type: 'lamps.show', ...sequence });
+      }
       const atMs = adjusted.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
     }),
@@ -652,7 +680,7 @@ export const phasesMachine = setup({
         ([group, callMs]) => !hasGreenAfter(next.times, group, callMs),
       );
       enqueue.assign({
-        current: next,
+        current: { ...next, times: pruneGreenTimes(intersection, next.times, event.at) },
         next: null,
         walks: waiting.map(([group]) => group).sort(),
         walkCallsMs: Object.fromEntries(waiting),

@@ -92,7 +92,9 @@ export const preempt = (
   const current = state.current as Green;
   const atMs = Math.min(at + COMMAND_LEAD_MS, current.untilMs);
   const { next, beginMs } = changeToCall(state, current, call, atMs);
-  return { current: { ...current, untilMs: Math.min(current.untilMs, beginMs) }, next };
+  // The change may be replaced before it begins, so `current` must not keep what it has cancelled.
+  const times = cancelChangesAfter(state.intersection, current.times, atMs);
+  return { current: { ...current, times, untilMs: Math.min(current.untilMs, beginMs) }, next };
 };
 
 /**

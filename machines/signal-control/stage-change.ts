@@ -6,6 +6,7 @@ import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { createGreenTimes } from '../intersection-model/green-times.ts';
 import { type Green, isFiledChange } from '../intersection-model/stage-sequence.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { type TransitionOptions, transition } from '../intersection-model/transition.ts';
 import { withoutGroups, withoutServedWalks } from '../intersection-model/walks.ts';
 import type { ControllerState } from './splits.ts';
@@ -78,6 +79,12 @@ export const positionAfter = (
   ...(current?.step !== undefined && { step: current.step }),
 });
 
+/** True if a stage needs a through signal for the permissive green of the turn beside it. */
+export const carriesTurn = (intersection: Intersection, stage: Stage, group: string): boolean =>
+  timingTableOf(intersection).adjacent.some(
+    ([turn, through]) => through === group && stage.permissive?.includes(turn),
+  );
+
 /**
  * Returns the stage without the demand-dependent signal groups that have no call. Returns null if
  * no signal group remains.
@@ -88,6 +95,10 @@ export const withoutUncalled = (
 ): Stage | null => {
   const isUncalled = (group: string) =>
     !walks.includes(group) && intersection.groups.some(({ id, onCall }) => id === group && onCall);
-  const called = withoutGroups(stage, isUncalled);
+  const wanted = withoutGroups(stage, isUncalled);
+  const called = withoutGroups(
+    stage,
+    (id) => isUncalled(id) && !carriesTurn(intersection, wanted, id),
+  );
   return greenGroupsOf(called).length > 0 ? called : null;
 };

@@ -1,7 +1,7 @@
 /**
- * Keeps the waiting limit under every kind of control. A vehicle group waits from the end of its
- * last green, even if nothing was detected, because a sensor may miss a vehicle. A group that is
- * served on call waits from its call, and a crossing from the detection of a pedestrian.
+ * Keeps the waiting limit under every kind of control. A signal group waits from the end of its
+ * last green, even if nothing was detected, because a sensor may miss a road user. A group that is
+ * served on call waits from its call.
  *
  * Before a decision is sent, the controller checks that it could afterwards still serve all waiting
  * groups in time, in the order of their deadlines and with minimum greens. If not, it starts on
@@ -44,17 +44,17 @@ export const limitMsOf = (state: ControllerState): number => {
 /** Returns the time from which a signal group has been waiting, or undefined if it is not. */
 const waitingSinceMs = (
   { walkCallsMs = {}, walks, expected, startedMs }: ControllerState,
-  { id, group, isCrossing }: GroupTiming,
+  { id, group }: GroupTiming,
   { times, atMs }: { readonly times: GreenTimes; readonly atMs: number },
 ): number | undefined => {
   if (openGreenOf(times, id)) return undefined;
   const endMs = lastGreenOf(times, id)?.untilMs ?? undefined;
   const callMs = walks.includes(id) ? walkCallsMs[id] : undefined;
   const isCalled = callMs !== undefined && (endMs === undefined || endMs <= callMs);
-  if (group.onCall || (isCrossing && isCalled)) return isCalled ? callMs : undefined;
+  if (group.onCall) return isCalled ? callMs : undefined;
   const sinceMs = endMs ?? startedMs;
-  if (!(isCrossing || group.skipWhenEmpty) || sinceMs === undefined) return sinceMs;
-  const waitsS = (expected?.lanes ?? []).flatMap(({ vehicles }) =>
+  if (!group.skipWhenEmpty || !expected || sinceMs === undefined) return sinceMs;
+  const waitsS = expected.lanes.flatMap(({ vehicles }) =>
     vehicles.flatMap(({ groups, waitedS }) => (groups.includes(id) ? [waitedS] : [])),
   );
   return waitsS.length > 0 ? Math.max(sinceMs, atMs - Math.max(...waitsS) * 1000) : undefined;

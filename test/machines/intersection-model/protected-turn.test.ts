@@ -65,7 +65,8 @@ test('the turn shows amber and red, and oncoming traffic waits for the clearance
   const { timelines } = buildSequence(leading(), { current: now, next });
   const timelineOf = (id: string) =>
     timelines[id]?.map(({ lamp, untilMs }) => `${lamp} ${untilMs}`);
-  expect(timelineOf('left')?.slice(0, 5)).toEqual([
+  expect(timelineOf('left')?.slice(0, 6)).toEqual([
+    'red 0',
     'green 10000',
     'amber 13000',
     'red 14000',
@@ -73,7 +74,7 @@ test('the turn shows amber and red, and oncoming traffic waits for the clearance
     'amber 27000',
   ]);
   expect(timelineOf('oncoming')?.slice(0, 2)).toEqual(['red 14000', 'green 24000']);
-  expect(timelineOf('same')?.slice(0, 2)).toEqual(['green 24000', 'amber 27000']);
+  expect(timelineOf('same')?.slice(0, 3)).toEqual(['red 0', 'green 24000', 'amber 27000']);
 });
 
 /**

@@ -34,7 +34,8 @@ describe('a preemption for a red signal group', () => {
     runner.send(call('a'));
     pass(runner, 200);
     const endMs = fromMs + 8000 + LATE_MS;
-    expect(lastShow(runner)?.timelines['b']?.slice(0, 2)).toEqual([
+    expect(lastShow(runner)?.timelines['b']?.slice(0, 3)).toEqual([
+      { lamp: 'red', untilMs: fromMs },
       { lamp: 'green', untilMs: endMs },
       { lamp: 'amber', untilMs: endMs + 3000 },
     ]);
