@@ -1,0 +1,141 @@
+/**
+ * Test harness for random runs: the real stage controller, traffic estimator and lamp driver of one
+ * intersection on one virtual clock. It is driven by timers, so an idle minute costs almost nothing.
+ */
+import { type AnyActor, type AnyStateMachine, createActor } from 'xstate';
+import { createDriver, type Driver } from '../../../cabinet/driver.ts';
+import { memoryLatch } from '../../../cabinet/latch.ts';
+import { type Events, phasesMachine } from '../../../machines/signal-control/phases.ts';
+import {
+  type Events as ArrivalsEvents,
+  arrivalsMachine,
+} from '../../../machines/vehicle-detection/arrivals.ts';
+import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
+import type { Emitted, ShowLampsRequest } from '../../../protocol/cluster/event.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { lan } from '../../../protocol/district/timing.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
+import { compileCopy } from '../../../simulation/stepper/compiled-copies.ts';
+import { formatTime, type LampChange } from './rules-oracle.ts';
+
+type Unstamped<E> = E extends unknown ? Omit<E, 'at'> : never;
+export type NodeEvent = Unstamped<Events | ArrivalsEvents>;
+
+const machines: AnyStateMachine[] = [compileCopy(phasesMachine), compileCopy(arrivalsMachine)];
+
+export class Cabinet {
+  readonly clock = new VirtualClock();
+  readonly driver: Driver;
+  readonly checker;
+  readonly changes: LampChange[] = [];
+  /** Refusals and reports of the driver, and exceptions of the machines. */
+  readonly faults: string[] = [];
+  /** The times of all commands to flash or go dark. */
+  readonly flashesMs: number[] = [];
+  /** The start and the control mode of every stage, as the controller reports them. */
+  readonly stages: { readonly atMs: number; readonly mode: string }[] = [];
+  readonly #intersection: Intersection;
+  readonly #lateMs: () => number;
+  readonly #timers = new Map<string, ReturnType<VirtualClock['setTimeout']>>();
+  #actors: AnyActor[] = [];
+  #isConnected = false;
+  #incarnation = 0;
+  #counter = 0;
+
+  /** `lateMs` returns how late the next timer of the node or of the driver fires. */
+  constructor(intersection: Intersection, lateMs: () => number) {
+    const { clock } = this;
+    this.#intersection = intersection;
+    this.#lateMs = lateMs;
+    this.checker = createSafetyChecker([intersection]);
+    this.driver = createDriver({
+      intersection,
+      clock: {
+        now: clock.now,
+        setTimeout: (fire, ms) => clock.setTimeout(fire, ms + lateMs()),
+        clearTimeout: clock.clearTimeout,
+      },
+      latch: memoryLatch(),
+      show: (lamps, t, byOrder) => {
+        this.checker.see({ t, intersection: intersection.id, lamps, byOrder });
+        this.changes.push({ atMs: t, lamps });
+        if (this.#isConnected) this.send({ type: 'lamps.shown', lamps });
+      },
+      report: (message) => this.#addFault(`driver report: ${message}`),
+    });
+  }
+
+  /** Queues an event for the running node, if there is one. */
+  send(event: NodeEvent | Emitted): void {
+    const actors = this.#actors;
+    this.clock.setTimeout(() => {
+      if (actors !== this.#actors) return;
+      const stamped = { ...event, at: this.clock.now() };
+      for (const actor of actors) actor.send(stamped);
+    }, 0);
+  }
+
+  startNode(): void {
+    this.#incarnation += 1;
+    const input = { id: 'n1', timing: lan(), intersection: this.#intersection, links: [] };
+    this.#actors = machines.map((machine) => {
+      const actor = createActor(machine, { input, clock: this.clock });
+      actor.on('*', (event) => this.#handle(event as Emitted));
+      actor.subscribe({ error: (error) => this.#addFault(`exception: ${String(error)}`) });
+      return actor.start();
+    });
+  }
+
+  crashNode(): void {
+    for (const actor of this.#actors) actor.stop();
+    for (const timer of this.#timers.values()) this.clock.clearTimeout(timer);
+    this.#actors = [];
+    this.#isConnected = false;
+  }
+
+  connect(): void {
+    this.#isConnected = true;
+    this.send({ type: 'lamps.shown', lamps: this.driver.lamps() });
+    this.send({ type: 'lamps.ready', boundMs: 0 });
+  }
+
+  disconnect(): void {
+    this.#isConnected = false;
+    this.send({ type: 'lamps.lost', reason: 'connection closed' });
+  }
+
+  #handle(event: Emitted): void {
+    if (event.type === 'clock.wake') this.#setTimer(event.id, event.atMs);
+    else if (event.type === 'lamps.show') this.#command(event);
+    else if (event.type === 'phases.changed')
+      this.stages.push({ atMs: this.clock.now(), mode: event.mode });
+    else if (/^(arrivals|lamps)\./.test(event.type)) this.send(event);
+  }
+
+  #setTimer(id: string, atMs: number): void {
+    const { clock } = this;
+    clock.clearTimeout(this.#timers.get(id));
+    const delayMs = Math.max(0, atMs - clock.now()) + this.#lateMs();
+    this.#timers.set(
+      id,
+      clock.setTimeout(() => this.send({ type: 'clock.due', id, atMs }), delayMs),
+    );
+  }
+
+  #command({ notAfterMs, timelines, flash }: ShowLampsRequest): void {
+    if (!this.#isConnected) return;
+    if (flash) this.flashesMs.push(this.clock.now());
+    this.#counter += 1;
+    const token = { incarnation: this.#incarnation, counter: this.#counter };
+    const { refused } = flash
+      ? this.driver.flash('n1', { ...token, ...flash })
+      : this.driver.accept({ ...token, notAfterMs, timelines });
+    if (refused === undefined) return;
+    this.#addFault(`refused: ${refused}`);
+    this.send({ type: 'lamps.refused', reason: refused });
+  }
+
+  #addFault(text: string): void {
+    this.faults.push(`${text} at ${formatTime(this.clock.now())}`);
+  }
+}

@@ -1,0 +1,216 @@
+/**
+ * An oracle for the signal timing rules of `docs/signal-timing.md`. It reads only the lamp states
+ * and the intersection. Unlike the safety checker, it also applies the rules that a file does not
+ * state: the default intergreens and minimum red, derived opposing pairs, and walk before turn.
+ */
+import { isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import {
+  acceptedTrapsOf,
+  adjacentPairsOf,
+  hasPair,
+  opposingPairsOf,
+} from '../../../protocol/district/signal-rules.ts';
+
+export interface LampChange {
+  readonly atMs: number;
+  readonly lamps: Lamps;
+}
+
+export interface Interval {
+  readonly fromMs: number;
+  /** Infinity if the interval lasts until the end of the record. */
+  readonly untilMs: number;
+}
+
+interface LampInterval extends Interval {
+  readonly lamp: Lamp;
+}
+
+/** An uninterrupted green, with its protected and permissive parts. */
+export interface ShownGreen extends Interval {
+  readonly parts: readonly (Interval & { readonly isPermissive: boolean })[];
+}
+
+export interface OracleOptions {
+  /** Error allowed in every duration, for late timers. */
+  readonly toleranceMs: number;
+  /** True if the traps that the file accepts may occur. */
+  readonly allowsFiledTraps: boolean;
+  /**
+   * Returns true while the lamp driver ends the greens by itself, before flashing. It cancels a
+   * red-amber then, and knows only the turn rules that the file states.
+   */
+  readonly isDriverEnding?: (atMs: number) => boolean;
+}
+
+const listIntervals = (changes: readonly LampChange[], group: string): LampInterval[] =>
+  changes
+    .filter(({ lamps }, k) => lamps[group] !== changes[k - 1]?.lamps[group])
+    .map(({ atMs, lamps }, k, all) => ({
+      lamp: lamps[group] ?? 'red',
+      fromMs: atMs,
+      untilMs: all[k + 1]?.atMs ?? Number.POSITIVE_INFINITY,
+    }));
+
+export const listGreens = (changes: readonly LampChange[], group: string): ShownGreen[] => {
+  const runs: ShownGreen['parts'][number][][] = [];
+  listIntervals(changes, group).forEach(({ lamp, fromMs, untilMs }, k, all) => {
+    if (!isGreen(lamp)) return;
+    if (!isGreen(all[k - 1]?.lamp)) runs.push([]);
+    const parts = runs.at(-1) ?? [];
+    const steady = lamp === 'flashingGreen' ? parts.pop() : undefined;
+    parts.push({ fromMs, isPermissive: lamp === 'greenPermissive', ...steady, untilMs });
+  });
+  return runs.map((parts) => ({
+    parts,
+    fromMs: parts[0]?.fromMs ?? 0,
+    untilMs: parts.at(-1)?.untilMs ?? 0,
+  }));
+};
+
+/** Returns the intergreen of two conflicting signal groups: the matrix entry, or its default. */
+export const requiredIntergreenMs = ({ intergreensS }: Intersection, from: Group, to: Group) =>
+  1000 *
+  (intergreensS?.[from.id]?.[to.id] ?? from.amberS + from.redClearanceS + (to.redAmberS ?? 0));
+
+export const formatTime = (ms: number): string => `${(ms / 1000).toFixed(2)} s`;
+
+interface Observation extends OracleOptions {
+  readonly intersection: Intersection;
+  readonly greensOf: (group: string) => readonly ShownGreen[];
+}
+
+/** Returns a description of every broken rule. */
+export const findBrokenRules = (
+  intersection: Intersection,
+  changes: readonly LampChange[],
+  options: OracleOptions,
+): string[] => {
+  const { groups } = intersection;
+  const greens = new Map(groups.map(({ id }) => [id, listGreens(changes, id)]));
+  const greensOf = (id: string) => greens.get(id) ?? [];
+  const observation = { ...options, intersection, greensOf };
+  return [
+    ...groups.flatMap((group) => [
+      ...checkLampOrder(group, listIntervals(changes, group.id), options),
+      ...checkMinGreen(group, observation),
+      ...groups.flatMap((other) => checkIntergreens(group, other, observation)),
+    ]),
+    ...checkYellowTraps(observation),
+    ...checkAdjacentSignals(observation),
+    ...checkWalkOrder(observation),
+  ];
+};
+
+const checkLampOrder = (
+  { id, amberS, redAmberS = 0, flashingGreenS = 0, minRedS = 1 }: Group,
+  intervals: readonly LampInterval[],
+  { toleranceMs, isDriverEnding }: OracleOptions,
+): string[] => {
+  const greens: Lamp[] = ['green', 'greenPermissive'];
+  const idle: Lamp[] = ['flashingRed', 'flashingAmber', 'dark'];
+  const afterGreen: Lamp[] = [...greens, flashingGreenS > 0 ? 'flashingGreen' : 'amber'];
+  const successors: Partial<Record<Lamp, Lamp[]>> = {
+    red: [...idle, ...(redAmberS > 0 ? ['redAmber' as const] : greens)],
+    redAmber: greens,
+    green: afterGreen,
+    greenPermissive: afterGreen,
+    flashingGreen: ['amber'],
+    amber: ['red'],
+  };
+  return intervals.flatMap(({ lamp, fromMs, untilMs }, k) => {
+    const next = intervals[k + 1]?.lamp;
+    if (next === undefined || (lamp === 'redAmber' && isDriverEnding?.(untilMs))) return [];
+    if (!(successors[lamp] ?? ['red', ...idle]).includes(next))
+      return [`order: ${id} changes from ${lamp} to ${next} at ${formatTime(untilMs)}`];
+    const isRevert = intervals[k - 1]?.lamp === 'amber' && !idle.includes(next);
+    const minimumsS: Partial<Record<Lamp, number>> = {
+      amber: amberS,
+      redAmber: redAmberS,
+      flashingGreen: flashingGreenS,
+      red: isRevert ? minRedS : 0,
+    };
+    return untilMs - fromMs < (minimumsS[lamp] ?? 0) * 1000 - toleranceMs
+      ? [`short ${lamp}: ${id} from ${formatTime(fromMs)} to ${formatTime(untilMs)}`]
+      : [];
+  });
+};
+
+const checkMinGreen = ({ id, minGreenS }: Group, { greensOf, toleranceMs }: Observation) =>
+  greensOf(id)
+    .filter(({ fromMs, untilMs }) => untilMs - fromMs < minGreenS * 1000 - toleranceMs)
+    .map(({ fromMs }) => `short green: ${id} from ${formatTime(fromMs)}`);
+
+/** Checks every green of `second` against every earlier green of `first`, not only the last. */
+const checkIntergreens = (first: Group, second: Group, observation: Observation): string[] => {
+  const { intersection, greensOf, toleranceMs } = observation;
+  const { conflicts, yields } = intersection;
+  const pairs = [...conflicts, ...yields];
+  if (!hasPair(pairs, first.id, second.id) && !hasPair(pairs, second.id, first.id)) return [];
+  const conflictingParts = (id: string, other: string) =>
+    greensOf(id)
+      .flatMap(({ parts }) => parts)
+      .filter(({ isPermissive }) => !(isPermissive && hasPair(yields, id, other)));
+  const gapMs = requiredIntergreenMs(intersection, first, second) - toleranceMs;
+  const earlier = conflictingParts(first.id, second.id);
+  return conflictingParts(second.id, first.id)
+    .filter(({ fromMs }) =>
+      earlier.some((one) => one.fromMs <= fromMs && fromMs < one.untilMs + gapMs),
+    )
+    .map(({ fromMs }) => `intergreen: ${first.id} to ${second.id} at ${formatTime(fromMs)}`);
+};
+
+const checkYellowTraps = (observation: Observation): string[] => {
+  const { intersection, greensOf, toleranceMs, allowsFiledTraps, isDriverEnding } = observation;
+  const accepted = allowsFiledTraps ? acceptedTrapsOf(intersection) : [];
+  return opposingPairsOf(intersection)
+    .filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming))
+    .flatMap(([turn, oncoming]) =>
+      greensOf(turn)
+        .filter(({ parts }) => parts.at(-1)?.isPermissive)
+        .filter(({ untilMs }) => intersection.opposing || !isDriverEnding?.(untilMs))
+        .filter(({ untilMs: endMs }) =>
+          greensOf(oncoming).some(
+            (one) => one.fromMs <= endMs && one.untilMs > endMs + toleranceMs,
+          ),
+        )
+        .map(({ untilMs }) => `yellow trap: ${turn} facing ${oncoming} at ${formatTime(untilMs)}`),
+    );
+};
+
+/** Only a flashing yellow arrow may be permissive beside its own red through signal. */
+const checkAdjacentSignals = ({
+  intersection,
+  greensOf,
+  toleranceMs,
+  isDriverEnding,
+}: Observation): string[] =>
+  adjacentPairsOf(intersection).flatMap(([turn, through]) => {
+    const amberMs = (intersection.groups.find(({ id }) => id === through)?.amberS ?? 0) * 1000;
+    const isCovered = ({ fromMs, untilMs }: Interval) =>
+      greensOf(through).some(
+        (one) =>
+          one.fromMs <= fromMs + toleranceMs && untilMs <= one.untilMs + amberMs + toleranceMs,
+      );
+    return greensOf(turn)
+      .flatMap(({ parts }) => parts)
+      .filter((part) => part.isPermissive && Number.isFinite(part.untilMs) && !isCovered(part))
+      .filter(({ untilMs }) => !isDriverEnding?.(untilMs))
+      .map(({ fromMs }) => `red through signal: beside ${turn} from ${formatTime(fromMs)}`);
+  });
+
+/** Walk starts no later than a turn that yields to it, and a leading interval holds the turn. */
+const checkWalkOrder = ({ intersection, greensOf, toleranceMs }: Observation): string[] =>
+  intersection.yields.flatMap(([turn, id]) => {
+    const crossing = intersection.groups.find((group) => group.id === id);
+    if (crossing?.kind !== 'pedestrian') return [];
+    const leadMs = (crossing.leadingIntervalS ?? 0) * 1000;
+    return greensOf(id)
+      .filter(({ fromMs }) =>
+        greensOf(turn).some(
+          (one) => one.fromMs < fromMs + leadMs - toleranceMs && one.untilMs > fromMs,
+        ),
+      )
+      .map(({ fromMs }) => `late walk: ${id} at ${formatTime(fromMs)} does not lead ${turn}`);
+  });
