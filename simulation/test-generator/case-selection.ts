@@ -165,7 +165,9 @@ export const buildSuite = (exploration: Exploration, domain: EventDomain): Suite
     const text = abbreviateMoves(startNames.get(start) ?? start, given.map(nameOf));
     const draft = drafts.get(text) ?? { before, rows: new Map() };
     drafts.set(text, draft);
-    draft.rows.set(nameOf(when), after);
+    // Two searches may reach the same state. Timers are compared by identity, so all rows of a
+    // table must start from the same object.
+    draft.rows.set(nameOf(when), before === draft.before ? after : run.apply(draft.before, when));
   }
   const situations = [...drafts].map(([given, { before, started, rows }]) => {
     const tableRows = [...rows].map(([when, after]) => ({ when, after }));

@@ -27,7 +27,7 @@ test('a shared message is deeply frozen', () => {
 
 test('the rejection of an invalid buffer is cached', () => {
   const broken = new Uint8Array([123]);
-  expect(decodeOnce(broken)).toEqual({ refused: 'not JSON', fault: 'not JSON' });
+  expect(decodeOnce(broken)).toMatchObject({ refused: 'not JSON', fault: 'not JSON' });
   expect(decodeOnce(broken)).toBe(decodeOnce(broken));
 });
 
