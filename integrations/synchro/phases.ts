@@ -99,7 +99,8 @@ const readPhase = (cells: Cells, number: number, context: PhaseContext): Phase =
   const startS =
     cells.optional('LocalStart', CYCLE_TIME_S) ?? cells.required('Start', CYCLE_TIME_S) - offsetS;
   // `MaxGreen` repeats the split. It is validated even where `Start` and `End` take precedence.
-  cells.optional('MaxGreen', DURATION_S);
+  // Synchro writes a negative value if the split is shorter than the change interval.
+  cells.optional('MaxGreen', CYCLE_TIME_S);
   if ((start === undefined) !== (end === undefined)) {
     cells.warn(`has no ${start === undefined ? 'Start' : 'End'}`, 'MaxGreen determines its split');
   }

@@ -65,6 +65,12 @@ describe('stages', () => {
     expect(messages).toEqual([expect.stringContaining('minimum green of S-srl, N-srl')]);
   });
 
+  test('a split below the change interval, which has a negative MaxGreen, is lengthened', () => {
+    const rows = ['MaxGreen,2,83,-3', 'Start,2,40,38', 'End,2,38,40', 'LocalStart,2,0,88'];
+    const { parts } = importNode(withRows(...rows), '2');
+    expect(parts[0]?.splits.map(({ splitS }) => splitS)).toEqual([77, 13]);
+  });
+
   test('a cycle that is too short for the minimum greens is lengthened', () => {
     const { parts } = importNode(withRows('MinGreen,2,55,35'), '2');
     expect(parts[0]).toMatchObject({ cycleS: 100, splits: [{ splitS: 60 }, { splitS: 40 }] });
