@@ -28,21 +28,15 @@ export interface Deviation {
   readonly errorS: number;
 }
 
-export interface RunOptions {
-  readonly mode: Mode;
-  /** Presses the buttons of the phases that serve only pedestrians. */
-  readonly callsPedestrianPhases?: boolean;
-}
-
 /** Runs one controller, and returns the deviation of every green, the cycle and the offset. */
 export const compareTiming = (
   district: DistrictFile,
   filed: FiledController,
-  options: RunOptions,
+  mode: Mode,
 ): Deviation[] => {
   const intersection = district.intersections.find(({ id }) => id === filed.id);
   if (!intersection) return [{ subject: 'import', errorS: Number.POSITIVE_INFINITY }];
-  const { changes, violations } = run(district, { filed, intersection }, options);
+  const { changes, violations } = run(district, { filed, intersection }, mode);
   const signals = listSignals(filed, intersection).map((signal) => ({
     ...signal,
     shown: findShownGreens(changes, signal, filed.cycleS),
@@ -57,11 +51,7 @@ export const compareTiming = (
   ];
 };
 
-/** Returns the phases that have a crossing and no vehicle movement. */
-export const listPedestrianPhases = (filed: FiledController): FiledPhase[] =>
-  listPhasesWithoutVehicles(filed).filter(({ hasCrossing }) => hasCrossing);
-
-const listPhasesWithoutVehicles = ({ phases, movements }: FiledController): FiledPhase[] => {
+export const listPhasesWithoutVehicles = ({ phases, movements }: FiledController): FiledPhase[] => {
   const used = movements.flatMap((one) => [...one.protectedPhases, ...one.permittedPhases]);
   return phases.filter(({ number }) => !used.includes(number));
 };
@@ -69,18 +59,14 @@ const listPhasesWithoutVehicles = ({ phases, movements }: FiledController): File
 const run = (
   district: DistrictFile,
   { filed, intersection }: { filed: FiledController; intersection: NumberedIntersection },
-  { mode, callsPedestrianPhases = false }: RunOptions,
+  mode: Mode,
 ) => {
   const control = mode === 'fixed' ? 'fixed' : 'coordinated';
   const controller = startController(district, filed.id, control);
-  const called = callsPedestrianPhases ? listPedestrianPhases(filed).map((one) => one.number) : [];
-  const people = intersection.groups
-    .filter(({ kind, number = 0 }) => kind === 'pedestrian' && called.includes(number))
-    .map(({ id }) => ({ group: id, waiting: 1 }));
   const endS = (WARM_UP_CYCLES + COMPARED_CYCLES + 1) * filed.cycleS;
   for (let atS = 1; mode === 'coordinated, constant queues' && atS < endS; atS += 1) {
     controller.run(atS);
-    controller.sense({ ...reportQueues(intersection, controller.lamps()), people });
+    controller.sense(reportQueues(intersection, controller.lamps()));
   }
   controller.run(endS);
   return { changes: controller.changes, violations: controller.findViolations() };

@@ -3,7 +3,7 @@ import type { DistrictFile } from '../../protocol/district/district.ts';
 import {
   compareTiming,
   type Deviation,
-  listPedestrianPhases,
+  listPhasesWithoutVehicles,
   type Mode,
   TOLERANCE_S,
 } from './timing-comparison.ts';
@@ -18,26 +18,22 @@ export interface Verdict {
   readonly reason: string | undefined;
 }
 
-const isExcessive = ({ errorS }: Deviation): boolean => !(errorS <= TOLERANCE_S);
-
 export const judgeController = (
   district: DistrictFile,
   filed: FiledController,
   mode: Mode,
 ): Verdict => {
-  const deviations = compareTiming(district, filed, { mode });
-  const excessive = deviations.filter(isExcessive);
-  const reason = excessive.length > 0 && mode !== 'fixed' ? explain(district, filed) : undefined;
+  const deviations = compareTiming(district, filed, mode);
+  const excessive = deviations.filter(({ errorS }) => !(errorS <= TOLERANCE_S));
+  const reason = excessive.length > 0 && mode !== 'fixed' ? explain(filed) : undefined;
   return { id: filed.id, deviations, excessive, reason };
 };
 
-const explain = (district: DistrictFile, filed: FiledController): string | undefined => {
-  if (filed.phases.every(({ slackS }) => slackS <= 0)) {
-    return 'every split equals its minimum, which leaves no time for the timer margin';
+const explain = (filed: FiledController): string | undefined => {
+  if (!filed.isPretimed && listPhasesWithoutVehicles(filed).some((phase) => phase.hasCrossing)) {
+    return 'a pedestrian-only phase is skipped, because nobody calls it';
   }
-  if (listPedestrianPhases(filed).length === 0) return undefined;
-  const options = { mode: 'coordinated, constant queues', callsPedestrianPhases: true } as const;
-  const matches = !compareTiming(district, filed, options).some(isExcessive);
-  const outcome = matches ? 'matches with a call' : 'differs with a call too';
-  return `a pedestrian-only phase is skipped without a call (${outcome})`;
+  return filed.phases.every(({ slackS }) => slackS <= 0)
+    ? 'every split equals its minimum, which leaves no time for the timer margin'
+    : undefined;
 };

@@ -30,6 +30,7 @@ export interface FiledMovement {
 
 export interface FiledController {
   readonly id: string;
+  readonly isPretimed: boolean;
   readonly isCoordinated: boolean;
   readonly cycleS: number;
   readonly offsetS: number;
@@ -70,6 +71,7 @@ export const readFiledControllers = (text: string): FiledController[] => {
     const reference = setting('Reference Phase');
     return {
       id,
+      isPretimed: setting('Control Type') === 0,
       isCoordinated: setting('Control Type') === 3,
       cycleS: setting('Cycle Length'),
       offsetS: setting('Offset'),
