@@ -60,10 +60,18 @@ export const buildIntervals = (
     shown.claim === 'none' ? computeSkippedGreenEndMs(group, timeline, timing) : nowMs;
   const target = targetStateAt(timeline, nowMs);
   const isStarting = shown.claim === 'none' || shown.lamp === 'redAmber';
+  // A late timer may not have ended the current lamp state yet. The sequence is validated as
+  // scheduled, because the signal heads complete every amber and clearance from the actual change.
+  const current = intervals.at(-1) as LampInterval;
+  const isOverdue = !isStarting && target.lamp !== shown.lamp && target.fromMs > current.fromMs;
+  if (isOverdue) {
+    const untilMs = computeEffectiveStartMs(target.fromMs, timing);
+    intervals[intervals.length - 1] = { ...current, untilMs };
+  }
   let fromMs = nowMs;
   for (const { lamp, untilMs } of timeline ?? []) {
     if (untilMs <= nowMs) continue;
-    const isInProgress = fromMs === nowMs && lamp === target.lamp && isStarting;
+    const isInProgress = fromMs === nowMs && lamp === target.lamp && (isStarting || isOverdue);
     const startMs = isInProgress ? computeEffectiveStartMs(target.fromMs, timing) : fromMs;
     if (untilMs <= skippedUntilMs) add('red', fromMs, untilMs);
     else add(lamp, startMs, untilMs);

@@ -145,7 +145,7 @@ export const groupSchema = Type.Object(
     skipWhenEmpty: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the waiting limit (`maxWaitS`) applies only while a vehicle is detected. By default, the signal group gets its minimum green at the limit even if none is, and even if the plan or program omits the group.',
+          'If true, the waiting limit (`maxWaitS`) applies only while a vehicle is detected or there are no working sensors. By default, the signal group gets its minimum green at the limit even if none is, and even if the plan or program omits the group.',
       }),
     ),
     preemptRanks: Type.Optional(

@@ -114,10 +114,8 @@ describe('with a plan and cluster time', () => {
     let tried = 0;
     for (let seed = 0; seed < 90; seed += 1) {
       const random = seeded(seed);
-      const any = anyIntersection(random, 'x0');
-      // Otherwise the waiting limit would interrupt a plan that omits a signal group.
-      const groups = any.groups.map((group) => ({ ...group, skipWhenEmpty: true }));
-      const intersection = { ...any, groups };
+      // The default waiting limit would interrupt a plan that omits a signal group.
+      const intersection = { ...anyIntersection(random, 'x0'), maxWaitS: 3600 };
       const member = { node: 'n1', store: 's1', intersection, links: [] };
       const computed = buildPlan({ voters: [], members: [member] }, 'p');
       const offsetS = Math.floor(random() * computed.cycleS);

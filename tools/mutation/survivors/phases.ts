@@ -86,7 +86,6 @@ export const phases = {
         'storeLampStates: shown is not assigned (2)',
         'sendFirstStage: current is not assigned',
         'holdGreen: next is not assigned',
-        'walks: calls is not assigned',
         'calls: ...callsToServe(remaining, next, event.… is not assigned',
       ],
     'The next timer or sensor report leads to the same decision within a second.': [
