@@ -259,6 +259,8 @@ export const findBetterPlan = (
   const measured = collectMeasuredFlows(planning);
   if (!plan || measured.size === 0 || isOperatorPlan(plan, state) || findDuePlan(planning))
     return null;
+  // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
+  if (plan.intersections.some(({ coordinated }) => coordinated)) return null;
   const candidate = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured, plan);
   const currentDelayS = estimateDelayS(state, plan, measured);
   const candidateDelayS = estimateDelayS(state, candidate, measured);

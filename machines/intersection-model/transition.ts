@@ -138,6 +138,12 @@ const computeEarliestEnds = (change: Change): Instants => {
     );
     ends.set(id, Math.min(endMs, last.untilMs ?? endMs));
   }
+  // A through green also outlasts a permissive green whose end an earlier change has scheduled.
+  for (const [turn, through] of table.adjacent) {
+    const permissive = times[turn]?.findLast(({ lamp }) => lamp === 'greenPermissive');
+    const amberMs = table.groups.get(through)?.amberMs ?? 0;
+    raise(ends, through, (permissive?.untilMs ?? atMs) - amberMs);
+  }
   repeatUntilStable(findEndOrders(change), ({ first, second, slackMs }) => {
     const firstMs = ends.get(first) ?? lastGreenOf(times, first)?.untilMs ?? atMs;
     return raise(ends, second, firstMs - slackMs);

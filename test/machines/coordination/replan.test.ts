@@ -158,6 +158,15 @@ describe('measured traffic', () => {
     expect(leader.proposed.map(({ id }) => id)).toEqual(['rush.t2.1', 'measured.t2.2']);
   });
 
+  test('does not replace a plan with actuated coordination', () => {
+    const { hours: _, ...filed } = hourly('rush', '00:00', '01:00');
+    const intersections = filed.intersections.map((one) => ({ ...one, coordinated: ['a'] }));
+    const leader = startLeader(undefined, { ...filed, intersections });
+    leader.pass(2 * timing.retryMs);
+    leader.measure(6, 1100, 60);
+    expect(leader.proposed.map(({ id }) => id)).toEqual(['rush.t2.1']);
+  });
+
   test('still applies after an election: the new leader keeps the measured plan', () => {
     const leader = startLeader(planOf('measured.t1.7'));
     leader.pass(10 * MINUTE);

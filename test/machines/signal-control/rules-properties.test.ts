@@ -35,6 +35,13 @@ const findFailures = (run: RandomRun): string[] => {
   ];
 };
 
+test.each<[number, Control, string]>([
+  [443, 'adaptive', 'a sequence arrives while a lamp change is overdue'],
+  [515, 'adaptive', 'a through green ends before its permissive turn becomes protected'],
+])('seed %d under %s control breaks no rule, although %s', (seed, control) => {
+  expect(findFailures(runRandomly(seed, control))).toEqual([]);
+});
+
 test.each<[Control, number]>([
   ['fixed', 0],
   ['coordinated', 1],

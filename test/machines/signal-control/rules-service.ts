@@ -53,7 +53,8 @@ const checkWaitingLimit = ({ intersection, cabinet, seconds }: RandomRun, group:
     const isServed = greens.some(({ fromMs, untilMs }) => fromMs <= atMs && atMs <= untilMs + 1);
     if (isOutOfService) startUpMs = cabinet.stages.find((stage) => stage.atMs > atMs)?.atMs ?? 0;
     // A node forgets the buttons that were pressed before it restarted.
-    if (isServed || isOutOfService) sinceMs = undefined;
+    // The call of a group with `skipWhenEmpty` is not latched: it ends when the lane is empty.
+    if (isServed || isOutOfService || (skipWhenEmpty && !isCalled)) sinceMs = undefined;
     else if (isCalled || sinceMs !== undefined)
       sinceMs = isSuspended(second) || atMs < startUpMs + 1000 ? atMs : (sinceMs ?? atMs);
     if (atMs - (sinceMs ?? atMs) > limitMs)
