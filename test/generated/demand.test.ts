@@ -576,7 +576,7 @@ given('a node; lamps.ready, no boundMs; lamps.refused', `
   lamps.input, input call → shared.words.calls
     says demand.changed {intersection: x, calls: [p], isDark: false}
     calls = [p]
-    doubt of shared.driver.refusing in 3000 ms; retry of shared.words.calls in 600 ms
+    retry of shared.words.calls in 600 ms
 `);
 
 given('a node; lamps.ready, no boundMs; lamps.input', `

@@ -1160,9 +1160,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       store: sb, phase: member, asks: false, versions: [1, 1], contract: d09acf241316577d, term: 0}}
     announcementsReceived = 0
     announce of member.settled in 5000 ms
-  election.elected, leader a → stays
-    term = 1; leader = a; leaderSinceAt = 550
-    announce of member.settled in 5000 ms
+  election.elected, leader a → stays; term = 1; leader = a; leaderSinceAt = 550
 `);
 
 given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, from n0, store sn0', `

@@ -570,10 +570,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
     current = null; orders = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
   wait → green.decided
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 42800}], q: [{lamp: red, untilMs: 22800}, {lamp: green, untilMs: 34800},
-      {lamp: amber, untilMs: 37800}, {lamp: red, untilMs: 42800}], r: [{lamp: red, untilMs:
-      42800}]}, notAfterMs: 17800}
+    says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
     next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
@@ -607,10 +604,7 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
   in green.undecided
   wait → green.decided
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11000}, {lamp: amber, untilMs: 14000},
-      {lamp: red, untilMs: 29200}], q: [{lamp: red, untilMs: 16000}, {lamp: green, untilMs: 21200},
-      {lamp: amber, untilMs: 24200}, {lamp: red, untilMs: 29200}], r: [{lamp: red, untilMs:
-      29200}]}, notAfterMs: 11000}
+    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
@@ -678,10 +672,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   orders.changed → stays
   orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
   wait → green.decided
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 42800}], q: [{lamp: red, untilMs: 22800}, {lamp: green, untilMs: 34800},
-      {lamp: amber, untilMs: 37800}, {lamp: red, untilMs: 42800}], r: [{lamp: red, untilMs:
-      42800}]}, notAfterMs: 17800}
+    says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
     next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
@@ -765,10 +756,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 5800}
   wait → green.decided
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 42800}], q: [{lamp: red, untilMs: 22800}, {lamp: green, untilMs: 34800},
-      {lamp: amber, untilMs: 37800}, {lamp: red, untilMs: 42800}], r: [{lamp: red, untilMs:
-      42800}]}, notAfterMs: 17800}
+    says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
     next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
@@ -806,9 +794,6 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.undecided
   wait → green.held
     says clock.wake {id: phases:call, atMs: 35800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 25800}], q: [{lamp: red, untilMs: 25800}], r: [{lamp: red, untilMs:
-      25800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
       untilMs: 35800, adjustedGreenStartMs: null}
@@ -818,9 +803,6 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.undecided
   wait → stays
     says clock.wake {id: phases:call, atMs: 25800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 25800}], q: [{lamp: red, untilMs: 25800}], r: [{lamp: red, untilMs:
-      25800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.extendedUntilMs = 17800; calls = []
 `);
@@ -841,6 +823,18 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
       adjustedGreenStartMs: null}]
 `);
 
+given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6 (2)', `
+  in green.undecided
+  wait → stays
+    says clock.wake {id: phases:call, atMs: 25800}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 14400},
+      {lamp: amber, untilMs: 17400}, {lamp: red, untilMs: 22400}], q: [{lamp: red, untilMs: 22400}],
+      r: [{lamp: red, untilMs: 22400}]}, notAfterMs: 17800}
+    says clock.wake {id: phases:decide, atMs: 13400}
+    current.untilMs = 14400; calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 5800,
+      untilMs: 25800, adjustedGreenStartMs: 5800}]
+`);
+
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x dark', `
   in ordered
   wait → stays
@@ -849,10 +843,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x stage Q', `
   in green.undecided
   wait → green.decided
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11000}, {lamp: amber, untilMs: 14000},
-      {lamp: red, untilMs: 29200}], q: [{lamp: red, untilMs: 16000}, {lamp: green, untilMs: 21200},
-      {lamp: amber, untilMs: 24200}, {lamp: red, untilMs: 29200}], r: [{lamp: red, untilMs:
-      29200}]}, notAfterMs: 11000}
+    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
@@ -946,9 +937,9 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   orders.changed → stays
   orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
   wait → stays
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 19800}, {lamp: amber, untilMs: 22800},
-      {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}], r: [{lamp: red, untilMs:
-      27800}]}, notAfterMs: 17800}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
+      {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
+      r: [{lamp: red, untilMs: 27800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 18800}
     current.untilMs = 19800
 `);
@@ -966,9 +957,6 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
     expected.sensing = loops; expected.lanes = []; expected.flows = []
   wait → green.held
     says clock.wake {id: phases:call, atMs: 35800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 25800}], q: [{lamp: red, untilMs: 25800}], r: [{lamp: red, untilMs:
-      25800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
       untilMs: 35800, adjustedGreenStartMs: null}
@@ -978,10 +966,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.sensing
   wait → green.decided
     says clock.wake {id: phases:call, atMs: 35800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11000}, {lamp: amber, untilMs: 14000},
-      {lamp: red, untilMs: 29200}], q: [{lamp: red, untilMs: 16000}, {lamp: green, untilMs: 21200},
-      {lamp: amber, untilMs: 24200}, {lamp: red, untilMs: 29200}], r: [{lamp: red, untilMs:
-      29200}]}, notAfterMs: 11000}
+    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
@@ -993,9 +978,6 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.sensing
   wait → green.undecided
     says clock.wake {id: phases:call, atMs: 25800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 25800}], q: [{lamp: red, untilMs: 25800}], r: [{lamp: red, untilMs:
-      25800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.extendedUntilMs = 17800; calls = []
 `);
@@ -1004,9 +986,9 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.decided
   wait → green.held
     says clock.wake {id: phases:call, atMs: 46800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 19800}, {lamp: amber, untilMs: 22800},
-      {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}], r: [{lamp: red, untilMs:
-      27800}]}, notAfterMs: 17800}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
+      {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
+      r: [{lamp: red, untilMs: 27800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 18800}
     current.untilMs = 19800; current.call = fire; next = null; preemption = {id: fire, kind:
       district, group: p, rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null}
@@ -1015,10 +997,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100', `
   in green.sensing
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.switching
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11100}, {lamp: amber, untilMs: 14100},
-      {lamp: red, untilMs: 29300}], q: [{lamp: red, untilMs: 16100}, {lamp: green, untilMs: 21300},
-      {lamp: amber, untilMs: 24300}, {lamp: red, untilMs: 29300}], r: [{lamp: red, untilMs:
-      29300}]}, notAfterMs: 11100}
+    says lamps.show of 326 characters, digest e9d54b76147a32cc
     says clock.wake {id: phases:change, atMs: 11100}
     current.untilMs = 11100; next = {stage: {id: Q, green: [q]}, fromMs: 16100, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11100, sinceMs: 5800}], q: [{lamp: green, fromMs: 16100,
@@ -1031,10 +1010,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.decided
   wait → stays
     says clock.wake {id: phases:call, atMs: 46800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17000}, {lamp: amber, untilMs: 20000},
-      {lamp: red, untilMs: 35200}], q: [{lamp: red, untilMs: 35200}], r: [{lamp: red, untilMs:
-      22000}, {lamp: green, untilMs: 27200}, {lamp: amber, untilMs: 30200}, {lamp: red, untilMs:
-      35200}]}, notAfterMs: 17000}
+    says lamps.show of 326 characters, digest 18e9ec7f97a85c19
     says clock.wake {id: phases:change, atMs: 17000}
     current.untilMs = 17000; next.stage.id = R; next.stage.green = [r]; next.fromMs = 22000;
       next.times.p = [{lamp: green, fromMs: 5800, untilMs: 17000, sinceMs: 5800}]; next.times.q =
@@ -1048,15 +1024,24 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   lamps.shown, lamps amber red → stays; shown.p = amber
 `);
 
+given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6 (2)', `
+  in green.sensing
+  wait → green.undecided
+    says clock.wake {id: phases:call, atMs: 25800}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 14400},
+      {lamp: amber, untilMs: 17400}, {lamp: red, untilMs: 22400}], q: [{lamp: red, untilMs: 22400}],
+      r: [{lamp: red, untilMs: 22400}]}, notAfterMs: 17800}
+    says clock.wake {id: phases:decide, atMs: 13400}
+    current.untilMs = 14400; calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 5800,
+      untilMs: 25800, adjustedGreenStartMs: 5800}]
+`);
+
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, forMs 60000; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
     says clock.wake {id: phases:call, atMs: 35800}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: lit, mode: preempted, stage: P, call: fire}}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 25800}], q: [{lamp: red, untilMs: 25800}], r: [{lamp: red, untilMs:
-      25800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
       untilMs: 35800, adjustedGreenStartMs: null}
@@ -1103,9 +1088,6 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
   wait → green.held
     says phases.changed {mode: preempted, greenS: 5.2, stage: Q, call: local:q}
     says clock.wake {id: phases:decide, atMs: 20200}
-    says lamps.show {timelines: {p: [{lamp: red, untilMs: 29200}], q: [{lamp: green, untilMs:
-      21200}, {lamp: amber, untilMs: 24200}, {lamp: red, untilMs: 29200}], r: [{lamp: red, untilMs:
-      29200}]}, notAfterMs: 21200}
     says clock.wake {id: phases:decide, atMs: 20200}
     current.stage.id = Q; current.stage.green = [q]; current.fromMs = 16000; current.times.p =
       [{lamp: green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}]; current.times.q = [{lamp: green,
@@ -1122,10 +1104,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.held
   wait → green.decided
     says clock.wake {id: phases:call, atMs: 35800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11000}, {lamp: amber, untilMs: 14000},
-      {lamp: red, untilMs: 29200}], q: [{lamp: red, untilMs: 16000}, {lamp: green, untilMs: 21200},
-      {lamp: amber, untilMs: 24200}, {lamp: red, untilMs: 29200}], r: [{lamp: red, untilMs:
-      29200}]}, notAfterMs: 11000}
+    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
@@ -1223,10 +1202,7 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7; wait', `
   in green.held
   wait → green.decided
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 42800}], q: [{lamp: red, untilMs: 22800}, {lamp: green, untilMs: 34800},
-      {lamp: amber, untilMs: 37800}, {lamp: red, untilMs: 42800}], r: [{lamp: red, untilMs:
-      42800}]}, notAfterMs: 17800}
+    says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
     next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
@@ -1236,9 +1212,9 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input, group p', `
   in green.switching
   wait → green.held
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 13900}, {lamp: amber, untilMs: 16900},
-      {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}], r: [{lamp: red, untilMs:
-      21900}]}, notAfterMs: 11100}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 13900},
+      {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
+      r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
     says clock.wake {id: phases:decide, atMs: 12900}
     current.untilMs = 13900; current.call = local:p; next = null; preemption = {id: local:p, kind:
       local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null}
@@ -1248,10 +1224,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in green.switching
   wait → green.decided
     says clock.wake {id: phases:call, atMs: 40900}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11100}, {lamp: amber, untilMs: 14100},
-      {lamp: red, untilMs: 29300}], q: [{lamp: red, untilMs: 29300}], r: [{lamp: red, untilMs:
-      16100}, {lamp: green, untilMs: 21300}, {lamp: amber, untilMs: 24300}, {lamp: red, untilMs:
-      29300}]}, notAfterMs: 11100}
+    says lamps.show of 326 characters, digest 1f850d37b55baa2e
     says clock.wake {id: phases:change, atMs: 11100}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
       fromMs: 16100, untilMs: null, sinceMs: 16100}]; next.endedBy = null; next.call = fire;
@@ -1263,10 +1236,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in amber
   wait → stays
     says clock.wake {id: phases:call, atMs: 47800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 36000}], q: [{lamp: red, untilMs: 36000}], r: [{lamp: red, untilMs:
-      22800}, {lamp: green, untilMs: 28000}, {lamp: amber, untilMs: 31000}, {lamp: red, untilMs:
-      36000}]}, notAfterMs: 18000}
+    says lamps.show of 326 characters, digest b670d22784ea183f
     says clock.wake {id: phases:change, atMs: 20800}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
       fromMs: 22800, untilMs: null, sinceMs: 22800}]; next.untilMs = 28000; next.call = fire;
@@ -1277,10 +1247,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; stall 4200', `
   in amber
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 43200}], q: [{lamp: red, untilMs: 23200}, {lamp: green, untilMs: 35200},
-      {lamp: amber, untilMs: 38200}, {lamp: red, untilMs: 43200}], r: [{lamp: red, untilMs:
-      43200}]}, notAfterMs: 22800}
+    says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
       23200}]; next.untilMs = 35200; next.postponedMs = 400; expected = arrivals.expected {sensing:
       vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows:
@@ -1308,10 +1275,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; lam
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; stall 1200', `
   in redClearance
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 43200}], q: [{lamp: red, untilMs: 23200}, {lamp: green, untilMs: 35200},
-      {lamp: amber, untilMs: 38200}, {lamp: red, untilMs: 43200}], r: [{lamp: red, untilMs:
-      43200}]}, notAfterMs: 22800}
+    says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     says clock.wake {id: phases:change, atMs: 23200}
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
       23200}]; next.untilMs = 35200; next.postponedMs = 400; expected = arrivals.expected {sensing:
@@ -1323,10 +1287,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
   in redClearance
   wait → stays
     says clock.wake {id: phases:call, atMs: 50800}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 17800}, {lamp: amber, untilMs: 20800},
-      {lamp: red, untilMs: 36000}], q: [{lamp: red, untilMs: 36000}], r: [{lamp: red, untilMs:
-      22800}, {lamp: green, untilMs: 28000}, {lamp: amber, untilMs: 31000}, {lamp: red, untilMs:
-      36000}]}, notAfterMs: 21000}
+    says lamps.show of 326 characters, digest e563ace6f26c46df
     says clock.wake {id: phases:change, atMs: 22800}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
       fromMs: 22800, untilMs: null, sinceMs: 22800}]; next.untilMs = 28000; next.call = fire;
@@ -1364,10 +1325,7 @@ given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red
 given('a node; lamps.ready; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000; wait', `
   in green.switching
   wait → amber
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 11100}, {lamp: amber, untilMs: 14100},
-      {lamp: red, untilMs: 16100}, {lamp: green, untilMs: 21300}, {lamp: amber, untilMs: 24300},
-      {lamp: red, untilMs: 29300}], q: [{lamp: red, untilMs: 29300}], r: [{lamp: red, untilMs:
-      29300}]}, notAfterMs: 16100}
+    says lamps.show of 326 characters, digest 2b750e1e20e5f8f7
     says clock.wake {id: phases:change, atMs: 14100}
     next.stage.id = P; next.stage.green = [p]; next.times.p = [{lamp: green, fromMs: 5800, untilMs:
       11100, sinceMs: 5800}, {lamp: green, fromMs: 16100, untilMs: null, sinceMs: 16100}];
