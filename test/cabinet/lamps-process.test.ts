@@ -112,8 +112,7 @@ test('SIGTERM during a green shows amber, then red, before the process exits', a
   await shows('green');
   child.kill('SIGTERM');
   expect(await exit).toBe(0);
-  // The only message is the timing warning about the test intersection's permissive turn.
-  expect(stderr()).toMatch(/^timing warning: .+ in opposing\n$/);
+  expect(stderr()).toBe('');
   const seen = lines();
   // On a slow host, the driver may start flashing before the node connects.
   expect(seen.map(northOf).slice(-4)).toEqual(['red', 'green', 'amber', 'red']);
