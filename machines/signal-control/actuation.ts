@@ -43,12 +43,17 @@ const findEndingGroups = ({ intersection, stage: from }: TrafficView, to: Stage)
   return intersection.groups.filter(({ id }) => lit.includes(id) && !continuing.has(id));
 };
 
-/** True if a vehicle is at the stop line of a signal group, or arrives within its passage time. */
+/**
+ * True if a vehicle is at the stop line of a signal group, or arrives within its passage time. A
+ * stop-line loop alone cannot see arrivals, so there the passage time runs from the last vehicle.
+ * It ends with the last reading before it expires.
+ */
 export const hasActuation = (
-  { lanes }: TrafficEstimate,
+  { lanes, gaps = [], stepS }: TrafficEstimate,
   { id, passageS = DEFAULT_PASSAGE_S }: Group,
 ): boolean =>
-  lanes.some(({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS);
+  lanes.some(({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS) ||
+  gaps.some(({ groups, gapS }) => groups.includes(id) && gapS + stepS <= passageS);
 
 /** True if a vehicle extends the green of a signal group. A blocked queue does not. */
 const isExtended = (expected: TrafficEstimate, group: Group): boolean =>

@@ -165,6 +165,7 @@ export const estimateTraffic = (
   });
   const selectGroups = (matches: (state: GroupState) => boolean) =>
     groups.filter(matches).map(({ group }) => group);
+  const gaps = findStopLineGaps(read);
   return {
     estimator: {
       waits: observation.waits,
@@ -177,6 +178,7 @@ export const estimateTraffic = (
       sensing: read.sensing,
       stepS: read.stepS,
       lanes: observation.lanes,
+      ...(gaps.length > 0 && { gaps }),
       flows: groups.map(({ group, flow }) => ({ group, perS: flow })),
       inside: observation.inside,
       stuck: selectGroups(({ stuckS }) => stuckS > 0),
@@ -184,6 +186,15 @@ export const estimateTraffic = (
       overdue: findOverdueGroups(intersection, groups, crossings),
     },
   };
+};
+
+/** Returns the gaps at the stop-line loops of lanes on which no advance loop detects arrivals. */
+const findStopLineGaps = ({ readings }: SensorFrame) => {
+  const loops = readings.filter((reading) => reading.kind === 'loop');
+  const covered = new Set(loops.flatMap(({ place, lanes }) => (place === 'advance' ? lanes : [])));
+  return loops
+    .filter(({ place, lanes }) => place === 'stopLine' && !lanes.some((lane) => covered.has(lane)))
+    .map(({ groups, gapS }) => ({ groups: [...groups], gapS }));
 };
 
 /**

@@ -727,6 +727,8 @@ export const facts = {
     stepS: Type.Number(),
     lanes: expectedLanes,
     coming: Type.Optional(expectedLanes),
+    /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
+    gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,
     stuck: Type.Array(text),
