@@ -14,7 +14,7 @@ import { readFiledControllers } from './utdf-reader.ts';
  * Signals of Tempe with light side streets and no recall on them. SUMO's controller detects all
  * their side-street lanes, which it does not for a lane with only a permitted left turn.
  */
-const TEMPE_SIGNALS = ['5', '21', '33', '37', '39', '44', '60'];
+const TEMPE_SIGNALS = ['5', '21', '33', '34', '37', '39', '40', '41', '44', '60'];
 
 const command = new Command('compare:nema')
   .description('Compares actuated coordination with the NEMA controller of SUMO.')
