@@ -91,7 +91,7 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
   },
   'conflicting greens appear if a right-of-way lease is pruned as soon as it ends': {
     replace: 'isRetained(state, interval, command) &&',
-    by: 'interval.untilMs > nowMs + 0 * computeClearTimeMs(state, interval) &&',
+    by: 'interval.untilMs > command.nowMs &&',
   },
   'conflicting greens appear if a permissive green can be extended as a protected green': {
     replace: 'if (grant.permissive !== extended.permissive)',

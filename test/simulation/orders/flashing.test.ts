@@ -44,7 +44,7 @@ const flash = (intersection: string, rest: { untilMs?: number } = {}): Command =
 
 /** Pedestrian signals are dark while the vehicle signals flash amber. */
 const FLASHING = /^(dark )?flashingAmber$/;
-const SIGNALS = /^(amber red|green red|red)$/;
+const SIGNALS = /^(amber )?(green )?red$/;
 
 test('a flash override survives a leader failure, a preemption and a partition, and expires on time', async () => {
   const { city, shows } = startSimulation(createDistrict(5), 81);
