@@ -280,6 +280,16 @@ const cases: Readonly<Record<string, Case>> = {
     file: RIGHTS,
     replace: 'table.allows(a.group, a.permissive, b.group, b.permissive)',
     by: 'table.allows(a.group, true, b.group, true)',
+    // The scheduler keeps the intergreen by itself, so it must rely on the broken check alone.
+    also: {
+      file: 'machines/shared-intersection/stage-grant.ts',
+      replace: 'const fromMs = dueMs + delayMs;',
+      by: `const fromMs = Math.max(
+        atMs,
+        computeConflictClearMs(input, greenKindOf(stage, group)),
+        computeNextGreenStartMs(input, group),
+      );`,
+    },
     check: 'a protected turn that becomes permissive',
     found: TWO_GREENS,
   },

@@ -26,6 +26,8 @@ export interface Sabotage {
    */
   readonly replace: string;
   readonly by: string;
+  /** A second replacement, for a rule that two independent checks keep. */
+  readonly also?: Sabotage;
 }
 
 const COPIED = ['machines', 'actors', 'simulation', 'cabinet'];
@@ -59,11 +61,14 @@ export const copyOf = (sabotage: Sabotage): Copy => {
   };
 };
 
-const change = (folder: string, { file, replace, by }: Sabotage): void => {
+const change = (folder: string, { file, replace, by, also }: Sabotage): void => {
+  // Writing to a linked directory would change the real source.
+  if (!COPIED.some((name) => file.startsWith(`${name}/`))) throw new Error(`${file} is not copied`);
   const path = join(folder, file);
   const parts = readFileSync(path, 'utf8').split(replace);
   if (parts.length !== 2) {
     throw new Error(`expected one occurrence in ${file}, found ${parts.length - 1}: ${replace}`);
   }
   writeFileSync(path, parts.join(by));
+  if (also) change(folder, also);
 };
