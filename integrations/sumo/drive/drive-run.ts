@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { isLit, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { SENSOR_RANGE_M, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
@@ -28,6 +29,7 @@ import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
+import { computeWarmUpS } from './warm-up.ts';
 
 export interface DriveSetup {
   readonly scenario: SumoScenario;
@@ -108,17 +110,8 @@ export interface DriveOutcome extends FaultOutcome {
   readonly planning: PlanningStatistics;
 }
 
-/**
- * Maximum duration of the warm-up before SUMO starts. During warm-up, the nodes discover each
- * other, form a cluster and switch on their lamps.
- */
-const WARM_UP_MS_MAX = 180_000;
-const WARM_UP_MS_MIN = 30_000;
-/**
- * The virtual time of the simulated nodes at the moment when SUMO starts. The offsets of the signal
- * programs are shifted by this time, so that they stay aligned with SUMO time.
- */
-export const WARM_UP_OFFSET_S: number = WARM_UP_MS_MIN / 1000;
+/** Maximum time by which the warm-up is prolonged for an intersection that shows no green yet. */
+const WARM_UP_EXTRA_MS_MAX = 150_000;
 const WARM_UP_POLL_MS = 1000;
 const FINDINGS_MAX = 10;
 
@@ -156,7 +149,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
       safetyChecker.see(observation);
     },
   });
-  await warmUp(districts, lamps, district.intersections.length);
+  await warmUp(districts, lamps, district.intersections);
   const startedMs = performance.now();
   const traffic = await startScenario({
     scenario,
@@ -220,14 +213,15 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
 const warmUp = async (
   districts: Districts,
   lamps: ReadonlyMap<string, Lamps>,
-  intersections: number,
+  intersections: readonly Intersection[],
 ): Promise<void> => {
+  const plannedMs = computeWarmUpS(intersections) * 1000;
   districts.start();
   const lit = new Set<string>();
-  while (districts.now() < WARM_UP_MS_MAX && districts.violations.length === 0) {
+  while (districts.now() < plannedMs + WARM_UP_EXTRA_MS_MAX && districts.violations.length === 0) {
     await districts.run(districts.now() + WARM_UP_POLL_MS);
     for (const [id, shown] of lamps) if (Object.values(shown).some(isLit)) lit.add(id);
-    if (lit.size === intersections && districts.now() >= WARM_UP_MS_MIN) return;
+    if (lit.size === intersections.length && districts.now() >= plannedMs) return;
   }
 };
 

@@ -11,7 +11,7 @@ import type { TimingOverrides } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
 import { DRIVE_DEFAULTS } from './drive-options.ts';
-import { WARM_UP_OFFSET_S } from './drive-run.ts';
+import { computeWarmUpS } from './warm-up.ts';
 
 /** The control strategy and the signal times of a run. Times are in seconds. */
 export interface SignalSettings {
@@ -51,11 +51,12 @@ export const importScenarioDistrict = (
     skipsRecall: control === 'fixed' || sensing === 'vehicles',
   });
   onWarnings?.(warnings);
+  const warmUpS = computeWarmUpS(imported.intersections);
   const intersections = imported.intersections.map((intersection) => ({
     ...intersection,
     programs: (intersection.programs ?? []).map((program) => ({
       ...program,
-      offsetS: program.offsetS + WARM_UP_OFFSET_S - beginS,
+      offsetS: program.offsetS + warmUpS - beginS,
     })),
     control: intersection.control ?? control,
     ...(!forecasts && { forecasts }),

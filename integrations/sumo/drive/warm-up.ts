@@ -1,0 +1,21 @@
+/**
+ * The warm-up before SUMO starts, during which the simulated nodes discover each other, form a
+ * cluster and switch on their lamps.
+ */
+import { clearanceMs } from '../../../machines/intersection-model/stage-sequence.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+
+const WARM_UP_S_MIN = 30;
+/** Allows for the start of a node and a red-amber, in addition to the start-up all-red. */
+const START_UP_MARGIN_S = 5;
+
+/**
+ * Returns the virtual time of the nodes at which SUMO starts, in whole seconds. It covers the
+ * longest start-up all-red. The offsets of the signal programs are shifted by this time, so that
+ * they stay aligned with SUMO time.
+ */
+export const computeWarmUpS = (intersections: readonly Intersection[]): number =>
+  Math.max(
+    WARM_UP_S_MIN,
+    ...intersections.map((one) => Math.ceil(clearanceMs(one) / 1000) + START_UP_MARGIN_S),
+  );
