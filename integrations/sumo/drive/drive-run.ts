@@ -14,6 +14,7 @@ import { SENSOR_RANGE_M, type Sensing } from '../../../protocol/cabinet/sensor-r
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { withStudyTiming } from '../../../simulation/district/study-timing.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker, type RoadUser } from '../../../simulation/traffic/longest-red.ts';
 import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
@@ -139,7 +140,9 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     journal?.(line);
     log?.addJournalLine(line);
   };
-  const districts = new Districts(options.parts ?? [district], {
+  const parts = options.parts ?? [district];
+  const hasFaults = (options.faults ?? []).length > 0;
+  const districts = new Districts(hasFaults ? parts : parts.map(withStudyTiming), {
     seed,
     ...((journal || log) && { journal: onJournalLine }),
     stopwatch: planning,
