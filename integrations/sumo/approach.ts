@@ -27,7 +27,7 @@ export interface ApproachLane {
   readonly speedMps: number;
   /** The path from the stop line upstream. The first segment is the approach lane itself. */
   readonly stretches: readonly ApproachSegment[];
-  /** Length of the traced upstream path, at most `SENSOR_RANGE_M`. */
+  /** Length of the traced upstream path, at most the sensor range. */
   readonly reachM: number;
 }
 
@@ -35,6 +35,7 @@ export interface ApproachLane {
 export const findApproachLanes = (
   intersections: readonly Intersection[],
   network: SumoNetwork,
+  rangeM: number = SENSOR_RANGE_M,
 ): ApproachLane[] => {
   const traceUpstream = createUpstreamTracer(network);
   const lanes = new Map<string, { lane: SumoLane; street: string }>();
@@ -53,7 +54,7 @@ export const findApproachLanes = (
       if (!lane || !street || lane.kind === 'pedestrian') return [];
       const segments = traceUpstream(lane);
       const last = segments.at(-1);
-      const reachM = Math.min(SENSOR_RANGE_M, (last?.endM ?? 0) + (last?.lane.lengthM ?? 0));
+      const reachM = Math.min(rangeM, (last?.endM ?? 0) + (last?.lane.lengthM ?? 0));
       return [
         {
           intersection: id,

@@ -140,7 +140,7 @@ export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => 
  * vehicle on a lane. The loop must be downstream of the zone where SUMO inserts vehicles. It must
  * also be downstream of any merge, unless the merge is close to the stop line.
  */
-const computeAdvanceSetbackM = ({ speedMps, stretches }: ApproachLane): number => {
+const computeAdvanceSetbackM = ({ speedMps, stretches, reachM }: ApproachLane): number => {
   const startOf = ({ endM, lane }: ApproachSegment) => endM + lane.lengthM;
   const merge = stretches.find(
     (one) => one.isJoined && startOf(one) > MERGE_TRAVEL_S_MIN * speedMps,
@@ -150,6 +150,7 @@ const computeAdvanceSetbackM = ({ speedMps, stretches }: ApproachLane): number =
   const isLong = last.lane.lengthM > 2 * INSERTION_ZONE_M;
   return Math.min(
     ADVANCE_TRAVEL_S * speedMps,
+    reachM,
     startOf(last) - (isLong ? INSERTION_ZONE_M : LANE_START_MARGIN_M),
   );
 };

@@ -41,6 +41,8 @@ export interface RunningScenarioOptions
   /** The intersections whose lamps are set and whose sensors are read. */
   readonly intersections: readonly Intersection[];
   readonly sensing: Sensing;
+  /** The range of the sensors. Default: `SENSOR_RANGE_M`. */
+  readonly rangeM?: number | undefined;
   /**
    * Whether each simulation step reports every vehicle's position relative to its next signal, for
    * statistics and diagrams.
@@ -112,7 +114,7 @@ const stateSubscription = createSubscription(trafficLight, ['state']);
 export const startScenario = async (options: RunningScenarioOptions): Promise<RunningScenario> => {
   const { scenario, intersections, sensing, sights } = options;
   let lights: readonly MatchedLight[] = [];
-  const sensedNetwork = { intersections, network: scenario.roads };
+  const sensedNetwork = { intersections, network: scenario.roads, rangeM: options.rangeM };
   const sensors = createSensors(sensing, sensedNetwork, () => lights);
   const people = createPedestrianSensor(intersections, scenario.roads);
   const spotter = sights ? createSightingSensor(sensing, () => lights) : undefined;

@@ -30,6 +30,8 @@ import { inductionLoop, laneArea, type ValuesOf, vehicle } from './traci/variabl
 export interface SensedNetwork {
   readonly intersections: readonly Intersection[];
   readonly network: SumoNetwork;
+  /** No sensor detects vehicles beyond this distance. Default: `SENSOR_RANGE_M`. */
+  readonly rangeM?: number | undefined;
 }
 
 /** The traffic state after a simulation step. */
@@ -67,13 +69,13 @@ export const createSensors = (
   sensedNetwork: SensedNetwork,
   lights: () => readonly MatchedLight[],
 ): Sensors => {
-  const { intersections, network } = sensedNetwork;
+  const { intersections, network, rangeM } = sensedNetwork;
   const ids = intersections.map(({ id }) => id);
   switch (sensing) {
     case 'loops':
-      return createLoopSensors(ids, findApproachLanes(intersections, network));
+      return createLoopSensors(ids, findApproachLanes(intersections, network, rangeM));
     case 'lanes':
-      return createLaneSensors(ids, findApproachLanes(intersections, network));
+      return createLaneSensors(ids, findApproachLanes(intersections, network, rangeM));
     case 'vehicles':
       return createVehicleSensors(sensedNetwork, lights);
   }
@@ -186,7 +188,7 @@ interface LinkInfo {
 }
 
 const createVehicleSensors = (
-  { intersections, network }: SensedNetwork,
+  { intersections, network, rangeM = SENSOR_RANGE_M }: SensedNetwork,
   lights: () => readonly MatchedLight[],
 ): Sensors => {
   const vehicles = createSubscription(vehicle, ['speedMps', 'lane', 'signalsAhead']);
@@ -230,7 +232,7 @@ const createVehicleSensors = (
         const [ahead] = signalsAhead;
         const linkInfo = ahead && linksByKey.get(`${ahead.link} ${ahead.light}`);
         const next = linkInfo && approachOf(linkInfo, lane);
-        if (ahead && next && ahead.distanceM <= SENSOR_RANGE_M) {
+        if (ahead && next && ahead.distanceM <= rangeM) {
           addReading(next, Math.max(0, ahead.distanceM));
         }
         const approach = inside || next;

@@ -1,0 +1,27 @@
+/** The `--sense` option of the commands that run SUMO. */
+import { InvalidArgumentError, Option } from 'commander';
+import {
+  DETECTION_MODIFIERS,
+  type DetectionSpec,
+  formatDetection,
+  parseDetection,
+} from '../../integrations/sumo/detection/detection-spec.ts';
+import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+
+/** Validates a value of `--sense` and returns its canonical form. */
+export const parseSense = (text: string): DetectionSpec => {
+  try {
+    return formatDetection(parseDetection(text));
+  } catch (error) {
+    throw error instanceof OperatorError ? new InvalidArgumentError(`${error.message}.`) : error;
+  }
+};
+
+export const senseOption = (): Option =>
+  new Option(
+    '--sense <level[,modifier…]>',
+    `vehicle detection available to the nodes: ${SENSING.join(', ')}; with the modifiers ` +
+      `${DETECTION_MODIFIERS}; SENSORS is a number, or group, approach or lane with an optional ` +
+      ':NAME',
+  ).argParser(parseSense);
