@@ -14,7 +14,6 @@ import { type DriveSetup, drive } from '../../integrations/sumo/drive/drive-run.
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
-import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
 import { CONTROLS, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
@@ -33,6 +32,7 @@ import {
   parseSeconds,
   reachOption,
 } from '../options/options.ts';
+import { senseOption } from '../options/sense-option.ts';
 import {
   type DriveSettings,
   formatDriveOutcome,
@@ -76,11 +76,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       .choices(CONTROLS)
       .default(DRIVE_DEFAULTS.control),
   )
-  .addOption(
-    new Option('--sense <level>', 'level of vehicle detection available to the nodes')
-      .choices(SENSING)
-      .default(DRIVE_DEFAULTS.sensing),
-  )
+  .addOption(senseOption().default(DRIVE_DEFAULTS.sensing))
   .option(
     '--seed <number>',
     'random seed for SUMO and the nodes',
@@ -163,6 +159,11 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       {
         does: 'Measure the vehicle delay in your own scenario',
         run: 'greenwave drive town.sumocfg --amber 3',
+        needs: 'SUMO',
+      },
+      {
+        does: 'Use only stop-line loops, one of which is dead',
+        run: 'greenwave drive town.sumocfg --sense loops,stop-line-only,dead=1',
         needs: 'SUMO',
       },
       {

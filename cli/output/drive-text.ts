@@ -1,13 +1,14 @@
 /** Formats the settings and the results of `greenwave drive`. */
 
+import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
+import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed-sensors.ts';
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
-import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../protocol/district/district.ts';
 import type { RedClearance } from '../options/options.ts';
 
 export interface DriveSettings {
   readonly control: Control;
-  readonly sense: Sensing;
+  readonly sense: DetectionSpec;
   readonly seed: number;
   readonly amber?: number;
   readonly redClearance: RedClearance;
@@ -104,6 +105,7 @@ export const formatDriveOutcome = (
             `to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
         ]
       : []),
+    ...outcome.failedSensors.map(formatSimulatedFailure),
     ...formatFaults(outcome),
     ...diagrams.map((file) => `diagram: ${file}`),
     formatPlanning(outcome),

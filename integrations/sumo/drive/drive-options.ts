@@ -1,8 +1,9 @@
 /** The options of a SUMO run, with the defaults and limits that `greenwave drive` also uses. */
-import { SENSING, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
+
 import { CONTROLS, type Control, INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
+import { type DetectionSpec, parseDetection } from '../detection/detection-spec.ts';
 
 /** The progress of a run, in simulated seconds since the start of the scenario. */
 export interface DriveProgress {
@@ -18,8 +19,11 @@ export interface DriveProgress {
 export interface DriveOptions {
   /** The signal control strategy. Default: `'adaptive'`. */
   readonly control?: Control | undefined;
-  /** The level of detail of the vehicle detectors. Default: `'vehicles'`. */
-  readonly sensing?: Sensing | undefined;
+  /**
+   * The level of detail of the vehicle detectors and their imperfections, in the syntax of
+   * `--sense`, such as `'loops,missed=10%'`. Default: `'vehicles'`.
+   */
+  readonly sensing?: DetectionSpec | undefined;
   /** The random seed of SUMO and of the nodes, from 0 to 2³¹ − 1. Default: 1. */
   readonly seed?: number | undefined;
   /** The amber time for vehicles. Default: the amber time in the network's programs. */
@@ -69,7 +73,7 @@ const SECONDS = { min: 0, max: 86_400 };
 export const validateDriveOptions = (options: DriveOptions): void => {
   const { control, sensing, seed, redClearanceS, maxDistrictSize } = options;
   if (control !== undefined) assertOneOf('control', control, CONTROLS);
-  if (sensing !== undefined) assertOneOf('sensing', sensing, SENSING);
+  if (sensing !== undefined) parseDetection(sensing);
   assertInRange('seed', seed, { min: 0, max: SEED_MAX, isInteger: true });
   assertInRange('maxDistrictSize', maxDistrictSize, {
     min: 1,

@@ -18,6 +18,9 @@ import { withStudyTiming } from '../../../simulation/district/study-timing.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker, type RoadUser } from '../../../simulation/traffic/longest-red.ts';
 import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
+import type { Detection } from '../detection/detection-spec.ts';
+import type { SimulatedFailure } from '../detection/failed-sensors.ts';
+import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
 import { findSumo } from '../executables.ts';
 import { Results } from '../results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
@@ -41,6 +44,8 @@ export interface DriveSetup {
    */
   readonly parts?: readonly District[] | undefined;
   readonly sensing: Sensing;
+  /** The imperfections of the sensors. Default: none. */
+  readonly detection?: Detection | undefined;
   readonly seed: number;
   /**
    * The SUMO time at which the run ends. If undefined, the run ends when the last vehicle arrives.
@@ -95,6 +100,8 @@ export interface DriveOutcome extends FaultOutcome {
   readonly longestInLineAt: string;
   /** The recorded lamp changes, arrivals and vehicle positions, as input for diagrams. */
   readonly recording: Recording;
+  /** The sensors that were dead or stuck during the run. */
+  readonly failedSensors: readonly SimulatedFailure[];
   readonly unsafe: number;
   /** Descriptions of the first few safety violations of the run. */
   readonly findings: readonly string[];
@@ -130,6 +137,12 @@ export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
 
 const driveInDirectory = async (folder: string, options: DriveSetup): Promise<DriveOutcome> => {
   const { scenario, district, sensing, seed, teleportS, journal, gui, trajectorySpan } = options;
+  const detection = await prepareDetection({
+    scenario,
+    intersections: district.intersections,
+    detection: options.detection ?? { level: sensing, failures: [] },
+    seed,
+  });
   const results = await Results.in(folder, scenario);
   const safetyChecker = createSafetyChecker(district.intersections);
   const lamps = new Map<string, Lamps>();
@@ -158,6 +171,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     scenario,
     intersections: district.intersections,
     sensing,
+    rangeM: options.detection?.rangeM,
     sights: true,
     environment: process.env,
     ...(gui && { program: 'sumo-gui' as const }),
@@ -169,6 +183,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
   log?.begin(districts.now(), scenario.beginS);
   const components: RunComponents = {
     districts,
+    detection,
     traffic,
     lamps,
     redWaits,
@@ -199,6 +214,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     waitedInLine: redWaits.inLine,
     longestInLineS: redWaits.longestInLineS,
     longestInLineAt: redWaits.longestInLineAt,
+    failedSensors: detection.failures,
     unsafe: unsafe.length + unlisted + (unsafe.length === 0 ? violations.length : 0),
     findings: [
       ...unsafe.map(({ t, intersection, message }) => `${intersection} at ${t} ms: ${message}`),
@@ -230,6 +246,7 @@ const warmUp = async (
 
 interface RunComponents {
   readonly districts: Districts;
+  readonly detection: SimulatedDetection;
   readonly traffic: RunningScenario;
   readonly lamps: ReadonlyMap<string, Lamps>;
   readonly redWaits: RedWaitTracker;
@@ -243,6 +260,7 @@ const runSteps = async (
   { scenario: { beginS }, endS, faults = [], onProgress }: DriveSetup,
   {
     districts,
+    detection,
     traffic,
     lamps,
     redWaits,
@@ -290,8 +308,9 @@ const runSteps = async (
     recording.observe((k + 1) * stepS * 1000, step.sightings);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
     pedestrianWaits.observe(step.people, stepS);
-    if (log) for (const [id, frame] of step.reads) log.sense(id, frame, endMs);
-    districts.sense(step.reads, endMs);
+    const frames = detection.filter(step.reads);
+    if (log) for (const [id, frame] of frames) log.sense(id, frame, endMs);
+    districts.sense(frames, endMs);
     onProgress?.({
       simulatedS: traffic.timeS - beginS,
       totalS: endS === undefined ? undefined : endS - beginS,

@@ -4,6 +4,7 @@
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
+import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { asOperatorError } from '../operator-errors.ts';
 import type { DriveOptions } from './drive-options.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
@@ -71,6 +72,8 @@ export interface DriveResult {
     readonly atS: number;
     readonly durationS: number;
   }[];
+  /** The sensors that were dead or stuck, as the modifiers of `sensing` selected them. */
+  readonly failedSensors: readonly SimulatedFailure[];
   /** The warnings from importing the scenario's network. */
   readonly importWarnings: readonly ImportWarning[];
   /** The first SUMO warning of each kind, with the number of warnings of that kind. */
@@ -149,6 +152,7 @@ const toDriveResult = (
     atS,
     durationS: forS,
   })),
+  failedSensors: outcome.failedSensors,
   importWarnings,
   sumoWarnings: outcome.warnings,
   sumoVersion: outcome.sumo,

@@ -5,6 +5,7 @@
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { type ImportWarning, toImportWarning } from '../../../runtime/import/import-result.ts';
 import { splitCity } from '../../nats/split/split-city.ts';
+import { parseDetection } from '../detection/detection-spec.ts';
 import { readScenario } from '../scenario.ts';
 import {
   DRIVE_DEFAULTS,
@@ -33,9 +34,10 @@ export const prepareDrive = async (
       `--until must be later than the scenario's begin time of ${scenario.beginS} s`,
     );
   }
+  const detection = parseDetection(options.sensing ?? DRIVE_DEFAULTS.sensing);
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
-    sensing: options.sensing ?? DRIVE_DEFAULTS.sensing,
+    sensing: detection.level,
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
@@ -61,6 +63,7 @@ export const prepareDrive = async (
     parts,
     faults,
     sensing: settings.sensing,
+    detection,
     seed: options.seed ?? DRIVE_DEFAULTS.seed,
     endS: endS ?? scenario.endS,
     teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
