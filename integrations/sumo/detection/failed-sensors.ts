@@ -149,7 +149,7 @@ const listTargets = (intersections: readonly Intersection[], scope: FailureScope
 
 const findNamed = (
   targets: readonly Target[],
-  failure: SensorFailure & { readonly scope: FailureScope },
+  failure: Extract<SensorFailure, { readonly scope: FailureScope }>,
 ): Target => {
   const fullName = ({ intersection, name }: Target) => `${intersection}/${name}`;
   const matches = targets.filter((one) => [one.name, fullName(one)].includes(failure.name ?? ''));
