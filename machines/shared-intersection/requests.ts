@@ -112,6 +112,7 @@ export const updateTransitVehicles = (
 ): readonly TransitVehicle[] => {
   if (command.kind === 'priority.call') {
     const { id, intersection, group, forS } = command;
+    if (command.checksOut) return transits.filter((one) => one.id !== id);
     const others = transits.filter(
       (one) => one.untilMs > at && !(one.intersection === intersection && one.group === group),
     );

@@ -79,7 +79,7 @@ export const classifyTermination = (
  * Returns the next stage in the cycle that has a call, ignoring calls that the current stage
  * already serves.
  */
-const findNextCalledStage = (view: TrafficView): Stage | null => {
+export const findNextCalledStage = (view: TrafficView): Stage | null => {
   const { stage, expected, walks } = view;
   const lit = new Set(greenGroupsOf(stage));
   const waiting = expected.lanes.flatMap(({ vehicles }) =>

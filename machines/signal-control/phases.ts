@@ -80,6 +80,8 @@ import {
   applyCallEvent,
   type Call,
   type CallEvent,
+  markServed,
+  serveTransitCalls,
 } from './preemption-calls.ts';
 import { canServe, redirectChange } from './preemption-stage.ts';
 import {
@@ -99,6 +101,7 @@ import {
 } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
 import { applyPriority, decideNext, firstGreen } from './stage-choice.ts';
+import { findRequestedStage } from './stage-request.ts';
 import {
   acknowledgementOf,
   createSubscriber,
@@ -107,6 +110,7 @@ import {
   statusMessages,
   withSubscriber,
 } from './status-subscribers.ts';
+import { findAdaptiveExtension } from './transit-priority.ts';
 
 /**
  * Length of each extension of a green that is held for a preemption, in multiples of
@@ -210,8 +214,8 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   };
   const isFixed = orders.some(({ order }) => order === 'fixed');
   const isUnplanned = isFixed && !findPlan(state);
-  const runsOwnProgram =
-    intersection.control === 'fixed' || isInFallback(forecasts, at) || isUnplanned;
+  const isDoubted = isInFallback(forecasts, at) && !findRequestedStage(state);
+  const runsOwnProgram = intersection.control === 'fixed' || isDoubted || isUnplanned;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
   return { ...state, program, ...(isFixed && { expected: null }) };
 };
@@ -241,9 +245,13 @@ const isReplaceable = ({ current }: Context, at: number): boolean =>
  * Selects the calls to serve during a green. Preemption takes precedence over transit priority. A
  * transit call adjusts each green at most once.
  */
-const callsToServe = (calls: readonly Call[], current: Green | null, at: number) => {
+const callsToServe = (context: Context, at: number) => {
+  const { calls, current } = context;
   const preemption = activePreemption(calls, at) ?? null;
-  const transit = activePriority(calls, at);
+  const state = calls.length > 0 ? controllerStateOf(context, at) : null;
+  const isAdaptive = state !== null && sensorControlMode(state) === 'adaptive';
+  const transit =
+    isAdaptive && current ? findAdaptiveExtension(calls, current, at) : activePriority(calls, at);
   const isDue = !preemption && current !== null && transit?.adjustedGreenStartMs !== current.fromMs;
   return { preemption, priority: (isDue && transit) || null };
 };
@@ -256,6 +264,7 @@ const controlMode = (context: Context, at: number): string => {
   const preemption = activePreemption(context.calls, at);
   if (isServing(context, preemption)) return preemption?.kind === 'manual' ? 'manual' : 'preempted';
   const sensing = state && sensorControlMode(state);
+  if (sensing === 'adaptive' && state && findRequestedStage(state)) return 'external';
   if (sensing) return sensing;
   if (!state || (!state.program && !findPlan(state))) return 'free';
   if (state.program || !followsPlan(state.intersection)) return 'fixed';
@@ -346,12 +355,14 @@ export const phasesMachine = setup({
     },
     hasPriority: ({ context }) => context.priority !== null,
     /**
-     * True if sensors decide when the green ends. Preemption and transit priority take precedence.
+     * True if sensors decide when the green ends. Preemption takes precedence, and so does
+     * transit priority unless the adaptive planner provides it.
      */
     isSensorControlled: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
       const state = controllerStateOf({ ...context, expected: event }, event.at);
       if (!state || activePreemption(context.calls, event.at)) return false;
+      if (sensorControlMode(state) === 'adaptive') return true;
       return isSensorDriven(state) && !activePriority(context.calls, event.at);
     },
     hasNext: ({ context }) => context.next !== null,
@@ -424,7 +435,7 @@ export const phasesMachine = setup({
     selectCalls: enqueueActions(({ context, event, enqueue }) => {
       const expired = findExpiredCalls(context.calls, event.at);
       const calls = context.calls.filter((call) => !expired.includes(call));
-      enqueue.assign({ calls, ...callsToServe(calls, context.current, event.at) });
+      enqueue.assign({ calls, ...callsToServe({ ...context, calls }, event.at) });
       for (const { id, kind } of expired) {
         // Clear the expired preemption from the replicated state, because the caller may never
         // cancel it.
@@ -551,7 +562,7 @@ export const phasesMachine = setup({
     checkForecast: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, current, expected, walks } = context;
       const state = controllerStateOf(context, event.at);
-      if (!state || sensorControlMode(state) !== 'adaptive') return;
+      if (!state || sensorControlMode(state) !== 'adaptive' || findRequestedStage(state)) return;
       if (!intersection || !current || !expected || !ownProgramOf(intersection)) return;
       const view = { intersection, stage: current.stage, expected, walks };
       const forecasts = checkForecast(context.forecasts, view, event.at);
@@ -620,13 +631,13 @@ export const phasesMachine = setup({
       const { intersection } = state;
       const adjusted = applyPriority(state, { current: state.current ?? current, call }, event.at);
       const isServed = greenGroupsOf(current.stage).includes(call.group);
-      const others = context.calls.filter((other) => other !== call);
-      const calls = isServed
-        ? others
-        : context.calls.map((other) =>
-            other === call ? { ...call, adjustedGreenStartMs: adjusted.fromMs } : other,
-          );
-      enqueue.assign({ current: adjusted, calls, ...callsToServe(calls, adjusted, event.at) });
+      const calls = context.calls.flatMap((other) => {
+        if (other.kind !== 'transit' || other.id !== call.id || other.group !== call.group)
+          return other;
+        return isServed ? markServed(other) : { ...other, adjustedGreenStartMs: adjusted.fromMs };
+      });
+      const served = { current: adjusted, calls };
+      enqueue.assign({ ...served, ...callsToServe({ ...context, ...served }, event.at) });
       const status = { moment: 'lit' as const, ...greenFields({ ...current, call: call.id }) };
       if (isServed)
         for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
@@ -675,7 +686,7 @@ export const phasesMachine = setup({
       if (!intersection || !next) return;
       const lit = new Set(greenGroupsOf(next.stage));
       const isServed = ({ kind, group }: Call) => kind === 'transit' && lit.has(group);
-      const remaining = calls.filter((call) => !isServed(call));
+      const remaining = serveTransitCalls(calls, lit, event.at);
       const waiting = Object.entries(context.walkCallsMs).filter(
         ([group, callMs]) => !hasGreenAfter(next.times, group, callMs),
       );
@@ -685,7 +696,7 @@ export const phasesMachine = setup({
         walks: waiting.map(([group]) => group).sort(),
         walkCallsMs: Object.fromEntries(waiting),
         calls: remaining,
-        ...callsToServe(remaining, next, event.at),
+        ...callsToServe({ ...context, calls: remaining, current: next }, event.at),
       });
       const greenS = Math.round(next.untilMs - next.fromMs) / 1000;
       const call = next.call ?? calls.find(isServed)?.id;

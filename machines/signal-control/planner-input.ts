@@ -14,6 +14,7 @@ import {
 } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { type TransitArrival, type WeightedLane, weighVehicles } from './vehicle-weights.ts';
 
 /** The traffic situation from which a plan is computed. */
 export interface TrafficView {
@@ -23,6 +24,7 @@ export interface TrafficView {
   readonly expected: TrafficEstimate;
   /** Demand-dependent signal groups that have a pedestrian call. */
   readonly walks: readonly string[];
+  readonly transit?: readonly TransitArrival[];
 }
 /**
  * Increase in a vehicle's weight in the planner's cost function for each second that the vehicle
@@ -245,13 +247,16 @@ class Queues {
    */
   readonly sets: number[][] = [];
 
-  constructor({ groups }: StageTable, { intersection, expected, walks }: TrafficView) {
+  constructor({ groups }: StageTable, { intersection, expected, walks, transit }: TrafficView) {
     const rates = new Map(intersection.lanes?.map(({ id, saturationVph }) => [id, saturationVph]));
     const pedestrianRows = walks.map((group) => ({
       lane: '',
       vehicles: [{ groups: [group], etaS: 0, waitedS: 0 }],
     }));
-    const rows = [...expected.lanes, ...pedestrianRows];
+    const rows: WeightedLane[] = [
+      ...weighVehicles(intersection, expected.lanes, transit),
+      ...pedestrianRows,
+    ];
     this.lanes = rows.length;
     this.starts = new Int32Array(rows.length + 1);
     this.headwayS = new Float64Array(rows.length);
@@ -277,9 +282,9 @@ class Queues {
     };
     rows
       .flatMap(({ vehicles }) => vehicles)
-      .forEach(({ etaS, waitedS, groups: ids }, k) => {
+      .forEach(({ etaS, waitedS, groups: ids, weight = 1 }, k) => {
         this.etaS[k] = etaS;
-        this.weight[k] = 1 + WAIT_WEIGHT_PER_S * waitedS;
+        this.weight[k] = weight * (1 + WAIT_WEIGHT_PER_S * waitedS);
         this.group[k] = columnOf(ids);
       });
   }

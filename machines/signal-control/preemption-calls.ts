@@ -24,6 +24,11 @@ import {
  * the oldest call is dropped.
  */
 const CALLS_MAX = 64;
+/**
+ * Under a plan, the call of a vehicle that has checked in starts this long before its arrival, so
+ * that the green extension covers the arrival.
+ */
+const TRANSIT_LEAD_MS = 8000;
 
 export interface Call extends TimedCall {
   /**
@@ -38,6 +43,10 @@ export interface Call extends TimedCall {
    * null if none was.
    */
   readonly adjustedGreenStartMs: number | null;
+  /** For a transit vehicle that has checked in: its expected arrival at the stop line. */
+  readonly arrivalMs?: number;
+  /** True if the current green has served a transit vehicle that has not checked out yet. */
+  readonly isServed?: boolean;
 }
 
 export type CallEvent = FactOf<
@@ -116,28 +125,65 @@ const applyCommand = (
     }
     case 'preempt.clear':
       return without(calls, isDistrictCall(command.id));
-    case 'priority.call': {
+    case 'priority.call':
       if (!isAtIntersection(command, scope.intersection)) return calls;
-      const { id, group, forS } = command;
-      const others = without(calls, (call) => call.kind === 'transit' && call.group === group);
-      const [fromMs, untilMs] = [scope.at, scope.at + forS * 1000];
-      return sortAndLimit([
-        ...others,
-        {
-          id,
-          kind: 'transit',
-          group,
-          rank: LOWEST_RANK,
-          fromMs,
-          untilMs,
-          adjustedGreenStartMs: null,
-        },
-      ]);
-    }
+      return applyPriorityCall(calls, command, scope.at);
     default:
       return calls;
   }
 };
+
+/**
+ * Adds, updates or removes a transit call. Calls without an arrival time are merged by signal
+ * group. An update does not earn a vehicle a second adjustment of the same green.
+ */
+const applyPriorityCall = (
+  calls: readonly Call[],
+  { id, group, forS, etaS, checksOut }: Extract<Command, { kind: 'priority.call' }>,
+  at: number,
+): readonly Call[] => {
+  const isSame = (call: Call) =>
+    call.kind === 'transit' &&
+    (call.arrivalMs === undefined
+      ? etaS === undefined && !checksOut && call.group === group
+      : call.id === id);
+  const others = without(calls, isSame);
+  if (checksOut) return others;
+  const call: Call = {
+    id,
+    kind: 'transit',
+    group,
+    rank: LOWEST_RANK,
+    fromMs: at,
+    untilMs: at + forS * 1000,
+    adjustedGreenStartMs: null,
+  };
+  if (etaS === undefined) return sortAndLimit([...others, call]);
+  const earlier = calls.find((other) => isSame(other) && other.group === group);
+  const { adjustedGreenStartMs = null, isServed = false } = earlier ?? {};
+  const arrivalMs = at + etaS * 1000;
+  const fromMs = Math.max(at, arrivalMs - TRANSIT_LEAD_MS);
+  return sortAndLimit([...others, { ...call, fromMs, arrivalMs, adjustedGreenStartMs, isServed }]);
+};
+
+/**
+ * Returns what remains of a transit call that a green has served: nothing, unless its vehicle will
+ * check out.
+ */
+export const markServed = (call: Call): Call[] =>
+  call.arrivalMs === undefined ? [] : [{ ...call, isServed: true }];
+
+/** Updates the transit calls at the start of a green for the signal groups `lit`. */
+export const serveTransitCalls = (
+  calls: readonly Call[],
+  lit: ReadonlySet<string>,
+  at: number,
+): Call[] =>
+  calls.flatMap((call) => {
+    if (call.kind === 'transit' && lit.has(call.group) && call.fromMs <= at)
+      return markServed(call);
+    return call.isServed ? { ...call, isServed: false } : call;
+  });
 
 /**
  * Updates the call that represents an operator's stage override, replacing the call for any earlier
@@ -226,6 +272,6 @@ export const activePreemption = (calls: readonly Call[], at: number): Call | und
 /** Returns the first active transit priority call. */
 export const activePriority = (calls: readonly Call[], at: number): Call | undefined =>
   firstActiveCall(
-    calls.filter(({ kind }) => kind === 'transit'),
+    calls.filter(({ kind, isServed }) => kind === 'transit' && !isServed),
     at,
   );

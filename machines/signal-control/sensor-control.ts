@@ -38,7 +38,6 @@ import {
   planFieldOf,
 } from './actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
-import { planNextStage } from './adaptive-planner.ts';
 import type { TrafficView } from './planner-input.ts';
 import { type ControllerState, findPlan, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import {
@@ -47,6 +46,8 @@ import {
   type StartedGreen,
   withoutUncalled,
 } from './stage-change.ts';
+import { chooseAdaptiveStage } from './stage-request.ts';
+import { listTransitArrivals } from './transit-priority.ts';
 import { computeLatenessMs, findDeadlines, findMostUrgentStage } from './waiting-limit.ts';
 
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
@@ -135,7 +136,8 @@ interface DueChange {
 const createUpdate = (state: ControllerState, current: Green, at: number): Update | null => {
   const { intersection, expected, walks } = state;
   if (!expected) return null;
-  const view = { intersection, stage: current.stage, expected, walks };
+  const transit = listTransitArrivals(state.calls, at);
+  const view = { intersection, stage: current.stage, expected, walks, transit };
   const atMs = at + COMMAND_LEAD_MS;
   return { state, view, current, atMs, nextAtMs: atMs + expected.stepS * 1000 };
 };
@@ -231,7 +233,7 @@ const followTraffic = (update: Update): DueChange | null => {
   const chosen = isOverdue
     ? null
     : sensorControlMode(state) === 'adaptive'
-      ? planNextStage(view)
+      ? chooseAdaptiveStage(view, update.atMs - update.current.fromMs)
       : chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
   if (chosen) return timeChange(update, withoutUncalled(state, chosen), state.walks);
   // A crossing of the current stage gets another walk if nobody else is waiting (pedestrian

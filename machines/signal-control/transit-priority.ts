@@ -1,12 +1,13 @@
 /**
  * Extends or shortens a green for a transit vehicle. Pure helper functions for `phases.ts`. No
- * stage is skipped, and the waiting limit takes precedence.
+ * stage is skipped, and the waiting limit takes precedence. Adaptive control instead passes the
+ * vehicle to its planner (`vehicle-weights.ts`).
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import { programSlack } from './own-program.ts';
-import type { Call } from './preemption-calls.ts';
+import { activePriority, type Call } from './preemption-calls.ts';
 import {
   type ControllerState,
   cycleSlack,
@@ -15,10 +16,34 @@ import {
   splitsOf,
 } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
+import type { TransitArrival } from './vehicle-weights.ts';
 import { computeLatenessMs } from './waiting-limit.ts';
 
 /** Maximum green extension for a transit vehicle. */
 export const TRANSIT_EXTENSION_MS = 10_000;
+
+/** Returns the transit vehicles that have called, for the adaptive planner. */
+export const listTransitArrivals = (calls: readonly Call[], at: number): TransitArrival[] =>
+  calls
+    .filter(({ kind, untilMs }) => kind === 'transit' && (untilMs === null || at < untilMs))
+    .map(({ group, arrivalMs = at }) => ({ group, etaS: (arrivalMs - at) / 1000 }));
+
+/**
+ * Returns the transit call that adjusts the current green under adaptive control. The planner
+ * cannot tell how long to hold a green for a vehicle without an arrival time, so that vehicle gets
+ * the fixed extension.
+ */
+export const findAdaptiveExtension = (
+  calls: readonly Call[],
+  { stage }: Green,
+  at: number,
+): Call | undefined =>
+  activePriority(
+    calls.filter(
+      ({ group, arrivalMs }) => arrivalMs === undefined && greenGroupsOf(stage).includes(group),
+    ),
+    at,
+  );
 
 /**
  * Returns the current green with its end adjusted for a transit call. If the transit vehicle needs

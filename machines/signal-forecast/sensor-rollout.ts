@@ -19,7 +19,8 @@ export const rollOutSensorControl = (
   last: Green,
   at: number,
 ): StartedGreen[] => {
-  if (!expected) return [];
+  // The choices of an external controller cannot be predicted.
+  if (!expected || expected.requestedStage !== undefined) return [];
   const [first, ...upcoming] = planAhead({ intersection, stage: last.stage, expected, walks });
   let atMs = Math.max(at, last.fromMs) + COMMAND_LEAD_MS + (first?.untilS ?? 0) * 1000;
   const rollout: StartedGreen[] = [];

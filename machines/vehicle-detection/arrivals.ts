@@ -205,6 +205,7 @@ export const arrivalsMachine = setup({
         lanes,
         stuck: [...new Set([...expected.stuck, ...blocked])],
         ...(coming.length > 0 && { coming }),
+        ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
       const streets = forecastDepartures(neighbourhood, { expected, lamps });

@@ -245,7 +245,7 @@ const observeVehicles = (
   const firsts = new Map<string, FirstVehicle>();
   const arrived = new Map<string, number>();
   near.forEach((reading, k) => {
-    const { lane, group, vehicle, speedMps, distanceM } = reading;
+    const { lane, group, vehicle, speedMps, distanceM, occupants } = reading;
     if (!waited.has(vehicle)) arrived.set(group, (arrived.get(group) ?? 0) + 1);
     if (lanes.at(-1)?.lane !== lane) {
       lanes.push({ lane, vehicles: [] });
@@ -253,7 +253,9 @@ const observeVehicles = (
     }
     const etaS = estimateArrivalS(reading, speedOf(lane));
     const waitedS = waits[k]?.waitedS ?? 0;
-    lanes.at(-1)?.vehicles.push({ groups: [group], etaS, waitedS });
+    lanes
+      .at(-1)
+      ?.vehicles.push({ groups: [group], etaS, waitedS, ...(occupants && { occupants }) });
   });
   const { waitsInside, inside } = observeInside(previous, vehicles, stepS);
   return { waits, waitsInside, tracks: [], lanes, firsts, arrived, inside };

@@ -23,6 +23,9 @@ export type Sensing = (typeof SENSING)[number];
 /** Maximum number of sensor readings per intersection and sampling interval. */
 export const READINGS_MAX = 5000;
 
+/** Maximum number of people in one vehicle. */
+export const OCCUPANTS_MAX = 2000;
+
 /** Detection range of the sensors, in metres upstream of the stop line. */
 export const SENSOR_RANGE_M = 200;
 
@@ -97,6 +100,14 @@ export const vehicleReadingSchema = Type.Object(
     group: idSchema,
     distanceM: distanceSchema,
     speedMps: Type.Number({ minimum: 0 }),
+    occupants: Type.Optional(
+      Type.Number({
+        minimum: 1,
+        maximum: OCCUPANTS_MAX,
+        description:
+          'Number of people on board, for an intersection with `"weigh": "people"`. Omit it while the vehicle has yet to serve a stop before the signal. Default: 1.',
+      }),
+    ),
   },
   { additionalProperties: false, title: 'Vehicle reading' },
 );
@@ -229,6 +240,13 @@ export const sensorFrameFields = {
       maxItems: READINGS_MAX,
       description:
         'Signal groups that have a lane without any sensor. They are put on recall, without an alarm.',
+    }),
+  ),
+  requestedStage: Type.Optional(
+    Type.String({
+      maxLength: 200,
+      description:
+        'The stage that an external controller wants. Under `adaptive` control, it replaces the planner’s choice until the next frame. All timing rules still apply.',
     }),
   ),
   placesCalls: Type.Optional(

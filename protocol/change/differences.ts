@@ -97,6 +97,7 @@ const INTERSECTION_FIELDS: {
   lanes: other,
   control: other,
   forecasts: other,
+  weigh: other,
   stages: other,
   adaptiveStages: other,
   programs: other,

@@ -36,7 +36,7 @@ export const formatLogCommand = (command: Command): string => {
         ? `preemption ${command.id} cleared`
         : `alarms of ${command.acknowledges} acknowledged`;
     case 'priority.call':
-      return `priority for ${command.group} at ${command.intersection}`;
+      return `priority for ${command.group} at ${command.intersection}${command.checksOut ? ' ended' : ''}`;
     case 'order.give':
       return `${formatTargets(command)}: override set: ${formatOverride(command)}${formatOrderDuration(command)}`;
     case 'order.end':

@@ -91,7 +91,12 @@ const expectedLanes = Type.Array(
   Type.Object({
     lane: text,
     vehicles: Type.Array(
-      Type.Object({ groups: Type.Array(text), etaS: Type.Number(), waitedS: Type.Number() }),
+      Type.Object({
+        groups: Type.Array(text),
+        etaS: Type.Number(),
+        waitedS: Type.Number(),
+        occupants: Type.Optional(Type.Number()),
+      }),
     ),
   }),
 );
@@ -758,6 +763,8 @@ export const facts = {
     stepS: Type.Number(),
     lanes: expectedLanes,
     coming: Type.Optional(expectedLanes),
+    /** The stage that an external controller has requested in the sensor frame. */
+    requestedStage: Type.Optional(text),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),

@@ -202,12 +202,17 @@ export const commandTable = {
   /**
    * Transit signal priority: a signal group receives one early or extended green, within the limits
    * of the plan. A priority call is so short-lived that it is not stored in the replicated state.
+   *
+   * A vehicle that states its travel time to the stop line (`etaS`) checks in: its call lasts until
+   * it checks out (`checksOut`) or the call expires. It updates the call by repeating the id.
    */
   'priority.call': Type.Object({
     id: nameSchema,
     intersection: idSchema,
     group: idSchema,
     forS: callDurationSchema,
+    etaS: Type.Optional(Type.Number({ minimum: 0, maximum: 600 })),
+    checksOut: Type.Optional(Type.Boolean()),
     ...auditFields,
   }),
   /**

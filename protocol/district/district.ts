@@ -12,6 +12,9 @@ import { discoverySchema, timingSchema } from './timing.ts';
 export const CONTROLS = ['fixed', 'actuated', 'coordinated', 'adaptive'] as const;
 export type Control = (typeof CONTROLS)[number];
 
+export const WEIGHINGS = ['vehicles', 'people'] as const;
+export type Weighing = (typeof WEIGHINGS)[number];
+
 export const DRIVING_SIDES = ['left', 'right'] as const;
 export type DrivingSide = (typeof DRIVING_SIDES)[number];
 
@@ -409,6 +412,12 @@ export const intersectionSchema = Type.Object(
       Type.Boolean({
         description:
           'True if the intersection uses its neighbours’ forecasts of arriving vehicles. Default: true.',
+      }),
+    ),
+    weigh: Type.Optional(
+      Type.Enum(WEIGHINGS, {
+        description:
+          'Whose delay adaptive control minimises. With `people`, a vehicle counts once for each of the `occupants` in its sensor reading, and a crossing once for each waiting pedestrian. Default: `vehicles`.',
       }),
     ),
     stages: Type.Array(stageSchema, { minItems: 1, maxItems: STAGES_MAX }),

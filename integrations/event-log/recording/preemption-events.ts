@@ -74,6 +74,7 @@ export const createPreemptionEvents = ({
     if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return [];
     if (command.intersection !== intersection.id || !isKnown(command.group)) return [];
     const { id, group, forS } = command;
+    if (command.kind === 'priority.call' && command.checksOut) return endCall(id, at);
     const fromMs = at + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
     const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
     const times = { untilMs: fromMs + forS * 1000, logAtMs: fromMs + CALL_ACTIVE_MS_MIN };

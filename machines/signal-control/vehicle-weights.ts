@@ -1,0 +1,66 @@
+/**
+ * Determines how much each vehicle's delay counts in the adaptive planner: once, once for each
+ * occupant, or many times for a transit vehicle with priority. Pure helper functions for
+ * `planner-input.ts`.
+ *
+ * A priority call adds a virtual vehicle behind the traffic that precedes it, so priority works
+ * with every kind of sensor, and the planner also discharges the queue ahead of the vehicle.
+ * Rejected alternative: shortening and extending greens as under a plan. Adaptive greens have no
+ * spare time to give, and the stages would have to run in their fixed order.
+ */
+import type { Intersection } from '../../protocol/district/district.ts';
+import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+
+/** The number of cars whose delay counts as much as that of a transit vehicle with priority. */
+const PRIORITY_WEIGHT = 30;
+/**
+ * A transit vehicle that has not checked out is assumed to be at least this far from the stop line,
+ * so that the planner does not count on its crossing during amber.
+ */
+const TRANSIT_ETA_S_MIN = 2;
+
+/** A transit vehicle that has called for priority. */
+export interface TransitArrival {
+  readonly group: string;
+  readonly etaS: number;
+}
+
+type Lane = TrafficEstimate['lanes'][number];
+type WeightedVehicle = Lane['vehicles'][number] & { readonly weight?: number };
+
+export interface WeightedLane {
+  readonly lane: string;
+  /** A vehicle without `weight` counts once. */
+  readonly vehicles: readonly WeightedVehicle[];
+}
+
+/** Returns the lanes with the weight of each vehicle, including the transit vehicles. */
+export const weighVehicles = (
+  { weigh }: Intersection,
+  lanes: readonly Lane[],
+  transit: readonly TransitArrival[] = [],
+): readonly WeightedLane[] =>
+  transit.reduce(insertTransitVehicle, weigh === 'people' ? lanes.map(weighOccupants) : lanes);
+
+const weighOccupants = ({ lane, vehicles }: Lane): WeightedLane => ({
+  lane,
+  vehicles: vehicles.map((vehicle) => ({ ...vehicle, weight: vehicle.occupants ?? 1 })),
+});
+
+/** Inserts a transit vehicle behind the last vehicle of its signal group that arrives before it. */
+const insertTransitVehicle = (
+  lanes: readonly WeightedLane[],
+  arrival: TransitArrival,
+): readonly WeightedLane[] => {
+  const { group } = arrival;
+  const etaS = Math.max(arrival.etaS, TRANSIT_ETA_S_MIN);
+  const added = { groups: [group], etaS, waitedS: 0, weight: PRIORITY_WEIGHT };
+  const [ahead] = lanes
+    .flatMap((lane) => lane.vehicles.map((vehicle, index) => ({ lane, index, vehicle })))
+    .filter(({ vehicle }) => vehicle.groups.includes(group) && vehicle.etaS <= etaS)
+    .sort((a, b) => b.vehicle.etaS - a.vehicle.etaS || b.index - a.index);
+  if (!ahead) return [...lanes, { lane: '', vehicles: [added] }];
+  const { lane, vehicles } = ahead.lane;
+  const joined = [...vehicles.slice(0, ahead.index + 1), added, ...vehicles.slice(ahead.index + 1)];
+  return lanes.map((other) => (other === ahead.lane ? { lane, vehicles: joined } : other));
+};
