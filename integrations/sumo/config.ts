@@ -31,6 +31,7 @@ const OPTION_SYNONYMS = {
   end: ['end', 'e'],
   trips: ['tripinfo-output', 'tripinfo'],
   statistics: ['statistic-output', 'statistics-output'],
+  summary: ['summary-output', 'summary'],
   prefix: ['output-prefix'],
   precision: ['precision'],
 } as const;

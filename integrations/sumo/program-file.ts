@@ -29,5 +29,5 @@ const formatAttributes = (values: Readonly<Record<string, string | number | unde
     .map(([name, value]) => ` ${name}="${escapeXml(`${value}`)}"`)
     .join('');
 
-const escapeXml = (text: string): string =>
+export const escapeXml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');

@@ -1,31 +1,61 @@
 /**
- * Collects the results that SUMO writes at the end of a run. SUMO supports only one tripinfo output
- * and one statistic output. Both are redirected to a temporary directory, parsed, and then copied
- * to the paths that the scenario specifies.
+ * Collects the results that SUMO writes during a run, with or without Greenwave's control. SUMO
+ * supports only one output each for trips, statistics and the summary. They are redirected to a
+ * temporary directory, parsed, and then copied to the paths that the scenario specifies.
  */
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, readdir, readFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { optionOf } from './config.ts';
+import { isEnabled, optionOf } from './config.ts';
 import { SumoError } from './error.ts';
 import type { SumoScenario } from './scenario.ts';
-import { createTripsReader, readStatistics, type Statistics, type Trips } from './trips.ts';
+import { type ApproachZone, findApproachZones } from './summary/approach-zones.ts';
+import { copyWithoutDeviceParameters } from './summary/device-parameters.ts';
+import { createDiscardsReader } from './summary/discards.ts';
+import { formatEdgeDataRequest, readIntersectionDelays } from './summary/intersection-delay.ts';
+import { accountForVehicles, type RunFigures } from './summary/run-figures.ts';
+import { parseSumoTime } from './time.ts';
+import { createTripsReader, readStatistics, readVehicleCounts } from './trips.ts';
 
-const TRIPS_FILE = 'greenwave-trips.xml';
-const STATISTICS_FILE = 'greenwave-statistics.xml';
+const OUTPUT_FILES = {
+  trips: 'greenwave-trips.xml',
+  statistics: 'greenwave-statistics.xml',
+  summary: 'greenwave-summary.xml',
+} as const;
+type Output = keyof typeof OUTPUT_FILES;
+const EDGES_FILE = 'greenwave-edges.xml';
 /** Minimum output precision. With fewer decimals, short delays would be rounded to zero. */
 const PRECISION_MIN = 2;
+/**
+ * SUMO inserts `output-prefix` between the directory and the name of every output file. A prefix
+ * that starts with this path leads from any directory to the root.
+ */
+const PATH_TO_ROOT = '../'.repeat(64);
+
+export interface ResultsOptions {
+  /** Measures delay and queues by intersection and approach. */
+  readonly byIntersection?: boolean | undefined;
+  /**
+   * Discards the output files that the scenario specifies, so that concurrent runs of one scenario
+   * do not write to the same files.
+   */
+  readonly discardsOutputs?: boolean | undefined;
+}
 
 export class Results {
   readonly #folder: string;
-  readonly #scenario: Pick<SumoScenario, 'file' | 'values'>;
+  readonly #options: ResultsOptions;
+  #scenario: SumoScenario;
+  #zones: readonly ApproachZone[] = [];
+  #hasRouteCopies = false;
 
-  private constructor(folder: string, scenario: Pick<SumoScenario, 'file' | 'values'>) {
+  private constructor(folder: string, scenario: SumoScenario, options: ResultsOptions) {
     this.#folder = folder;
     this.#scenario = scenario;
+    this.#options = options;
   }
 
   /**
@@ -34,61 +64,140 @@ export class Results {
    */
   static async in(
     folder: string,
-    scenario: Pick<SumoScenario, 'file' | 'values'>,
+    scenario: SumoScenario,
+    options: ResultsOptions = {},
   ): Promise<Results> {
-    const results = new Results(folder, scenario);
+    const results = new Results(folder, scenario, options);
+    await results.#prepareInputs();
+    if (options.discardsOutputs) return results;
     const prefix = optionOf(scenario.values, 'prefix') ?? '';
     await mkdir(join(folder, dirname(`${prefix}-`)), { recursive: true });
     // SUMO replaces `TIME` in `output-prefix` with its start time, so such output paths cannot be
     // checked in advance.
     if (!prefix.includes('TIME')) {
-      for (const option of ['trips', 'statistics'] as const)
-        await results.#write(option, prefix, []);
+      for (const output of ['trips', 'statistics', 'summary'] as const)
+        await results.#write(output, prefix, []);
     }
     return results;
   }
 
+  /** The scenario to run. SUMO must get its `additional` files, and `args`. */
+  get scenario(): SumoScenario {
+    return this.#scenario;
+  }
+
   /** The command-line options that make SUMO write all required outputs. */
   get args(): string[] {
-    const precision = optionOf(this.#scenario.values, 'precision');
-    const isCoarse = precision !== undefined && Number(precision) < PRECISION_MIN;
-    return [
-      '--tripinfo-output',
-      join(this.#folder, TRIPS_FILE),
-      '--statistic-output',
-      join(this.#folder, STATISTICS_FILE),
-      '--tripinfo-output.write-unfinished',
-      'true',
-      '--tripinfo-output.write-undeparted',
-      'true',
-      '--duration-log.statistics',
-      'true',
+    const { values, routes } = this.#scenario;
+    const precision = optionOf(values, 'precision');
+    const isSampled = [...values.keys()].some((name) => name.startsWith('device.tripinfo.'));
+    const options = {
+      'tripinfo-output': join(this.#folder, OUTPUT_FILES.trips),
+      'statistic-output': join(this.#folder, OUTPUT_FILES.statistics),
+      'summary-output': join(this.#folder, OUTPUT_FILES.summary),
+      'tripinfo-output.write-unfinished': 'true',
+      'tripinfo-output.write-undeparted': 'true',
+      'duration-log.statistics': 'true',
       // Enables emission output for every vehicle, using SUMO's model for its class (HBEFA3).
-      '--device.emissions.probability',
-      '1',
+      'device.emissions.probability': '1',
+      ...(isSampled && { 'device.tripinfo.probability': '1' }),
+      ...(values.has('summary-output.period') && { 'summary-output.period': '-1' }),
+      // A run that ends at the first jam would omit the rest of the demand.
+      ...(values.has('max-num-teleports') && { 'max-num-teleports': '-1' }),
       // Force XML output, because in SUMO 1.24 and later a scenario can select a tabular format.
-      ...(this.#scenario.values.has('output.format') ? ['--output.format', 'xml'] : []),
-      ...(isCoarse ? ['--precision', `${PRECISION_MIN}`] : []),
-    ];
+      ...(values.has('output.format') && { 'output.format': 'xml' }),
+      ...(Number(precision) < PRECISION_MIN && { precision: `${PRECISION_MIN}` }),
+      ...(this.#hasRouteCopies && { 'route-files': routes.join(',') }),
+      ...(this.#options.discardsOutputs && {
+        'output-prefix': `${PATH_TO_ROOT}${resolve(this.#folder).slice(1)}/`,
+      }),
+    };
+    return Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
   }
 
   /**
    * Parses the results and copies them to the scenario's outputs. Call this after SUMO has exited.
    */
-  async read(): Promise<Trips & Statistics> {
-    const [trips, statistics] = [await this.#find(TRIPS_FILE), await this.#find(STATISTICS_FILE)];
-    const { values } = this.#scenario;
-    const reader = createTripsReader();
-    const filterTrips = async function* () {
-      for await (const text of streamWholeElements(trips.file)) {
-        reader.write(text);
-        yield filterTripinfo(text, values);
-      }
-    };
-    await this.#write('trips', trips.prefix, filterTrips());
+  async read(): Promise<RunFigures> {
+    const { values, fleet, state } = this.#scenario;
+    const trips = createTripsReader({ fleet, removals: listRemovals(values) });
+    await this.#readAndCopy('trips', trips.write, (text) => filterTripinfo(text, values));
+    const discards = createDiscardsReader(
+      parseSumoTime(values.get('max-depart-delay') ?? '-1'),
+      parseSumoTime(values.get('step-length') ?? '1'),
+    );
+    await this.#readAndCopy('summary', discards.write, (text) =>
+      filterSummary(text, this.#scenario),
+    );
+    const statistics = await this.#find(OUTPUT_FILES.statistics);
     const text = await readFile(statistics.file, 'utf8');
     await this.#write('statistics', statistics.prefix, [text]);
-    return { ...reader.end(), ...readStatistics(text) };
+    return {
+      ...accountForVehicles({
+        trips: trips.end(),
+        details: trips.details,
+        counts: readVehicleCounts(text),
+        discards: discards.end(),
+        endedBefore: state?.endedVehicles ?? 0,
+      }),
+      ...readStatistics(text),
+      junctionCollisionsChecked: checksJunctionCollisions(this.#scenario),
+      intersections: await this.#readIntersections(),
+    };
+  }
+
+  async #prepareInputs(): Promise<void> {
+    const scenario = this.#scenario;
+    const replace = (files: readonly string[], kind: string) =>
+      Promise.all(
+        files.map((file, k) =>
+          scenario.filesWithDeviceParameters?.has(file)
+            ? copyWithoutDeviceParameters(file, join(this.#folder, `greenwave-${k}.${kind}.xml`))
+            : file,
+        ),
+      );
+    const routes = await replace(scenario.routes, 'rou');
+    const additional = await replace(scenario.additional, 'add');
+    this.#hasRouteCopies = routes.some((file, k) => file !== scenario.routes[k]);
+    if (this.#options.byIntersection) this.#zones = findApproachZones(scenario.roads);
+    if (this.#zones.length > 0) {
+      const request = join(this.#folder, 'greenwave-edges.add.xml');
+      const output = join(this.#folder, EDGES_FILE);
+      await writeFile(request, formatEdgeDataRequest(this.#zones, { ...scenario, output }));
+      additional.push(request);
+    }
+    this.#scenario = { ...scenario, routes, additional };
+  }
+
+  async #readIntersections(): Promise<RunFigures['intersections']> {
+    if (this.#zones.length === 0) return [];
+    const { file } = await this.#find(EDGES_FILE);
+    return readIntersectionDelays(this.#zones, createReadStream(file, 'utf8'));
+  }
+
+  async #readAndCopy(
+    output: Output,
+    read: (text: string) => void,
+    filter: (text: string) => string,
+  ): Promise<void> {
+    const { file, prefix } = await this.#find(OUTPUT_FILES[output]);
+    const isCopied = this.#targetOf(output) !== undefined;
+    const chunks = async function* () {
+      for await (const text of streamWholeElements(file)) {
+        read(text);
+        if (isCopied) yield filter(text);
+      }
+    };
+    await this.#write(output, prefix, chunks());
+  }
+
+  /** The path that the scenario specifies for an output, unless that output is discarded. */
+  #targetOf(output: Output): string | undefined {
+    const { file, values } = this.#scenario;
+    const target = optionOf(values, output) ?? '-';
+    const isDiscarded =
+      this.#options.discardsOutputs || DISCARDED_OUTPUTS.has(target.toLowerCase());
+    return isDiscarded ? undefined : resolve(dirname(file), target);
   }
 
   /**
@@ -107,17 +216,15 @@ export class Results {
    * even if that output is disabled.
    */
   async #write(
-    option: 'trips' | 'statistics',
+    output: Output,
     prefix: string,
     text: AsyncIterable<string> | Iterable<string>,
   ): Promise<void> {
-    const { file, values } = this.#scenario;
-    const target = optionOf(values, option) ?? '-';
-    if (DISCARDED_OUTPUTS.has(target.toLowerCase())) {
+    const path = this.#targetOf(output);
+    if (path === undefined) {
       for await (const _ of text);
       return;
     }
-    const path = resolve(dirname(file), target);
     const outputPath = join(dirname(path), `${prefix}${basename(path)}`);
     try {
       const compressor = path.endsWith('.gz') ? createGzip() : new PassThrough();
@@ -131,6 +238,31 @@ export class Results {
 }
 
 const DISCARDED_OUTPUTS = new Set(['/dev/null', 'nul', 'stdout', 'stderr', '-']);
+
+/**
+ * Returns the causes for which the scenario makes SUMO remove vehicles. Without these options, SUMO
+ * reports the same causes for a vehicle that it teleports to its destination.
+ */
+const listRemovals = (values: SumoScenario['values']): string[] => [
+  ...(isEnabled(values.get('time-to-teleport.remove')) ? ['teleport'] : []),
+  ...(values.get('collision.action') === 'remove' ? ['collision'] : []),
+];
+
+const checksJunctionCollisions = ({ values, roads }: SumoScenario): boolean =>
+  isEnabled(values.get('collision.check-junctions')) &&
+  values.get('collision.action') !== 'none' &&
+  !isEnabled(values.get('ignore-accidents')) &&
+  !isEnabled(values.get('no-internal-links')) &&
+  roads.connections.some(({ via }) => via !== undefined);
+
+/** Removes the steps that the scenario's `summary-output.period` omits. */
+const filterSummary = (text: string, { values, beginS }: SumoScenario): string => {
+  const periodMs = Math.round(parseSumoTime(values.get('summary-output.period') ?? '-1') * 1000);
+  if (!(periodMs > 0)) return text;
+  return text.replaceAll(/^ *<step time="([^"]*)".*\n/gm, (step, time: string) =>
+    Math.round((parseSumoTime(time) - beginS) * 1000) % periodMs === 0 ? step : '',
+  );
+};
 
 /**
  * Streams a SUMO output file in chunks. Each chunk ends just before a child of the root element.
@@ -161,9 +293,8 @@ const CHILD_TAG_PREFIX = '\n    <';
  * not request.
  */
 const filterTripinfo = (text: string, values: SumoScenario['values']): string => {
-  const isEnabled = (name: string) => /^(true|1|t|yes|on|x)$/i.test(values.get(name) ?? '');
-  const unfinished = isEnabled('tripinfo-output.write-unfinished');
-  const undeparted = isEnabled('tripinfo-output.write-undeparted');
+  const unfinished = isEnabled(values.get('tripinfo-output.write-unfinished'));
+  const undeparted = isEnabled(values.get('tripinfo-output.write-undeparted'));
   const hasEmissions = [...values.keys()].some((name) => name.startsWith('device.emissions.'));
   return text.replaceAll(
     /^ *<(tripinfo|personinfo|containerinfo)\b[^>]*?(?:\/>|>[\s\S]*?<\/\1>)\n/gm,

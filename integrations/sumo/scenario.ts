@@ -2,13 +2,16 @@
  * Reads the parts of a SUMO scenario that are needed before SUMO starts, and checks its file
  * references, because a scenario is untrusted (see `file-scope.ts`).
  */
-import { isEnabled, readSumoConfig, type SumoConfig } from './config.ts';
+import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './config.ts';
 import { readTextAttribute } from './element.ts';
 import { SumoError, UnreadableFileError } from './error.ts';
 import type { Environment } from './executables.ts';
 import { FileScope } from './file-scope.ts';
 import { mayContainAny, streamNetworkText as plainText, readConfigText } from './files.ts';
+import { FLEET_MARKERS, Fleet } from './fleet.ts';
+import { readStateElement, resumePrograms, type SavedState } from './saved-state.ts';
 import { mergePrograms, programElements, type SumoProgram } from './signal-programs.ts';
+import { DEVICE_MARKERS, isDeviceParameter } from './summary/device-parameters.ts';
 import { NetworkError, readSumoNetwork, type SumoNetwork } from './sumo-network.ts';
 import { createXmlReader } from './xml.ts';
 
@@ -16,6 +19,18 @@ export interface SumoScenario extends SumoConfig {
   /** Absolute path of the configuration file. */
   readonly file: string;
   readonly roads: SumoNetwork;
+  readonly fleet?: Fleet;
+  /** The files whose vehicle parameters decide which vehicles SUMO's outputs cover. */
+  readonly filesWithDeviceParameters?: ReadonlySet<string>;
+  /** The state from which the scenario starts. `beginS` and the offsets in `roads` reflect it. */
+  readonly state?: SavedState;
+}
+
+/** What the readers of a scenario's files share. */
+interface FileContext {
+  readonly scope: FileScope;
+  readonly fleet: Fleet;
+  readonly filesWithDeviceParameters: Set<string>;
 }
 
 export interface ScenarioOptions {
@@ -55,12 +70,44 @@ export const readScenario = async (
     readSumoNetwork(plainText(network), scope.createElementChecker(network)),
   );
   const additionalPrograms: SumoProgram[] = [];
-  for (const one of additional) additionalPrograms.push(...(await readAdditional(one, scope)));
-  if (!isForPrograms) for (const one of routes) await checkRoutes(one, scope);
-  const programs = mergePrograms([...roads.programs, ...additionalPrograms], config);
+  const demand = { fleet: new Fleet(), filesWithDeviceParameters: new Set<string>() };
+  const context = { scope, ...demand };
+  for (const one of additional) additionalPrograms.push(...(await readAdditional(one, context)));
+  if (!isForPrograms) for (const one of routes) await readRoutes(one, context);
+  const stateFile = isForPrograms ? undefined : config.values.get('load-state');
+  const state = stateFile === undefined ? undefined : await readState(path(stateFile), context);
+  const beginS = state && !optionOf(config.values, 'begin') ? state.timeS : config.beginS;
+  const merged = mergePrograms([...roads.programs, ...additionalPrograms], { ...config, beginS });
+  const programs = state ? resumePrograms(merged, state, beginS) : merged;
   const paths = { file: scope.file, network, additional, routes };
-  return { ...config, ...paths, roads: { ...roads, programs } };
+  return {
+    ...config,
+    ...paths,
+    ...demand,
+    ...(state && { state }),
+    beginS,
+    roads: { ...roads, programs },
+  };
 };
+
+const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedState> =>
+  withFileContext(file, async () => {
+    const state: SavedState = { timeS: 0, endedVehicles: 0, programs: [] };
+    const check = scope.createElementChecker(file);
+    const reader = createXmlReader({
+      open: (name, attributes, fail) => {
+        check(name, attributes, fail);
+        fleet.read(name, attributes);
+        readStateElement(state, { name, attributes, fail });
+      },
+      fail: (message) => {
+        throw new SumoError(message);
+      },
+    });
+    for await (const chunk of plainText(file)) reader.write(chunk);
+    reader.end();
+    return state;
+  });
 
 /** True if a file is a SUMO configuration, based on its extension or its root element. */
 export const isConfiguration = async (file: string): Promise<boolean> => {
@@ -131,38 +178,41 @@ type FileSection = { readonly programs: SumoProgram[]; readonly included?: strin
 /** Returns the signal programs of an additional file and its includes, in SUMO's load order. */
 const readAdditional = async (
   file: string,
-  scope: FileScope,
+  context: FileContext,
   depth = 0,
 ): Promise<SumoProgram[]> => {
   const programs: SumoProgram[] = [];
-  for (const section of await withFileContext(file, () => parseSections(file, scope, depth))) {
+  for (const section of await withFileContext(file, () => parseSections(file, context, depth))) {
     programs.push(...section.programs);
     if (section.included)
-      programs.push(...(await readAdditional(section.included, scope, depth + 1)));
+      programs.push(...(await readAdditional(section.included, context, depth + 1)));
   }
   return programs;
 };
 
 /**
- * Checks the file references in a route file, some of which SUMO only loads during the run. Route
- * files are large, so they are parsed only if they may contain a reference.
+ * Reads the vehicle types of a route file and checks its file references, some of which SUMO only
+ * loads during the run. Route files are large, so they are parsed only if they may contain either.
  */
-const checkRoutes = async (file: string, scope: FileScope, depth = 0): Promise<void> => {
-  if (!(await withFileContext(file, () => mayContainAny(file, REFERENCE_MARKERS)))) return;
-  for (const { included } of await withFileContext(file, () => parseSections(file, scope, depth))) {
-    if (included) await checkRoutes(included, scope, depth + 1);
+const readRoutes = async (file: string, context: FileContext, depth = 0): Promise<void> => {
+  const markers = [...REFERENCE_MARKERS, ...FLEET_MARKERS, ...DEVICE_MARKERS];
+  if (!(await withFileContext(file, () => mayContainAny(file, markers)))) return;
+  for (const { included } of await withFileContext(file, () =>
+    parseSections(file, context, depth),
+  )) {
+    if (included) await readRoutes(included, context, depth + 1);
   }
 };
 
 /**
  * A route file that includes another file or specifies a device output file always contains one of
- * these strings. Route files without any of them need not be parsed.
+ * these strings.
  */
 const REFERENCE_MARKERS = ['.file', '<include', '&#', '<!DOCTYPE'];
 
 const parseSections = async (
   file: string,
-  scope: FileScope,
+  { scope, fleet, filesWithDeviceParameters }: FileContext,
   depth: number,
 ): Promise<FileSection[]> => {
   const sections: FileSection[] = [];
@@ -171,6 +221,9 @@ const parseSections = async (
   const reader = createXmlReader({
     open: (name, attributes, fail) => {
       check(name, attributes, fail);
+      fleet.read(name, attributes);
+      const { key } = attributes;
+      if (isDeviceParameter(name, key)) filesWithDeviceParameters.add(file);
       if (name === 'include') {
         if (depth === INCLUDE_DEPTH_MAX) fail(`includes are nested more than ${depth} levels deep`);
         const included = scope.resolveInput(

@@ -53,6 +53,9 @@ export interface SumoProgram {
  */
 const WAUT_TYPE = 'WAUT';
 
+/** The id that SUMO gives to a program without a `programID`. */
+const UNNAMED_PROGRAM = '<unknown>';
+
 /** True if a character of a phase's state string means yellow. */
 export const isYellow = (state: string | undefined): boolean => state === 'y' || state === 'Y';
 
@@ -63,10 +66,10 @@ export const programElements: Readonly<
   Record<string, (draft: Programs, element: Element) => void>
 > = {
   tlLogic: ({ programs }, element) => {
-    const { offset, type = 'static' } = element.attributes;
+    const { offset, type = 'static', programID = UNNAMED_PROGRAM } = element.attributes;
     const program = {
       light: readTextAttribute(element, 'id'),
-      id: readTextAttribute(element, 'programID'),
+      id: programID,
       type,
       offsetS:
         offset === undefined || offset === 'begin' ? 0 : readNumberAttribute(element, 'offset'),

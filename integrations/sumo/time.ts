@@ -3,6 +3,7 @@
  * (`--human-readable-time`). Returns `NaN` for any other input.
  */
 export const parseSumoTime = (text: string): number => {
+  if (!text.includes(':')) return text.trim() === '' ? Number.NaN : Number(text);
   const [, sign = '', rest = ''] = /^\s*(-?)(.*?)\s*$/s.exec(text) ?? [];
   const weights = [1, 60, 3600, 86_400];
   const seconds = rest

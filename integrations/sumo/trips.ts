@@ -5,6 +5,7 @@
  * that never departed.
  */
 import { SumoError } from './error.ts';
+import { Fleet } from './fleet.ts';
 import { parseSumoTime } from './time.ts';
 import { createXmlReader, type XmlReader } from './xml.ts';
 
@@ -35,6 +36,43 @@ export interface Statistics {
   readonly emergencyStops: number;
 }
 
+/** SUMO's own totals at the end of a run. */
+export interface VehicleCounts {
+  readonly loaded: number;
+  readonly inserted: number;
+  readonly waiting: number;
+}
+
+const createClassSums = () => ({
+  vehicles: 0,
+  departed: 0,
+  delayS: 0,
+  stops: 0,
+  occupants: 0,
+  occupantDelayS: 0,
+  /** Vehicles that SUMO removed on their way, and the sum of the times at which it did. */
+  removed: 0,
+  removalTimesS: 0,
+  /** The same, weighted by the number of occupants. */
+  removedOccupants: 0,
+  occupantRemovalTimesS: 0,
+});
+
+/** Sums from which the delay by class and per person is computed. */
+export interface TripDetails {
+  readonly classes: Map<string, ReturnType<typeof createClassSums>>;
+  /** Rides of simulated persons, and their total time loss. */
+  rides: number;
+  rideDelayS: number;
+  hasOccupancy: boolean;
+}
+
+interface TripsOptions {
+  readonly fleet?: Fleet | undefined;
+  /** The values of `vaporized` that mean that SUMO removed a vehicle before its destination. */
+  readonly removals?: readonly string[];
+}
+
 type Attributes = Record<string, string | undefined>;
 
 const createReader = (open: (name: string, attributes: Attributes) => void): XmlReader =>
@@ -62,6 +100,7 @@ export interface TripsReader {
   write(text: string): void;
   /** Returns the statistics of all trips. Call this once, after the last chunk. */
   end(): Trips;
+  readonly details: TripDetails;
 }
 
 export const readTrips = (text: string): Trips => {
@@ -70,7 +109,11 @@ export const readTrips = (text: string): Trips => {
   return reader.end();
 };
 
-export const createTripsReader = (): TripsReader => {
+export const createTripsReader = ({
+  fleet = new Fleet(),
+  removals = [],
+}: TripsOptions = {}): TripsReader => {
+  const details: TripDetails = { classes: new Map(), rides: 0, rideDelayS: 0, hasOccupancy: false };
   const sums = { vehicles: 0, arrived: 0, began: 0, delayS: 0, tripS: 0, waitingS: 0, stops: 0 };
   let co2Mg = 0;
   const pedestrians = { count: 0, arrived: 0, delayS: 0, isNew: false, isOnTheWay: false };
@@ -90,7 +133,15 @@ export const createTripsReader = (): TripsReader => {
       pedestrians.isOnTheWay = false;
       pedestrians.delayS += Math.max(0, attribute('timeLoss'));
     }
+    if (name === 'ride' && attribute('depart') >= 0) {
+      details.hasOccupancy = true;
+      details.rides += 1;
+      details.rideDelayS += Math.max(0, attribute('timeLoss'));
+    }
     if (name !== 'tripinfo') return;
+    const { vaporized = '' } = attributes;
+    const isRemoved = removals.includes(vaporized);
+    addToClass(details, attributes, { fleet, isRemoved });
     sums.vehicles += 1;
     sums.delayS += Math.max(0, attribute('departDelay'));
     if (attribute('depart') < 0) return;
@@ -99,7 +150,7 @@ export const createTripsReader = (): TripsReader => {
     sums.tripS += attribute('duration');
     sums.waitingS += attribute('waitingTime');
     sums.stops += attribute('waitingCount');
-    if (attribute('arrival') >= 0) sums.arrived += 1;
+    if (attribute('arrival') >= 0 && !isRemoved) sums.arrived += 1;
   });
   const mean = (sum: number, count: number) => (count > 0 ? sum / count : 0);
   const computeMeans = (): Trips => ({
@@ -116,11 +167,55 @@ export const createTripsReader = (): TripsReader => {
   });
   return {
     write,
+    details,
     end: () => {
       end();
       return computeMeans();
     },
   };
+};
+
+const addToClass = (
+  details: TripDetails,
+  attributes: Attributes,
+  { fleet, isRemoved }: { fleet: Fleet; isRemoved: boolean },
+): void => {
+  const { id = '', vType = '' } = attributes;
+  const vehicleClass = fleet.classOf(vType);
+  const sums = details.classes.get(vehicleClass) ?? createClassSums();
+  details.classes.set(vehicleClass, sums);
+  const hasDeparted = parseNumber(attributes, 'depart') >= 0;
+  const delayS =
+    Math.max(0, parseNumber(attributes, 'departDelay')) +
+    (hasDeparted ? parseNumber(attributes, 'timeLoss') : 0);
+  const stated = fleet.occupantsOf(id);
+  const occupants = stated ?? 1;
+  details.hasOccupancy ||= stated !== undefined;
+  sums.vehicles += 1;
+  sums.departed += hasDeparted ? 1 : 0;
+  sums.delayS += delayS;
+  sums.stops += parseNumber(attributes, 'waitingCount');
+  sums.occupants += occupants;
+  sums.occupantDelayS += occupants * delayS;
+  if (!isRemoved) return;
+  const removalS = parseNumber(attributes, 'arrival');
+  sums.removed += 1;
+  sums.removalTimesS += removalS;
+  sums.removedOccupants += occupants;
+  sums.occupantRemovalTimesS += occupants * removalS;
+};
+
+/** Parses the vehicle totals from SUMO's statistic output. */
+export const readVehicleCounts = (text: string): VehicleCounts => {
+  let counts: VehicleCounts = { loaded: 0, inserted: 0, waiting: 0 };
+  const reader = createReader((name, attributes) => {
+    if (name !== 'vehicles') return;
+    const read = (key: string) => parseNumber(attributes, key);
+    counts = { loaded: read('loaded'), inserted: read('inserted'), waiting: read('waiting') };
+  });
+  reader.write(text);
+  reader.end();
+  return counts;
 };
 
 /** Parses the numbers of teleports, collisions and emergency stops from SUMO's statistic output. */

@@ -25,13 +25,22 @@ const run = async (options: Record<string, string>, prefix = '', times = 1) => {
   onTestFinished(() => rmSync(around, { recursive: true }));
   const own = join(around, 'own');
   mkdirSync(own);
-  const scenario = { file: join(around, 'town.sumocfg'), values: new Map(Object.entries(options)) };
+  const scenario = {
+    file: join(around, 'town.sumocfg'),
+    values: new Map(Object.entries(options)),
+    network: '',
+    additional: [],
+    routes: [],
+    beginS: 0,
+    roads: { edges: new Map(), junctions: [], connections: [], programs: [] },
+  };
   const results = await Results.in(own, scenario);
   const done = Array.from({ length: times }, () => [`${DONE}>`, EMISSIONS, '    </tripinfo>']);
   const text = trips(...done.flat(), UNFINISHED);
   for (const [option, content] of [
     ['--tripinfo-output', text],
     ['--statistic-output', STATISTICS],
+    ['--summary-output', '<summary/>'],
   ] as const) {
     const path = results.args[results.args.indexOf(option) + 1] ?? '';
     writeFileSync(join(dirname(path), `${prefix}${path.slice(dirname(path).length + 1)}`), content);

@@ -1,0 +1,86 @@
+/** Formats the vehicle account of a SUMO run, and its delay by class, intersection and approach. */
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+
+/** Maximum number of intersections in the text. The JSON output has all of them. */
+const INTERSECTIONS_SHOWN_MAX = 10;
+
+/** Names the loaded vehicles that did not simply drive. Returns no line if there are none. */
+export const formatVehicleAccount = (figures: RunFigures): string[] => {
+  const list = (entries: readonly (readonly [number, string])[]) =>
+    entries.flatMap(([count, text]) => (count > 0 ? [`${count} ${text}`] : [])).join(', ');
+  const charged = list([
+    [figures.discarded, 'discarded by SUMO before departure (max-depart-delay)'],
+    [figures.removed, 'removed by SUMO after a collision or a jam'],
+  ]);
+  const excluded = list([
+    [figures.notDue, 'due after the end'],
+    [figures.skipped, 'skipped (scale or invalid route)'],
+    [figures.unmeasured, 'without trip output (remove the tripinfo device parameters)'],
+  ]);
+  return [
+    ...(charged ? [`${charged}; each counts as delayed until the end of the run`] : []),
+    ...(excluded ? [`SUMO loaded ${figures.loaded} vehicles; not counted: ${excluded}`] : []),
+  ];
+};
+
+export const formatBreakdown = (figures: RunFigures): string[] => [
+  ...formatClasses(figures),
+  ...formatIntersections(figures),
+];
+
+const formatClasses = ({ classes, occupants, meanOccupantDelayS }: RunFigures): string[] => {
+  if (classes.length === 0) return [];
+  const table = alignColumns([
+    ['class', 'vehicles', 'delay (s)', 'stops'],
+    ...classes.map(({ vehicleClass, vehicles, meanDelayS, meanStops }) => [
+      vehicleClass,
+      `${vehicles}`,
+      meanDelayS.toFixed(1),
+      meanStops.toFixed(1),
+    ]),
+  ]);
+  const perPerson =
+    meanOccupantDelayS === undefined
+      ? []
+      : [`mean delay per person ${meanOccupantDelayS.toFixed(1)} s (${occupants} in vehicles)`];
+  return ['', ...table, ...perPerson];
+};
+
+const formatIntersections = ({ intersections }: RunFigures): string[] => {
+  if (intersections.length === 0) return [];
+  const shown = [...intersections]
+    .sort((a, b) => b.meanDelayS - a.meanDelayS)
+    .slice(0, INTERSECTIONS_SHOWN_MAX);
+  const table = alignColumns([
+    ['intersection, approach', 'vehicles', 'delay (s)', 'queue (vehicles): mean', '95 %', 'max'],
+    ...shown.flatMap(({ id, vehicles, meanDelayS, approaches }) => [
+      [shorten(id), `${vehicles}`, meanDelayS.toFixed(1)],
+      ...approaches.map((approach) => [
+        `  from ${approach.name}`,
+        `${approach.vehicles}`,
+        approach.meanDelayS.toFixed(1),
+        approach.meanQueueVehicles.toFixed(1),
+        approach.p95QueueVehicles.toFixed(0),
+        approach.maxQueueVehicles.toFixed(0),
+      ]),
+    ]),
+  ]);
+  const omitted = intersections.length - shown.length;
+  return ['', ...table, ...(omitted > 0 ? [`${omitted} more with less delay; see --json`] : [])];
+};
+
+/** SUMO names a cluster of junctions after all its members. */
+const ID_CHARACTERS_MAX = 36;
+
+const shorten = (id: string): string =>
+  id.length > ID_CHARACTERS_MAX ? `${id.slice(0, ID_CHARACTERS_MAX - 1)}…` : id;
+
+/** Aligns the first column to the left and all others to the right. */
+const alignColumns = (rows: readonly (readonly string[])[]): string[] => {
+  const widthOf = (column: number) => Math.max(...rows.map((row) => row[column]?.length ?? 0));
+  return rows.map((row) =>
+    row
+      .map((cell, k) => (k === 0 ? cell.padEnd(widthOf(k)) : cell.padStart(widthOf(k))))
+      .join('  '),
+  );
+};

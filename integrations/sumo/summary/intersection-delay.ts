@@ -1,0 +1,135 @@
+/**
+ * Computes delay and queues by intersection and approach from SUMO's edge-based measurements
+ * (`edgeData`). SUMO accumulates them itself, so they cost little and do not depend on who controls
+ * the signals. It excludes planned stops from both time loss and waiting time.
+ */
+import { SumoError } from '../error.ts';
+import { escapeXml } from '../program-file.ts';
+import { createXmlReader } from '../xml.ts';
+import type { ApproachZone } from './approach-zones.ts';
+
+export interface ApproachDelay {
+  /** The compass direction that the traffic comes from, such as `N` or `SW`. */
+  readonly name: string;
+  /** The SUMO edge that ends at the stop line. */
+  readonly edge: string;
+  /** Vehicles that crossed the stop line, or were still on the approach at the end. */
+  readonly vehicles: number;
+  /** Time loss on the approach and inside the junction, per vehicle. */
+  readonly meanDelayS: number;
+  /** The number of stopped vehicles on all lanes of the approach, averaged over the run. */
+  readonly meanQueueVehicles: number;
+  /** The 95th percentile of the queue's five-second means. */
+  readonly p95QueueVehicles: number;
+  /** The largest of the queue's five-second means. */
+  readonly maxQueueVehicles: number;
+}
+
+export interface IntersectionDelay {
+  /** The id of the traffic light in SUMO. */
+  readonly id: string;
+  readonly vehicles: number;
+  /** Time loss on all approaches, per vehicle. */
+  readonly meanDelayS: number;
+  readonly approaches: readonly ApproachDelay[];
+}
+
+const QUEUE_PERIOD_S = 5;
+
+/** Formats the additional file that makes SUMO write the measurements to `output`. */
+export const formatEdgeDataRequest = (
+  zones: readonly ApproachZone[],
+  { output, beginS }: { output: string; beginS: number },
+): string => {
+  const common = `file="${escapeXml(output)}" begin="${beginS}" excludeEmpty="true" withInternal="true"`;
+  const streets = zones.flatMap(({ upstream }) => upstream).filter((id) => !id.startsWith(':'));
+  return `<additional>
+  <edgeData id="greenwave-delay" ${common} writeAttributes="timeLoss departed arrived entered left"/>
+  <edgeData id="greenwave-queue" ${common} writeAttributes="waitingTime" period="${QUEUE_PERIOD_S}" edges="${escapeXml(streets.join(' '))}"/>
+</additional>
+`;
+};
+
+interface Tally {
+  readonly zone: ApproachZone;
+  lossS: number;
+  vehicles: number;
+  /** Vehicle-seconds of waiting in each period. */
+  readonly waitingS: Map<number, number>;
+}
+
+/** Parses the output that `formatEdgeDataRequest` requested. */
+export const readIntersectionDelays = async (
+  zones: readonly ApproachZone[],
+  chunks: AsyncIterable<string> | Iterable<string>,
+): Promise<IntersectionDelay[]> => {
+  const tallies = zones.map(
+    (zone): Tally => ({ zone, lossS: 0, vehicles: 0, waitingS: new Map() }),
+  );
+  const places = new Map(
+    tallies.flatMap(
+      (tally) =>
+        [
+          ...tally.zone.upstream.map((edge) => [edge, { tally, isUpstream: true }] as const),
+          ...tally.zone.inside.map((edge) => [edge, { tally, isUpstream: false }] as const),
+        ] as (readonly [string, { tally: Tally; isUpstream: boolean }])[],
+    ),
+  );
+  let [periods, isQueue] = [0, false];
+  const reader = createXmlReader({
+    open: (name, attributes) => {
+      const { id = '' } = attributes;
+      if (name === 'interval') {
+        isQueue = id === 'greenwave-queue';
+        if (isQueue) periods += 1;
+      }
+      const place = name === 'edge' ? places.get(id) : undefined;
+      if (!place) return;
+      const { tally, isUpstream } = place;
+      const read = (key: string) => Number(attributes[key] ?? 0);
+      if (isQueue) {
+        tally.waitingS.set(periods, (tally.waitingS.get(periods) ?? 0) + read('waitingTime'));
+        return;
+      }
+      tally.lossS += read('timeLoss');
+      const remaining = read('entered') + read('departed') - read('left') - read('arrived');
+      if (isUpstream) tally.vehicles += Math.max(0, remaining);
+      if (id === tally.zone.edge) tally.vehicles += read('left');
+    },
+    fail: (message) => {
+      throw new SumoError(message);
+    },
+  });
+  for await (const chunk of chunks) reader.write(chunk);
+  reader.end();
+  return [...new Set(zones.map(({ light }) => light))].map((id) => {
+    const own = tallies.filter(({ zone }) => zone.light === id);
+    const vehicles = sum(own.map((tally) => (tally.zone.isInner ? 0 : tally.vehicles)));
+    return {
+      id,
+      vehicles,
+      meanDelayS: divide(sum(own.map(({ lossS }) => lossS)), vehicles),
+      approaches: own.map((tally) => summariseApproach(tally, periods)),
+    };
+  });
+};
+
+const summariseApproach = (
+  { zone, lossS, vehicles, waitingS }: Tally,
+  periods: number,
+): ApproachDelay => {
+  const queues = [...waitingS.values()].map((s) => s / QUEUE_PERIOD_S).sort((a, b) => b - a);
+  return {
+    name: zone.name,
+    edge: zone.edge,
+    vehicles,
+    meanDelayS: divide(lossS, vehicles),
+    meanQueueVehicles: divide(sum(queues), periods),
+    p95QueueVehicles: queues[Math.floor(periods * 0.05)] ?? 0,
+    maxQueueVehicles: queues[0] ?? 0,
+  };
+};
+
+const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
+
+const divide = (total: number, count: number): number => (count > 0 ? total / count : 0);
