@@ -4,7 +4,7 @@ import type { AnyActorLogic, InspectionEvent } from 'xstate';
 import type { AgreedDescription } from '../machines/membership/description-choice.ts';
 import type { concerns } from '../machines/node.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';
-import type { decode } from '../protocol/cluster/codec.ts';
+import type { decode, encode } from '../protocol/cluster/codec.ts';
 import type { Emitted } from '../protocol/cluster/event.ts';
 import type { NodeFeature } from '../protocol/cluster/features.ts';
 import type { Command, State } from '../protocol/cluster/log-commands.ts';
@@ -88,6 +88,8 @@ export interface NodeOptions {
    * decode them once and share the frozen result.
    */
   readonly decode?: typeof decode;
+  /** Replaces the message encoder. It must match the decoders of all receivers. */
+  readonly encode?: typeof encode;
   /**
    * The message authenticator. If set, the node authenticates outgoing messages and rejects
    * incoming messages that fail verification. The transport needs the same keys for its

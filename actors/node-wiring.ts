@@ -171,6 +171,7 @@ export class NodeWiring {
         timestamp: () => Math.max(0, Math.floor(wall() / 1000)),
         districtClock: this.districtClock,
         decode: options.decode ?? decode,
+        encode: options.encode,
         seal: options.seal,
         getLastLogIndex: () => {
           const replica = this.stateOf('replica')?.context as Replica | undefined;

@@ -95,6 +95,7 @@ export interface WireOptions {
   readonly districtClock?: Pick<DistrictClock, 'record' | 'read'>;
   /** Decodes received bytes into a message. */
   readonly decode: typeof decode;
+  readonly encode?: typeof encode | undefined;
   /**
    * The message authenticator. If set, outgoing messages are authenticated, and incoming messages
    * that fail verification are rejected.
@@ -235,7 +236,7 @@ class Wire {
     const timestamp = this.#options.timestamp();
     const counter = ++this.#counter;
     const sender = { id, group: this.#admission.group, incarnation, counter, timestamp };
-    const bytes = this.#authenticate(message, encode(message, sender));
+    const bytes = this.#authenticate(message, (this.#options.encode ?? encode)(message, sender));
     if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
       this.#options.onError(`${message.type} is too large to send: ${bytes.length} bytes`);

@@ -20,6 +20,7 @@ import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Transport } from '../../transport/transport.ts';
 import type { ObservedNode } from '../checks/cluster-record.ts';
 import { decodeOnce } from './decode-cache.ts';
+import type { createDirectForecasts } from './direct-forecasts.ts';
 import type { Cabinet } from './simulated-cabinet.ts';
 import type { Disk, DiskLoss } from './simulated-disk.ts';
 import { EventLoop, type HostClock } from './simulated-host.ts';
@@ -39,6 +40,7 @@ export interface SimulatedNodeOptions {
   readonly hasContents: boolean;
   readonly stopwatch?: Stopwatch | undefined;
   readonly seal?: MessageAuthenticator | undefined;
+  readonly directForecasts?: ReturnType<typeof createDirectForecasts> | undefined;
   readonly heard: (node: ObservedNode, event: Emitted) => void;
   readonly failed: (reason: string) => void;
   readonly reportBusyLoop: (message: string) => void;
@@ -122,7 +124,8 @@ export class SimulatedNode {
    */
   start(loss: DiskLoss = {}, knownIncarnation?: number): void {
     if (this.#processState !== 'down') return;
-    const { id, district, cabinet, wall, journal, hasContents, disk } = this.#options;
+    const { id, district, cabinet, wall, journal, hasContents, disk, directForecasts } =
+      this.#options;
     const {
       heard: onEvent,
       failed: onFailure,
@@ -157,7 +160,8 @@ export class SimulatedNode {
       suspension: (onJump) => this.clock.watch(loop, onJump),
       wall: this.readWallMs,
       minute: () => Math.floor(this.readWallMs() / 60_000) % 1440,
-      decode: decodeOnce,
+      decode: directForecasts?.decode ?? decodeOnce,
+      ...(directForecasts && { encode: directForecasts.encode }),
       seal: this.#options.seal,
       stopwatch: this.#options.stopwatch,
       ...(journal && {
@@ -271,7 +275,10 @@ export class SimulatedNode {
     return {
       open: (handlers) => {
         return this.#options.transport.open({
-          heard: (bytes, origin) => loop.enqueue(() => handlers.heard(bytes, origin)),
+          heard: (bytes, origin) => {
+            if (this.#options.directForecasts?.isRelevant(bytes) === false) return;
+            loop.enqueue(() => handlers.heard(bytes, origin));
+          },
           lost: (to, why) => loop.enqueue(() => handlers.lost(to, why)),
           troubled: (message) => loop.enqueue(() => handlers.troubled(message)),
         });

@@ -13,6 +13,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { MemoryNetwork } from '../../transport/memory.ts';
 import type { Invariants } from '../checks/invariants.ts';
+import { createDirectForecasts } from './direct-forecasts.ts';
 import { createRandom } from './random.ts';
 import { Cabinet, type LampChangeCause } from './simulated-cabinet.ts';
 import { Disk } from './simulated-disk.ts';
@@ -40,6 +41,7 @@ export interface LayoutOptions {
   readonly hasContents: boolean;
   readonly stopwatch?: Stopwatch | undefined;
   readonly seal?: MessageAuthenticator | undefined;
+  readonly hasDirectForecasts: boolean;
   readonly onClusterChanged: (id: string) => void;
   readonly onSuperseded: (id: string, by: number) => void;
   /** Returns the virtual time in whole milliseconds. */
@@ -135,6 +137,7 @@ const createSimulatedNode = (
     hasContents,
     seal: options.seal,
     stopwatch: options.stopwatch,
+    directForecasts: options.hasDirectForecasts ? createDirectForecasts(district, id) : undefined,
     heard: (node, event) => invariants.heard(node, event),
     yielded: () => options.onClusterChanged(id),
     outlived: (by) => options.onSuperseded(id, by),

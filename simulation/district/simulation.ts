@@ -53,6 +53,11 @@ export interface SimulationOptions {
    * function. The results are the same.
    */
   readonly reference?: boolean | undefined;
+  /**
+   * Passes vehicle forecasts only to neighbouring nodes, without encoding them. This is faster and
+   * gives the same signals. It is ignored with `journal` or `seal`, which need the encoded messages.
+   */
+  readonly hasDirectForecasts?: boolean | undefined;
 }
 
 /** Counts of the events and injected faults in a simulation. */
@@ -158,6 +163,7 @@ export class Simulation {
       hasContents: rest.hasContents ?? false,
       seal: rest.seal,
       stopwatch: rest.stopwatch,
+      hasDirectForecasts: rest.hasDirectForecasts === true && !journal && !rest.seal,
       wall: this.#wall,
       onClusterChanged: (id) => this.#startNextIncarnation(id),
       onSuperseded: (id, by) => this.#startNextIncarnation(id, by),

@@ -159,6 +159,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     seed,
     ...((journal || log) && { journal: onJournalLine }),
     stopwatch: planning,
+    hasDirectForecasts: !hasFaults,
     shown: (observation) => {
       lamps.set(observation.intersection, observation.lamps);
       faultEffects.show(observation.intersection, observation.lamps);
