@@ -43,7 +43,7 @@ const formatClasses = ({ classes, occupants, meanOccupantDelayS }: RunFigures): 
     meanOccupantDelayS === undefined
       ? []
       : [`mean delay per person ${meanOccupantDelayS.toFixed(1)} s (${occupants} in vehicles)`];
-  return ['', ...table, ...perPerson];
+  return ['', ...table, ...perPerson, ''];
 };
 
 const formatIntersections = ({ intersections }: RunFigures): string[] => {
@@ -66,7 +66,7 @@ const formatIntersections = ({ intersections }: RunFigures): string[] => {
     ]),
   ]);
   const omitted = intersections.length - shown.length;
-  return ['', ...table, ...(omitted > 0 ? [`${omitted} more with less delay; see --json`] : [])];
+  return [...table, ...(omitted > 0 ? [`${omitted} more with less delay; see --json`] : []), ''];
 };
 
 /** SUMO names a cluster of junctions after all its members. */

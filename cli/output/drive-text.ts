@@ -5,6 +5,7 @@ import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
 import type { Control } from '../../protocol/district/district.ts';
 import type { RedClearance } from '../options/options.ts';
+import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';
 
 export interface DriveSettings {
   readonly control: Control;
@@ -44,13 +45,18 @@ export const summariseDriveSettings = ({
   ...(most !== undefined && { most }),
 });
 
+/** The fields whose nested numbers are rounded too. */
+const BREAKDOWNS = new Set(['classes', 'intersections', 'approaches']);
+
+const roundField = (key: string, value: unknown): unknown => {
+  if (BREAKDOWNS.has(key) && Array.isArray(value)) return value.map(roundNumbers);
+  return typeof value === 'number' ? Math.round(value * 100) / 100 : value;
+};
+
 /** Rounds all numeric fields to two decimals, because further digits would be noise. */
 export const roundNumbers = <T extends object>(figures: T): T =>
   Object.fromEntries(
-    Object.entries(figures).map(([key, value]) => [
-      key,
-      typeof value === 'number' ? Math.round(value * 100) / 100 : value,
-    ]),
+    Object.entries(figures).map(([key, value]) => [key, roundField(key, value)]),
   ) as T;
 
 /**
@@ -86,6 +92,7 @@ export const formatDriveOutcome = (
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,
     `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not ` +
       `depart; ${outcome.co2Kg.toFixed(0)} kg of CO2 according to ${outcome.sumo}`,
+    ...formatVehicleAccount(outcome),
     ...(outcome.people > 0
       ? [
           `${outcome.people} pedestrians, mean delay ` +
@@ -96,6 +103,9 @@ export const formatDriveOutcome = (
       : []),
     `${s(outcome.arrivalsOnGreenPercent)} % arrivals on green`,
     `${outcome.teleports} teleports, ${outcome.collisions} collisions, ${outcome.emergencyStops} emergency stops`,
+    outcome.junctionCollisionsChecked
+      ? 'collisions inside junctions were checked'
+      : 'collisions inside junctions were not checked (SUMO option collision.check-junctions)',
     outcome.longestRedS > 0
       ? `longest wait at red: ${s(outcome.longestRedS)} s (${outcome.longestRedAt})`
       : 'no waits at red',
@@ -108,6 +118,7 @@ export const formatDriveOutcome = (
     ...outcome.failedSensors.map(formatSimulatedFailure),
     ...formatFaults(outcome),
     ...diagrams.map((file) => `diagram: ${file}`),
+    ...formatBreakdown(outcome),
     formatPlanning(outcome),
     `safety violations: ${outcome.unsafe}; run time ${s(outcome.wallS)} s, including ` +
       `${s(outcome.sumoS)} s in SUMO; ${outcome.memoryMB.toFixed(0)} MB`,

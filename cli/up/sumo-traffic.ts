@@ -135,7 +135,7 @@ export class SumoTraffic implements TrafficSource {
       this.#results = results;
       this.#simulation = await asOperatorError(() =>
         startScenario({
-          scenario,
+          scenario: results.scenario,
           sensing,
           sights: true,
           intersections: district.intersections,

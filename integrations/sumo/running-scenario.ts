@@ -74,6 +74,8 @@ export interface ScenarioStep {
    * simulated.
    */
   readonly people: readonly WaitingPedestrian[];
+  /** The vehicles that are at a planned stop, such as a bus stop or a parking space. */
+  readonly atPlannedStop: ReadonlySet<string>;
   readonly departed: readonly string[];
   readonly arrived: readonly string[];
   readonly teleported: readonly string[];
@@ -106,7 +108,7 @@ export interface RunningScenario {
 
 const simulationSubscription = createSubscription(simulation, [
   ...(['timeS', 'departed', 'arrived', 'teleportStarted'] as const),
-  ...(['emergencyStopping', 'colliding', 'expected'] as const),
+  ...(['emergencyStopping', 'colliding', 'expected', 'stopStarted', 'stopEnded'] as const),
 ]);
 const stateSubscription = createSubscription(trafficLight, ['state']);
 
@@ -153,11 +155,10 @@ const buildArguments = async (
   { file: text }: Sensors,
   folder: string,
 ): Promise<string[]> => {
-  if (text === undefined) return ['-c', scenario.file, ...args];
   const file = join(folder, 'detectors.add.xml');
-  await writeFile(file, text);
-  const files = [...scenario.additional, file].join(',');
-  return ['-c', scenario.file, '--additional-files', files, ...args];
+  if (text !== undefined) await writeFile(file, text);
+  const files = [...scenario.additional, ...(text === undefined ? [] : [file])].join(',');
+  return ['-c', scenario.file, ...(files ? ['--additional-files', files] : []), ...args];
 };
 
 const queryLights = async (
@@ -237,6 +238,7 @@ const createRunningScenario = ({
     return sumoLight;
   };
   let nowS = startS;
+  const atPlannedStop = new Set<string>();
   const step = async (toS?: number): Promise<ScenarioStep> => {
     const lampCommands = [...trafficLights.values()].flatMap((sumoLight) => sumoLight.commands());
     const subscriptions = [...sensors.next(), ...people.next(), ...(spotter?.next() ?? [])];
@@ -252,6 +254,8 @@ const createRunningScenario = ({
     for (const sumoLight of trafficLights.values())
       sumoLight.checkState(shown.get(sumoLight.light)?.state);
     const { departed, arrived, teleportStarted, emergencyStopping, colliding, expected } = status;
+    for (const id of status.stopStarted) atPlannedStop.add(id);
+    for (const id of [...status.stopEnded, ...arrived]) atPlannedStop.delete(id);
     const arrivedIds = new Set(arrived);
     const driving = departed.filter((id) => !arrivedIds.has(id));
     const readings = sensors.read({ observations, departed: driving });
@@ -274,6 +278,7 @@ const createRunningScenario = ({
       reads: new Map([...readings].map(([id, list]) => [id, buildFrame(id, list)])),
       sightings: spotter?.observe(observations, driving) ?? [],
       people: waiting,
+      atPlannedStop,
       departed,
       arrived,
       teleported: teleportStarted,

@@ -21,15 +21,18 @@ export interface BaselineOptions extends BaselineTiming {
 export const runBaselinePrograms = async (scenario: SumoScenario, options: BaselineOptions) => {
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
   const programs = join(folder, 'programs.add.xml');
-  const { beginS, endS, file, additional } = scenario;
+  const { beginS, endS, file } = scenario;
   try {
-    const results = await Results.in(folder, scenario);
+    const results = await Results.in(folder, scenario, {
+      byIntersection: true,
+      discardsOutputs: true,
+    });
     await writeFile(programs, formatBaselinePrograms(scenario.roads, options));
     await promisify(execFile)(findSumo('sumo', process.env), [
       '-c',
       file,
       '--additional-files',
-      [...additional, programs].join(','),
+      [...results.scenario.additional, programs].join(','),
       '--begin',
       `${beginS}`,
       ...(endS === undefined ? [] : ['--end', `${endS}`]),

@@ -25,6 +25,7 @@ import { findSumo } from '../executables.ts';
 import { Results } from '../results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
+import type { RunFigures } from '../summary/run-figures.ts';
 import type { SumoWarning } from '../warnings.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
@@ -60,21 +61,13 @@ export interface DriveSetup {
   readonly trajectorySpan?: TimeRange | undefined;
   /** The directory for the event logs of the intersections. */
   readonly eventLog?: string | undefined;
+  /** Discards the output files that the scenario specifies, for concurrent runs. */
+  readonly discardsOutputs?: boolean | undefined;
   /** Called after each simulation step. */
   readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
 }
 
-export interface DriveOutcome extends FaultOutcome {
-  readonly meanDelayS: number;
-  readonly vehicles: number;
-  readonly arrived: number;
-  readonly waitingOutside: number;
-  readonly meanTripS: number;
-  readonly meanWaitingS: number;
-  readonly meanStops: number;
-  readonly co2Kg: number;
-  readonly people: number;
-  readonly meanPeopleDelayS: number;
+export interface DriveOutcome extends FaultOutcome, RunFigures {
   /**
    * Mean waiting time per pedestrian at signalised crossings. `longestPeopleWaitingS` is the
    * longest single wait.
@@ -86,9 +79,6 @@ export interface DriveOutcome extends FaultOutcome {
    * at free-flow speed.
    */
   readonly arrivalsOnGreenPercent: number;
-  readonly teleports: number;
-  readonly collisions: number;
-  readonly emergencyStops: number;
   readonly longestRedS: number;
   readonly longestRedAt: string;
   /**
@@ -143,7 +133,10 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     detection: options.detection ?? { level: sensing, failures: [] },
     seed,
   });
-  const results = await Results.in(folder, scenario);
+  const results = await Results.in(folder, scenario, {
+    byIntersection: true,
+    discardsOutputs: options.discardsOutputs,
+  });
   const safetyChecker = createSafetyChecker(district.intersections);
   const lamps = new Map<string, Lamps>();
   const faultEffects = new FaultEffects();
@@ -169,7 +162,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
   await warmUp(districts, lamps, district.intersections);
   const startedMs = performance.now();
   const traffic = await startScenario({
-    scenario,
+    scenario: results.scenario,
     intersections: district.intersections,
     sensing,
     rangeM: options.detection?.rangeM,
@@ -326,11 +319,11 @@ const STOPPED_MPS = 0.5;
 
 /**
  * Returns the waiting pedestrians and the vehicles within sensor range of their next signal,
- * regardless of which sensors are simulated.
+ * regardless of which sensors are simulated. A vehicle at a planned stop does not wait for a signal.
  */
-const findApproaching = ({ sightings, people }: ScenarioStep): RoadUser[] => [
+const findApproaching = ({ sightings, people, atPlannedStop }: ScenarioStep): RoadUser[] => [
   ...sightings
-    .filter(({ distanceM }) => distanceM <= SENSOR_RANGE_M)
+    .filter(({ vehicle, distanceM }) => distanceM <= SENSOR_RANGE_M && !atPlannedStop.has(vehicle))
     .map(({ vehicle, speedMps, intersection, group }) => {
       return { id: vehicle, intersection, group, isStopped: speedMps < STOPPED_MPS };
     }),

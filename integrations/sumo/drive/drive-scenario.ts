@@ -6,13 +6,15 @@ import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { asOperatorError } from '../operator-errors.ts';
+import type { IntersectionDelay } from '../summary/intersection-delay.ts';
+import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
 import { prepareDrive } from './drive-setup.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
 export interface DriveResult {
-  readonly vehicles: {
+  readonly vehicles: VehicleAccount & {
     /** All vehicles that were scheduled to depart. */
     readonly count: number;
     readonly arrived: number;
@@ -36,8 +38,16 @@ export interface DriveResult {
     readonly co2Kg: number;
     readonly teleports: number;
     readonly collisions: number;
+    /** False if `collisions` omits collisions inside junctions, as it does by default in SUMO. */
+    readonly junctionCollisionsChecked: boolean;
     readonly emergencyStops: number;
   };
+  /** The delay of each vehicle class, ordered by the number of vehicles. */
+  readonly classes: readonly ClassDelay[];
+  /** The delay and the queues at each traffic light and its approaches. */
+  readonly intersections: readonly IntersectionDelay[];
+  /** People in vehicles. Only set if the scenario has a `personNumber` or persons who ride. */
+  readonly occupants?: { readonly count: number; readonly meanDelayS: number };
   readonly pedestrians: {
     readonly count: number;
     readonly meanDelayS: number;
@@ -133,8 +143,20 @@ const toDriveResult = (
     co2Kg: outcome.co2Kg,
     teleports: outcome.teleports,
     collisions: outcome.collisions,
+    junctionCollisionsChecked: outcome.junctionCollisionsChecked,
     emergencyStops: outcome.emergencyStops,
+    loaded: outcome.loaded,
+    discarded: outcome.discarded,
+    removed: outcome.removed,
+    skipped: outcome.skipped,
+    notDue: outcome.notDue,
+    unmeasured: outcome.unmeasured,
   },
+  classes: outcome.classes,
+  intersections: outcome.intersections,
+  ...(outcome.occupants !== undefined && {
+    occupants: { count: outcome.occupants, meanDelayS: outcome.meanOccupantDelayS ?? 0 },
+  }),
   pedestrians: {
     count: outcome.people,
     meanDelayS: outcome.meanPeopleDelayS,

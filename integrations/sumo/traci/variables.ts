@@ -155,6 +155,8 @@ export const junction = domain('junction', 0x9, {
  */
 export const simulation = domain('simulation', 0xb, {
   timeS: variable(0x66, double),
+  stopStarted: variable(0x69, texts),
+  stopEnded: variable(0x6b, texts),
   loaded: variable(0x72, texts),
   departed: variable(0x74, texts),
   teleportStarted: variable(0x76, texts),
