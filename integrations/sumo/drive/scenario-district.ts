@@ -2,16 +2,24 @@
 
 import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import type { Control, DistrictFile } from '../../../protocol/district/district.ts';
+import {
+  CITY_INTERSECTIONS_MAX,
+  type Control,
+  type DistrictFile,
+  INTERSECTIONS_MAX,
+} from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { type ImportOptions, importNetwork } from '../import/import-network.ts';
 import type { TimingOverrides } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';
-import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
-import { DRIVE_DEFAULTS } from './drive-options.ts';
-import { computeWarmUpS } from './warm-up.ts';
+import { NetworkError } from '../sumo-network.ts';
+import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
+import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';
+import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
+import { selectLights } from './pilot.ts';
+import { alignWithScenario } from './scenario-time.ts';
 
 /** The control strategy and the signal times of a run. Times are in seconds. */
 export interface SignalSettings {
@@ -29,15 +37,51 @@ export interface SignalSettings {
 export const buildScenarioDistrict = (
   scenario: SumoScenario,
   settings: SignalSettings,
-  onWarnings?: Parameters<typeof importScenarioDistrict>[2],
+  onWarnings?: WarningListener,
 ): District =>
   validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
 
+type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS'>;
+type WarningListener = (warnings: readonly Warning[]) => void;
+
+/**
+ * Returns the district of a run, in the time of the simulated nodes. `options` has only what the
+ * user specified, whereas `settings` includes the defaults. Throws `OperatorError`.
+ */
 export const importScenarioDistrict = (
-  { roads, network, beginS }: Pick<SumoScenario, 'roads' | 'network' | 'beginS'>,
-  { control, sensing, amber, redClearance: clearance, minGreen, forecasts }: SignalSettings,
-  onWarnings?: (warnings: readonly Warning[]) => void,
+  scenario: Scenario,
+  settings: SignalSettings,
+  onWarnings?: WarningListener,
+  options: DriveOptions = {},
 ): DistrictFile => {
+  const { districtFile, lights } = options;
+  const signals = indexSignals(scenario.roads);
+  const { district: whole, warnings } =
+    districtFile === undefined
+      ? importWithSettings(scenario, settings, lights ? CITY_INTERSECTIONS_MAX : INTERSECTIONS_MAX)
+      : loadDistrictFile(districtFile, scenario, { ...options, signals });
+  const source = districtFile ?? scenario.network;
+  const district = lights ? selectLights(whole, lights, { signals, source }) : whole;
+  const kept = new Set(district.intersections.map(({ id }) => id));
+  const omitted = new Set(
+    whole.intersections.flatMap((one) =>
+      kept.has(one.id) ? [] : [one.id, findLight(one, signals)],
+    ),
+  );
+  onWarnings?.(warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])));
+  const intersections = district.intersections.map((intersection) => ({
+    ...intersection,
+    control: intersection.control ?? settings.control,
+    ...(!settings.forecasts && { forecasts: false }),
+  }));
+  return alignWithScenario({ ...district, intersections }, scenario.beginS);
+};
+
+const importWithSettings = (
+  scenario: Scenario,
+  { control, sensing, amber, redClearance: clearance, minGreen }: SignalSettings,
+  lightsMax: number,
+) => {
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
     // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
@@ -46,22 +90,44 @@ export const importScenarioDistrict = (
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
     ...((control !== 'fixed' || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
-  const { district: imported, warnings } = importNetworkFile(network, roads, {
-    ...times,
-    skipsRecall: control === 'fixed' || sensing === 'vehicles',
+  const skipsRecall = control === 'fixed' || sensing === 'vehicles';
+  return importNetworkFile(scenario, { ...times, skipsRecall, lightsMax });
+};
+
+/** The options that change an import, with their names on the command line. */
+const IMPORT_OPTIONS = [
+  ['amberS', '--amber'],
+  ['redClearanceS', '--red-clearance'],
+  ['minGreenS', '--min-green'],
+] as const;
+
+const loadDistrictFile = (
+  file: string,
+  scenario: Scenario,
+  { signals, ...options }: DriveOptions & { readonly signals: SignalIndex },
+): { district: DistrictFile; warnings: readonly Warning[] } => {
+  const ignored = IMPORT_OPTIONS.filter(([option]) => options[option] !== undefined);
+  if (ignored.length > 0) {
+    const flags = ignored.map(([, flag]) => flag).join(' and ');
+    throw new OperatorError(
+      `${flags} cannot be used with --district, because ${file} sets the signal times; ` +
+        `edit the file, or create it with greenwave import and ${flags}`,
+    );
+  }
+  const imported = importNetworkFile(scenario, {
+    skipsRecall: true,
+    lightsMax: CITY_INTERSECTIONS_MAX,
   });
-  onWarnings?.(warnings);
-  const warmUpS = computeWarmUpS(imported.intersections);
-  const intersections = imported.intersections.map((intersection) => ({
-    ...intersection,
-    programs: (intersection.programs ?? []).map((program) => ({
-      ...program,
-      offsetS: program.offsetS + warmUpS - beginS,
-    })),
-    control: intersection.control ?? control,
-    ...(!forecasts && { forecasts }),
-  }));
-  return { ...imported, intersections };
+  const district = readEditedDistrict(file, {
+    network: scenario.network,
+    signals,
+    imported: imported.district.intersections,
+    control: options.control,
+  });
+  return {
+    district,
+    warnings: findUnusedPlans(district).map((message) => ({ place: file, message })),
+  };
 };
 
 export const validateScenarioDistrict = (
@@ -75,7 +141,7 @@ export const validateScenarioDistrict = (
 };
 
 /** Imports a network, and prefixes any `NetworkError` message with the network's file name. */
-const importNetworkFile = (file: string, roads: SumoNetwork, options: Partial<ImportOptions>) => {
+const importNetworkFile = ({ network: file, roads }: Scenario, options: Partial<ImportOptions>) => {
   try {
     return importNetwork(roads, { name: 'driven', isNumbered: true, ...options });
   } catch (error) {

@@ -1,0 +1,86 @@
+/** `--district` and `--lights`, with which `drive` and `bench-traffic` run an edited district or a pilot. */
+import { type Command, Option } from 'commander';
+import type { DriveOptions } from '../../integrations/sumo/drive/drive-options.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { commaSeparatedList } from './list-option.ts';
+
+export interface DistrictArguments {
+  readonly district?: string;
+  readonly lights?: readonly string[];
+}
+
+export const districtOption = (): Option =>
+  new Option(
+    '--district <file>',
+    'district file to run, with its own signal times, plans and control modes; traffic lights ' +
+      'that it omits keep SUMO’s program (default: import the network)',
+  );
+
+export const lightsOption = (): Option =>
+  new Option(
+    '--lights <a,b…>',
+    'control only these traffic lights, as in a pilot; the others keep SUMO’s program (default: all)',
+  ).argParser(commaSeparatedList());
+
+const isGiven = (command: Command, name: string): boolean =>
+  ![undefined, 'default'].includes(command.getOptionValueSource(name));
+
+/** Returns the library's options. With a district file, the command's defaults do not apply. */
+export const toDistrictOptions = (command: Command): DriveOptions => {
+  const { district, lights } = command.opts<DistrictArguments>();
+  if (district === undefined) return { lights };
+  const given = (name: string) =>
+    isGiven(command, name) ? command.getOptionValue(name) : undefined;
+  return {
+    districtFile: district,
+    lights,
+    control: given('control'),
+    redClearanceS: given('redClearance'),
+    minGreenS: given('minGreen'),
+  };
+};
+
+/** Returns the settings to print with the results, where they differ from those of a plain run. */
+export const summariseDistrictOptions = (command: Command) => {
+  const { district, lights } = command.opts<DistrictArguments>();
+  const hasOwnControl = command.getOptionValueSource('control') === 'default';
+  return {
+    ...(district !== undefined && {
+      district,
+      ...(hasOwnControl && { control: 'district' }),
+      amberS: 'district',
+      redClearanceS: 'district',
+      minGreenS: 'district',
+    }),
+    ...(lights && { lights }),
+  };
+};
+
+/** Returns the arguments that pass both options on to `greenwave drive`. */
+export const toDistrictArguments = ({ district, lights }: DistrictArguments): string[] => [
+  ...(district === undefined ? [] : ['--district', district]),
+  ...(lights ? ['--lights', lights.join(',')] : []),
+];
+
+/**
+ * Throws `OperatorError` unless a benchmark with these options compares like with like. The
+ * baselines apply signal times to every light, and a pilot would apply them only to its own.
+ */
+export const assertComparable = (command: Command, scenarioCount: number): void => {
+  const [flag] = toDistrictArguments(command.opts());
+  if (flag === undefined) return;
+  if (scenarioCount > 1) {
+    throw new OperatorError(
+      `${flag} applies to one network, but there are ${scenarioCount} scenarios; name the directory of one`,
+    );
+  }
+  const times = ['amber', 'redClearance', ...(flag === '--district' ? ['minGreen'] : [])];
+  const given = command.options.find(
+    (option) => times.includes(option.attributeName()) && isGiven(command, option.attributeName()),
+  );
+  if (given) {
+    throw new OperatorError(
+      `${given.long} cannot be used with ${flag}, because it would not apply equally to both sides of the comparison; change the programs in the scenario instead`,
+    );
+  }
+};

@@ -1,0 +1,60 @@
+/**
+ * Restricts a district to some of its traffic lights, as in a pilot project. Greenwave never sends
+ * a command to the other lights, so SUMO runs their programs unchanged.
+ */
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { findLight, type SignalIndex } from './district-match.ts';
+
+const NAMES_SHOWN_MAX = 20;
+
+/**
+ * Returns the part of a district that has the given lights. A name is the id of an intersection or
+ * of its traffic light in SUMO. `source` is the file to name in an error. Throws `OperatorError`.
+ */
+export const selectLights = (
+  district: DistrictFile,
+  names: readonly string[],
+  { signals, source }: { readonly signals: SignalIndex; readonly source: string },
+): DistrictFile => {
+  const { intersections } = district;
+  const idsByName = new Map([
+    ...intersections.map((one) => [findLight(one, signals), one.id] as const),
+    ...intersections.map(({ id }) => [id, id] as const),
+  ]);
+  const unknown = names.filter((name) => !idsByName.has(name));
+  if (unknown.length > 0 || names.length === 0) {
+    const shown = intersections.slice(0, NAMES_SHOWN_MAX).map(({ id }) => id);
+    const more = intersections.length - shown.length;
+    const cause =
+      names.length === 0
+        ? 'the list is empty'
+        : `${source} has no traffic light ${unknown.join(', ')} that Greenwave can control`;
+    throw new OperatorError(
+      `--lights: ${cause}; choose from ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
+    );
+  }
+  return restrictDistrict(district, new Set(names.map((name) => idsByName.get(name))));
+};
+
+/** Removes all other intersections, with their links and their parts of the plans. */
+export const restrictDistrict = (
+  { borders: _, ...district }: DistrictFile,
+  ids: ReadonlySet<string | undefined>,
+): DistrictFile => {
+  const { expect, links, plans } = district;
+  const isKept = ({ id }: { readonly id: string }) => ids.has(id);
+  const intersections = district.intersections.filter(isKept);
+  return {
+    ...district,
+    ...(expect !== undefined && { expect: intersections.flatMap(nodesOf).length }),
+    intersections,
+    ...(links && { links: links.filter(({ from, to }) => ids.has(from) && ids.has(to)) }),
+    ...(plans && {
+      plans: plans
+        .map((plan) => ({ ...plan, intersections: plan.intersections.filter(isKept) }))
+        .filter((plan) => plan.intersections.length > 0),
+    }),
+  };
+};
