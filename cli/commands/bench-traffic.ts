@@ -6,7 +6,7 @@
 
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BASELINE_CONTROLS } from '../../integrations/sumo/baseline-programs.ts';
 import { type BenchmarkRun, runBenchmark } from '../../integrations/sumo/benchmark/benchmark.ts';
 import {
@@ -23,6 +23,14 @@ import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createPrinter, startGreenwave } from '../../runtime/io/process-io.ts';
+import {
+  assertComparable,
+  type DistrictArguments,
+  districtOption,
+  lightsOption,
+  summariseDistrictOptions,
+  toDistrictArguments,
+} from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
@@ -44,7 +52,7 @@ interface AmberTimes {
   readonly of: ReadonlyMap<string, number>;
 }
 
-interface Options {
+interface Options extends DistrictArguments {
   readonly seeds: readonly number[];
   readonly controls: readonly AnyControl[];
   readonly sense: Sensing;
@@ -121,6 +129,8 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
     parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
+  .addOption(districtOption())
+  .addOption(lightsOption())
   .addOption(reachOption())
   .option('--json', 'print each run and the means as JSON lines')
   .document({
@@ -138,11 +148,11 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
     ],
     exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
-  .action(async (folder: string, options: Options) => {
-    process.exitCode = (await run(folder, options)) ? 0 : 1;
+  .action(async (folder: string, options: Options, command: Command) => {
+    process.exitCode = (await run(folder, options, command)) ? 0 : 1;
   });
 
-const run = async (folder: string, options: Options): Promise<boolean> => {
+const run = async (folder: string, options: Options, command: Command): Promise<boolean> => {
   const { heldOut } = options;
   const files =
     heldOut === undefined
@@ -152,6 +162,7 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
           count: options.towns,
           onGenerated: (name) => process.stderr.write(`generated ${name}\n`),
         });
+  assertComparable(command, files.length);
   const results = runBenchmark(files, {
     controls: options.controls,
     seeds: options.seeds,
@@ -170,7 +181,13 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
     else process.stderr.write(`${scenario} ${control} seed ${seed}: ${meanDelayS.toFixed(1)} s\n`);
   }
   const means = computeMeans(rows).map(roundNumbers);
-  if (options.json) print(JSON.stringify({ settings: summariseSettings(options), means }));
+  if (options.json)
+    print(
+      JSON.stringify({
+        settings: { ...summariseSettings(options), ...summariseDistrictOptions(command) },
+        means,
+      }),
+    );
   else print(`${formatCaption(options)}\n${formatBenchmarkTable(means, options.controls)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
@@ -180,7 +197,7 @@ const run = async (folder: string, options: Options): Promise<boolean> => {
  */
 const runDrive = async (
   { file, ...run }: BenchmarkRun,
-  { sense, redClearance, minGreen, teleport, reach }: Options,
+  { sense, redClearance, minGreen, teleport, reach, ...pilot }: Options,
 ): Promise<BenchmarkRow> => {
   const args = [
     'drive',
@@ -195,10 +212,10 @@ const runDrive = async (
     '--teleport',
     `${teleport}`,
     ...(run.amberS === undefined ? [] : ['--amber', `${run.amberS}`]),
-    '--red-clearance',
-    `${redClearance}`,
-    '--min-green',
-    `${minGreen}`,
+    ...(pilot.district === undefined
+      ? ['--red-clearance', `${redClearance}`, '--min-green', `${minGreen}`]
+      : []),
+    ...toDistrictArguments(pilot),
     ...(reach === undefined ? [] : ['--reach', reach]),
   ];
   const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, SIMULATION_V8_FLAGS);

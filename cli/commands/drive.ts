@@ -4,7 +4,7 @@
  * safety violations.
  */
 import { basename } from 'node:path';
-import { InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import {
   DRIVE_DEFAULTS,
   type DriveOptions,
@@ -25,6 +25,12 @@ import {
   drawDiagrams,
   selectCorridor,
 } from '../../visualizer/diagrams/diagrams.ts';
+import {
+  districtOption,
+  lightsOption,
+  summariseDistrictOptions,
+  toDistrictOptions,
+} from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
@@ -76,6 +82,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       .choices(CONTROLS)
       .default(DRIVE_DEFAULTS.control),
   )
+  .addOption(districtOption())
+  .addOption(lightsOption())
   .addOption(senseOption().default(DRIVE_DEFAULTS.sensing))
   .option(
     '--seed <number>',
@@ -167,6 +175,11 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
         needs: 'SUMO',
       },
       {
+        does: 'Run a district that you imported and edited, at two of its traffic lights only',
+        run: 'greenwave drive town.sumocfg --district town.json --lights A0,B0',
+        needs: 'SUMO',
+      },
+      {
         does: 'Kill the leader after ten minutes',
         run: 'greenwave drive town.sumocfg --amber 3 --kill leader@600',
         needs: 'SUMO',
@@ -174,14 +187,18 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     ],
     exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
-  .action(async (file: string, options: Options) => {
+  .action(async (file: string, options: Options, command: Command) => {
     const code = await rerunWith(SIMULATION_V8_FLAGS);
-    process.exitCode = code ?? ((await run(file, options)) ? 0 : 1);
+    process.exitCode = code ?? ((await run(file, options, command)) ? 0 : 1);
   });
 
-const run = async (file: string, options: Options): Promise<boolean> => {
+const run = async (file: string, options: Options, command: Command): Promise<boolean> => {
   const setup = await asOperatorError(() =>
-    prepareDrive(file, toDriveOptions(options), printImportWarnings),
+    prepareDrive(
+      file,
+      { ...toDriveOptions(options), ...toDistrictOptions(command) },
+      printImportWarnings,
+    ),
   );
   const diagrams = prepareDiagrams(setup, options);
   const outcome = await asOperatorError(() =>
@@ -191,7 +208,7 @@ const run = async (file: string, options: Options): Promise<boolean> => {
     ? await drawDiagrams(outcome.recording, setup.district, diagrams)
     : [];
   const print = createPrinter();
-  const settings = summariseDriveSettings(options);
+  const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };
   if (options.json)
     print(JSON.stringify({ scenario: file, ...settings, ...toJsonResults(outcome, diagramFiles) }));
   else print(formatDriveOutcome(outcome, settings, diagramFiles));

@@ -19,8 +19,17 @@ export interface DriveSettings {
   readonly most?: number;
 }
 
+/** The settings that are `'district'` if a district file determines them, and a pilot's lights. */
+interface DistrictSettings {
+  readonly control: string;
+  readonly amberS: number | string;
+  readonly redClearanceS: number | string;
+  readonly minGreenS: number | string;
+  readonly lights?: readonly string[];
+}
+
 export const formatTimeSetting = (seconds: number | string): string =>
-  typeof seconds === 'number' ? `${seconds} s` : 'from the network';
+  typeof seconds === 'number' ? `${seconds} s` : `from the ${seconds}`;
 
 /** Returns the settings of a run in the form that is printed with its results. */
 export const summariseDriveSettings = ({
@@ -79,7 +88,8 @@ const s = (value: number): string => value.toFixed(1);
 
 export const formatDriveOutcome = (
   outcome: DriveOutcome,
-  settings: ReturnType<typeof summariseDriveSettings>,
+  settings: Omit<ReturnType<typeof summariseDriveSettings>, keyof DistrictSettings> &
+    DistrictSettings,
   diagrams: readonly string[],
 ): string => {
   const { meanDelayS, meanTripS, meanWaitingS, meanStops, vehicles, arrived } = outcome;
@@ -87,7 +97,8 @@ export const formatDriveOutcome = (
   const forecastNote = settings.forecasts ? '' : ', without forecasts from neighbours';
   return [
     `${control}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
-      `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${minGreenS} s`,
+      `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}`,
+    ...(settings.lights ? [`controlled lights: ${settings.lights.join(', ')}`] : []),
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,
     `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not ` +

@@ -20,6 +20,14 @@ export interface DriveOptions {
   /** The signal control strategy. Default: `'adaptive'`. */
   readonly control?: Control | undefined;
   /**
+   * The path of a district file to run instead of an import of the network. Its offsets count from
+   * SUMO time 0. Traffic lights that it omits keep SUMO's program. `control`, if given, replaces
+   * the file's control modes; `amberS`, `redClearanceS` and `minGreenS` are refused.
+   */
+  readonly districtFile?: string | undefined;
+  /** The ids of the traffic lights to control. The others keep SUMO's program. Default: all. */
+  readonly lights?: readonly string[] | undefined;
+  /**
    * The level of detail of the vehicle detectors and their imperfections, in the syntax of
    * `--sense`, such as `'loops,missed=10%'`. Default: `'vehicles'`.
    */

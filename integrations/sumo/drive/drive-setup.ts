@@ -43,8 +43,11 @@ export const prepareDrive = async (
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
   };
-  const imported = importScenarioDistrict(scenario, settings, (warnings) =>
-    onImport(warnings.map(toImportWarning)),
+  const imported = importScenarioDistrict(
+    scenario,
+    settings,
+    (warnings) => onImport(warnings.map(toImportWarning)),
+    options,
   );
   const district = validateScenarioDistrict(imported, scenario);
   const faults = parseFaults({ kill: killNodes, cut: cutLinks }, district);
