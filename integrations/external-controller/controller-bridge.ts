@@ -29,17 +29,16 @@ export interface ControllerSetup {
   readonly onNotice?: ((message: string) => void) | undefined;
 }
 
-export interface ControlledDistrict {
-  readonly district: District;
-  readonly seed: number;
-  readonly nodeOf: (intersection: string) => SimulatedNode;
+interface StepEnd {
+  /** The node of each intersection. */
+  readonly nodes: ReadonlyMap<string, SimulatedNode>;
+  readonly timeS: number;
 }
 
 type Frames = ReadonlyMap<string, SensorFrame>;
 
 export class ControllerBridge {
   readonly #layout: ControllerLayout;
-  readonly #nodeOf: ControlledDistrict['nodeOf'];
   readonly #connection: ControllerConnection;
   readonly #log: FallbackLog;
   /** The stage and the request of each intersection that had a valid request in the last step. */
@@ -48,9 +47,8 @@ export class ControllerBridge {
   #overruledCount = 0;
 
   /** Starts the controller. The caller must call `close`. */
-  constructor({ source, timeoutS, onNotice }: ControllerSetup, { district, seed, nodeOf }: ControlledDistrict) {
+  constructor({ source, timeoutS, onNotice }: ControllerSetup, district: District, seed: number) {
     this.#layout = buildLayout(district, seed);
-    this.#nodeOf = nodeOf;
     this.#log = new FallbackLog(onNotice);
     this.#connection =
       typeof source === 'string'
@@ -59,10 +57,10 @@ export class ControllerBridge {
   }
 
   /** Returns the frames with the stages that the controller requests at `timeS`. */
-  async addRequests(frames: Frames, timeS: number): Promise<Frames> {
+  async addRequests(frames: Frames, { nodes, timeS }: StepEnd): Promise<Frames> {
     const { intersections } = this.#layout;
     const states = new Map(
-      intersections.map(({ id }) => [id, buildIntersectionState(this.#nodeOf(id), frames.get(id))]),
+      intersections.map(({ id }) => [id, buildIntersectionState(nodes.get(id), frames.get(id))]),
     );
     this.#step += 1;
     const answer = await this.#connection.ask({

@@ -36,13 +36,13 @@ export const buildLayout = (district: District, seed: number): ControllerLayout 
 
 /** Describes an intersection just before its node receives `frame`. */
 export const buildIntersectionState = (
-  node: SimulatedNode,
+  node: SimulatedNode | undefined,
   frame: SensorFrame | undefined,
 ): IntersectionState => {
-  const phases = node.standing === 'down' ? undefined : node.stateOf('phases');
+  const phases = node?.standing === 'running' ? node.stateOf('phases') : undefined;
   const { current, next, shown, expected } = (phases?.context ?? {}) as Partial<PhasesContext>;
   const green = next ?? current;
-  const greenMs = green ? Math.max(0, node.clock.now() - green.fromMs) : 0;
+  const greenMs = node && green ? Math.max(0, node.clock.now() - green.fromMs) : 0;
   return {
     stage: green?.stage.id ?? null,
     greenS: Math.round(greenMs / 100) / 10,

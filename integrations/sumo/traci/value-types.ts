@@ -132,6 +132,16 @@ export const signalsAhead: ValueType<SignalAhead[]> = compound(
     })),
 );
 
+/** The lanes of a vehicle's remaining stops, including the one at which it stands. */
+export const stopLanes: ValueType<string[]> = compound('a list of upcoming stops', (reader) =>
+  repeat(readCountComponent(reader, 42), () => {
+    const lane = readValue(reader, text);
+    // Skip the position, the name, the flags, the duration and the end time.
+    for (const type of [double, text, integer, double, double]) readValue<unknown>(reader, type);
+    return lane;
+  }),
+);
+
 /** A connection that a traffic light's link index controls. Missing lanes are empty strings. */
 export interface ControlledLink {
   readonly from: string;

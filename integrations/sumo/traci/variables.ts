@@ -15,6 +15,7 @@ import {
   loopVehicles,
   position,
   signalsAhead,
+  stopLanes,
   text,
   texts,
   type ValueType,
@@ -122,9 +123,15 @@ export const vehicle = domain('vehicle', 0x4, {
   edge: variable(0x50, text),
   lane: variable(0x51, text),
   laneIndex: variable(0x52, integer),
+  /** The edges of the whole route. */
+  route: variable(0x54, texts),
   lanePositionM: variable(0x56, double),
   co2MgPerS: variable(0x60, double),
+  /** Number of people on board, without the driver. */
+  passengers: variable(0x67, integer),
+  routeIndex: variable(0x69, integer),
   signalsAhead: variable(0x70, signalsAhead),
+  stopLanes: variable(0x73, stopLanes),
   waitingS: variable(0x7a, double),
   drivenM: variable(0x84, double),
   accumulatedWaitingS: variable(0x87, double),

@@ -1,0 +1,52 @@
+/** The options of `greenwave drive` for external controllers, priority and weighing people. */
+import { InvalidArgumentError, Option } from 'commander';
+import { CONTROLLER_TIMEOUT_S, type RequestOptions } from '../../integrations/sumo/drive/request-options.ts';
+import { WEIGHINGS, type Weighing } from '../../protocol/district/district.ts';
+
+export interface RequestArguments {
+  readonly controller?: string;
+  readonly controllerTimeout?: number;
+  readonly priority?: true;
+  readonly preemption?: true;
+  readonly weigh?: Weighing;
+}
+
+const parseTimeout = (text: string): number => {
+  const { min, max } = CONTROLLER_TIMEOUT_S;
+  if (Number(text) >= min && Number(text) <= max) return Number(text);
+  throw new InvalidArgumentError(`It must be a number of seconds between ${min} and ${max}.`);
+};
+
+export const requestOptions = (): Option[] => [
+  new Option(
+    '--controller <command>',
+    'shell command of your own controller, which reads the traffic and names stages as JSON lines',
+  ),
+  new Option(
+    '--controller-timeout <seconds>',
+    `wall-clock time that the controller may take for one answer (default: ${CONTROLLER_TIMEOUT_S.default})`,
+  ).argParser(parseTimeout),
+  new Option('--priority', 'let buses and trams call transit priority'),
+  new Option('--preemption', 'let emergency vehicles call preemption'),
+  new Option(
+    '--weigh <unit>',
+    'whose delay adaptive control minimises; occupants are known only with --sense vehicles (default: vehicles)',
+  ).choices(WEIGHINGS),
+];
+
+export const toRequestOptions = (options: RequestArguments): RequestOptions => ({
+  controller: options.controller,
+  controllerTimeoutS: options.controllerTimeout,
+  onControllerNotice: (message) => process.stderr.write(`warning: ${message}\n`),
+  usePriority: options.priority,
+  usePreemption: options.preemption,
+  weigh: options.weigh,
+});
+
+/** Returns the settings that were given, in the form that is printed with the results. */
+export const summariseRequestSettings = ({ controller, priority, preemption, weigh }: RequestArguments) => ({
+  ...(controller !== undefined && { controllerCommand: controller }),
+  ...(priority && { priority }),
+  ...(preemption && { preemption }),
+  ...(weigh !== undefined && { weigh }),
+});
