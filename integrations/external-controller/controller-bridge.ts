@@ -60,7 +60,7 @@ export class ControllerBridge {
   async addRequests(frames: Frames, { nodes, timeS }: StepEnd): Promise<Frames> {
     const { intersections } = this.#layout;
     const states = new Map(
-      intersections.map(({ id }) => [id, buildIntersectionState(nodes.get(id), frames.get(id))]),
+      intersections.map((one) => [one.id, buildIntersectionState(one, nodes.get(one.id), frames.get(one.id))]),
     );
     this.#step += 1;
     const answer = await this.#connection.ask({

@@ -36,12 +36,15 @@ export const buildLayout = (district: District, seed: number): ControllerLayout 
 
 /** Describes an intersection just before its node receives `frame`. */
 export const buildIntersectionState = (
+  { stages }: ControllerLayout['intersections'][number],
   node: SimulatedNode | undefined,
   frame: SensorFrame | undefined,
 ): IntersectionState => {
   const phases = node?.standing === 'running' ? node.stateOf('phases') : undefined;
   const { current, next, shown, expected } = (phases?.context ?? {}) as Partial<PhasesContext>;
-  const green = next ?? current;
+  const latest = next ?? current;
+  // A program or a preemption can run a stage that the controller does not know.
+  const green = stages.some(({ id }) => id === latest?.stage.id) ? latest : undefined;
   const greenMs = node && green ? Math.max(0, node.clock.now() - green.fromMs) : 0;
   return {
     stage: green?.stage.id ?? null,

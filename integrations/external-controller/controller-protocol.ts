@@ -33,7 +33,7 @@ export interface ControllerQueue {
 
 /** The signals and the traffic of one intersection. */
 export interface IntersectionState {
-  /** The stage that is green or that the signals are changing to; null if there is none. */
+  /** The stage that is green or that the signals are changing to; null if it is not in the layout. */
   readonly stage: string | null;
   /** The time for which `stage` has been green; 0 during a stage change. */
   readonly greenS: number;

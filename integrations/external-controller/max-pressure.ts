@@ -72,9 +72,8 @@ export const createMaxPressure = (periodS = PERIOD_S): CreateController => ({ in
   const decide = (step: ControllerStep, intersection: LaidOutIntersection): string => {
     const { stage = null, greenS = 0 } = step.intersections[intersection.id] ?? {};
     const last = decisions.get(intersection.id);
-    const isKnown = intersection.stages.some(({ id }) => id === stage);
     // A new stage runs for a period, also if Greenwave has chosen it.
-    if (stage !== null && isKnown && Math.round(greenS) < periodS) return stage;
+    if (stage !== null && greenS + 0.5 < periodS) return stage;
     if (last?.stage === stage && step.timeS - last.atS < periodS) return last.wanted;
     const wanted = chooseStage(step, intersection);
     decisions.set(intersection.id, { stage, wanted, atS: step.timeS });
