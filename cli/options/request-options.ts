@@ -1,6 +1,9 @@
 /** The options of `greenwave drive` for external controllers, priority and weighing people. */
 import { InvalidArgumentError, Option } from 'commander';
-import { CONTROLLER_TIMEOUT_S, type RequestOptions } from '../../integrations/sumo/drive/request-options.ts';
+import {
+  CONTROLLER_TIMEOUT_S,
+  type RequestOptions,
+} from '../../integrations/sumo/drive/request-options.ts';
 import { WEIGHINGS, type Weighing } from '../../protocol/district/district.ts';
 
 export interface RequestArguments {
@@ -44,7 +47,12 @@ export const toRequestOptions = (options: RequestArguments): RequestOptions => (
 });
 
 /** Returns the settings that were given, in the form that is printed with the results. */
-export const summariseRequestSettings = ({ controller, priority, preemption, weigh }: RequestArguments) => ({
+export const summariseRequestSettings = ({
+  controller,
+  priority,
+  preemption,
+  weigh,
+}: RequestArguments) => ({
   ...(controller !== undefined && { controllerCommand: controller }),
   ...(priority && { priority }),
   ...(preemption && { preemption }),

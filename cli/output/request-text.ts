@@ -18,7 +18,9 @@ const formatController = (summary: ControllerSummary): string[] => {
         `(${fallbackPercent.toFixed(1)} % of the intersections’ time)`;
   return [
     `controller: ${fallback}; ${pluralise(overruledCount, 'stage')} started against its request`,
-    ...fallbacks.map(({ atS, durationS, message }) => `  at ${atS} s, for ${durationS} s: ${message}`),
+    ...fallbacks.map(
+      ({ atS, durationS, message }) => `  at ${atS} s, for ${durationS} s: ${message}`,
+    ),
   ];
 };
 

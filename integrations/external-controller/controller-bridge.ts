@@ -60,7 +60,10 @@ export class ControllerBridge {
   async addRequests(frames: Frames, { nodes, timeS }: StepEnd): Promise<Frames> {
     const { intersections } = this.#layout;
     const states = new Map(
-      intersections.map((one) => [one.id, buildIntersectionState(one, nodes.get(one.id), frames.get(one.id))]),
+      intersections.map((one) => [
+        one.id,
+        buildIntersectionState(one, nodes.get(one.id), frames.get(one.id)),
+      ]),
     );
     this.#step += 1;
     const answer = await this.#connection.ask({
@@ -116,13 +119,17 @@ const readRequest = (
   }
   const ids = stages.map((stage) => stage.id);
   if (typeof requested === 'string' && ids.includes(requested)) return requested;
-  const named = typeof requested === 'string' ? quoteExcerpt(requested) : `a value of type ${typeof requested}`;
+  const named =
+    typeof requested === 'string' ? quoteExcerpt(requested) : `a value of type ${typeof requested}`;
   const choices = ids.map((one) => JSON.stringify(one)).join(', ');
   return { reason: 'invalid', message: `named ${named} for ${id}, whose stages are ${choices}` };
 };
 
 /** The controller gets copies, because the messages share objects with the nodes. */
-const connectFunction = (create: CreateController, layout: ControllerLayout): ControllerConnection => {
+const connectFunction = (
+  create: CreateController,
+  layout: ControllerLayout,
+): ControllerConnection => {
   const decide = create(structuredClone(layout));
   return {
     ask: async (step) => {

@@ -1,7 +1,10 @@
 /** Builds the messages to an external controller from a district and its simulated nodes. */
 import type { Context as PhasesContext } from '../../machines/signal-control/phases.ts';
 import type { TrafficEstimate } from '../../machines/vehicle-detection/traffic-estimate.ts';
-import { CROSSING_SENSOR_PREFIX, type SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import {
+  CROSSING_SENSOR_PREFIX,
+  type SensorFrame,
+} from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import type { SimulatedNode } from '../../simulation/district/simulated-node.ts';
@@ -74,7 +77,11 @@ const listEstimated = (expected: TrafficEstimate | null | undefined): QueuedVehi
   (expected?.lanes ?? [])
     .filter(({ lane }) => !lane.startsWith(CROSSING_SENSOR_PREFIX))
     .flatMap(({ lane, vehicles }) =>
-      vehicles.map(({ groups: [group = ''], waitedS }) => ({ lane, group, isStopped: waitedS > 0 })),
+      vehicles.map(({ groups: [group = ''], waitedS }) => ({
+        lane,
+        group,
+        isStopped: waitedS > 0,
+      })),
     );
 
 const countQueues = (vehicles: readonly QueuedVehicle[]): ControllerQueue[] => {

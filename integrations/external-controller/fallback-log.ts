@@ -48,7 +48,9 @@ export class FallbackLog {
     if (hasChanged && failure) this.#count += 1;
     const isListed = this.#count <= PERIODS_LISTED_MAX;
     if (hasChanged && isListed) {
-      const change = failure ? `${failure.message} (adaptive control takes over)` : 'is in control again';
+      const change = failure
+        ? `${failure.message} (adaptive control takes over)`
+        : 'is in control again';
       this.#onNotice?.(`at ${timeS} s, the controller ${change}`);
     }
     if (!failure) return;

@@ -6,7 +6,10 @@ import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { SimulatedNode } from '../../../simulation/district/simulated-node.ts';
-import { ControllerBridge, type ControllerSetup } from '../../external-controller/controller-bridge.ts';
+import {
+  ControllerBridge,
+  type ControllerSetup,
+} from '../../external-controller/controller-bridge.ts';
 import type { ControllerSummary } from '../../external-controller/fallback-log.ts';
 import { type CallOptions, type CallSummary, VehicleCalls } from '../priority/vehicle-calls.ts';
 import { type DetailedVehicle, VehicleDetails } from '../priority/vehicle-details.ts';
@@ -46,21 +49,34 @@ export class DriveRequests {
   #nodes: ReadonlyMap<string, SimulatedNode> | undefined;
 
   /** Starts the controller, if there is one. The caller must call `close`. */
-  constructor({ controller, calls, district, seed }: RequestSetup & { readonly district: District; readonly seed: number }) {
+  constructor({
+    controller,
+    calls,
+    district,
+    seed,
+  }: RequestSetup & { readonly district: District; readonly seed: number }) {
     const { intersections } = district;
-    this.#weighing = new Set(intersections.flatMap(({ id, weigh }) => (weigh === 'people' ? id : [])));
+    this.#weighing = new Set(
+      intersections.flatMap(({ id, weigh }) => (weigh === 'people' ? id : [])),
+    );
     this.#calls = calls && new VehicleCalls(intersections, calls);
-    this.#details = calls || this.#weighing.size > 0 ? new VehicleDetails(intersections) : undefined;
+    this.#details =
+      calls || this.#weighing.size > 0 ? new VehicleDetails(intersections) : undefined;
     this.#bridge = controller && new ControllerBridge(controller, district, seed);
   }
 
   /** Schedules the calls that follow from a step, and returns the frames for the nodes. */
-  async apply(frames: Frames, { districts, traffic, step, timeS, endMs }: RunningStep): Promise<Frames> {
+  async apply(
+    frames: Frames,
+    { districts, traffic, step, timeS, endMs }: RunningStep,
+  ): Promise<Frames> {
     this.#nodes ??= indexNodes(districts);
     const nodes = this.#nodes;
     const vehicles = (await this.#details?.observe(traffic.sumo.client, step)) ?? [];
     this.#calls?.update(vehicles, timeS, (intersection, command, done) => {
-      const simulation = districts.all.find(({ district }) => district.intersections.some(({ id }) => id === intersection));
+      const simulation = districts.all.find(({ district }) =>
+        district.intersections.some(({ id }) => id === intersection),
+      );
       simulation?.at(endMs, () => nodes.get(intersection)?.submit(command, done));
     });
     const weighed = this.#weighing.size > 0 ? this.#addOccupants(frames, vehicles) : frames;
@@ -93,7 +109,9 @@ export class DriveRequests {
         return occupants === undefined ? reading : { ...reading, occupants };
       }),
     });
-    return new Map([...frames].map(([id, frame]) => [id, this.#weighing.has(id) ? weigh(frame) : frame]));
+    return new Map(
+      [...frames].map(([id, frame]) => [id, this.#weighing.has(id) ? weigh(frame) : frame]),
+    );
   }
 }
 
@@ -102,7 +120,9 @@ const indexNodes = ({ all }: Districts): Map<string, SimulatedNode> =>
   new Map(
     all.flatMap((simulation) =>
       simulation.district.intersections.flatMap((intersection) =>
-        nodesOf(intersection).slice(0, 1).map((node) => [intersection.id, simulation.place(node)] as const),
+        nodesOf(intersection)
+          .slice(0, 1)
+          .map((node) => [intersection.id, simulation.place(node)] as const),
       ),
     ),
   );

@@ -1,5 +1,10 @@
 /** The options of a SUMO run for external controllers, priority, preemption and weighing people. */
-import { CONTROLS, type Control, WEIGHINGS, type Weighing } from '../../../protocol/district/district.ts';
+import {
+  CONTROLS,
+  type Control,
+  WEIGHINGS,
+  type Weighing,
+} from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
@@ -34,7 +39,12 @@ export interface RequestOptions {
 type Options = RequestOptions & { readonly control?: DriveControl | undefined };
 
 /** Throws `OperatorError` for the first invalid option. */
-export const validateRequestOptions = ({ control = 'adaptive', controller, controllerTimeoutS, weigh }: Options): void => {
+export const validateRequestOptions = ({
+  control = 'adaptive',
+  controller,
+  controllerTimeoutS,
+  weigh,
+}: Options): void => {
   assertInRange('controllerTimeoutS', controllerTimeoutS, CONTROLLER_TIMEOUT_S);
   if (weigh !== undefined) assertOneOf('weigh', weigh, WEIGHINGS);
   if (controller === undefined) return;
@@ -42,13 +52,20 @@ export const validateRequestOptions = ({ control = 'adaptive', controller, contr
     throw new OperatorError('--controller needs a command, such as "python3 controller.py"');
   }
   if (control !== 'adaptive') {
-    throw new OperatorError(`--controller takes the place of adaptive control; omit --control ${control}`);
+    throw new OperatorError(
+      `--controller takes the place of adaptive control; omit --control ${control}`,
+    );
   }
 };
 
-/** Returns the control mode that the nodes run. They follow stage requests only if it is adaptive. */
-export const toNodeControl = <C extends DriveControl | undefined>({ control, controller }: { control?: C } & RequestOptions): Control | undefined =>
-  control === 'max-pressure' || controller !== undefined ? 'adaptive' : control;
+/** Sets the control mode that the nodes run. They follow stage requests only if it is adaptive. */
+export const withNodeControl = <O extends Options>({
+  control,
+  ...rest
+}: O): Omit<O, 'control'> & { readonly control: Control | undefined } => ({
+  ...rest,
+  control: control === 'max-pressure' || rest.controller !== undefined ? 'adaptive' : control,
+});
 
 /** Applies `weigh` to every intersection. */
 export const withWeighing = (district: District, { weigh }: RequestOptions): District =>

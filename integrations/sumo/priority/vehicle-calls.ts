@@ -34,7 +34,11 @@ export interface CallSummary {
   readonly uncommitted: number;
 }
 
-export type Submit = (intersection: string, command: Command, done: (outcome: CommandOutcome) => void) => void;
+export type Submit = (
+  intersection: string,
+  command: Command,
+  done: (outcome: CommandOutcome) => void,
+) => void;
 
 interface CheckIn {
   readonly id: string;
@@ -85,7 +89,8 @@ export class VehicleCalls {
     const earlier = this.#checkIns.get(vehicle);
     if (earlier) {
       const isCurrent =
-        timeS - earlier.sentS < RENEWAL_S && Math.abs(arrivalS - earlier.arrivalS) <= ARRIVAL_TOLERANCE_S;
+        timeS - earlier.sentS < RENEWAL_S &&
+        Math.abs(arrivalS - earlier.arrivalS) <= ARRIVAL_TOLERANCE_S;
       if (!earlier.isTransit || isCurrent) return;
       const updated = { ...earlier, sentS: timeS, arrivalS };
       this.#checkIns.set(vehicle, updated);
@@ -97,7 +102,14 @@ export class VehicleCalls {
     const kind = isTransit ? 'priority' : 'preemption';
     counts[kind] += 1;
     counts.uncommitted += 1;
-    const checkIn = { id: `${kind}-${counts[kind]}`, intersection, group, isTransit, sentS: timeS, arrivalS };
+    const checkIn = {
+      id: `${kind}-${counts[kind]}`,
+      intersection,
+      group,
+      isTransit,
+      sentS: timeS,
+      arrivalS,
+    };
     this.#checkIns.set(vehicle, checkIn);
     submit(intersection, toCallCommand(checkIn), ({ outcome }) => {
       if (outcome === 'committed') counts.uncommitted -= 1;
@@ -119,7 +131,14 @@ const estimateTravelS = ({ distanceM, speedMps }: DetailedVehicle, limitMps: num
   return (toMps - fromMps) / ACCELERATION_MPS2 + Math.max(0, distanceM - acceleratingM) / limitMps;
 };
 
-const toCallCommand = ({ id, intersection, group, isTransit, sentS, arrivalS }: CheckIn): Command => {
+const toCallCommand = ({
+  id,
+  intersection,
+  group,
+  isTransit,
+  sentS,
+  arrivalS,
+}: CheckIn): Command => {
   if (!isTransit) return { kind: 'preempt.call', id, intersection, group, forS: PREEMPTION_S };
   const etaS = Math.round((arrivalS - sentS) * 10) / 10;
   return { kind: 'priority.call', id, intersection, group, forS: PRIORITY_S, etaS };

@@ -57,9 +57,12 @@ export class VehicleDetails {
     { sightings, arrived }: Pick<ScenarioStep, 'sightings' | 'arrived'>,
   ): Promise<DetailedVehicle[]> {
     const query = async <T>(ids: readonly string[], command: (id: string) => Command<T>) => {
-      const outcomes = ids.length === 0 ? [] : await client.requestAll(ids.map(command)).catch((error) => {
-        throw toSumoError(error);
-      });
+      const outcomes =
+        ids.length === 0
+          ? []
+          : await client.requestAll(ids.map(command)).catch((error) => {
+              throw toSumoError(error);
+            });
       return new Map(outcomes.map((one, k) => [ids[k], 'value' in one ? one.value : undefined]));
     };
     for (const id of arrived) this.#known.delete(id);
@@ -86,14 +89,20 @@ export class VehicleDetails {
       return {
         ...sighting,
         role: ROLES[vClass],
-        occupants: count > 0 ? Math.min(count + 1, OCCUPANTS_MAX) : (DEFAULT_OCCUPANTS[vClass] ?? 1),
-        stopsFirst: stopLane !== undefined && this.#isBeforeSignal(edgeOf(stopLane), ahead, sighting),
+        occupants:
+          count > 0 ? Math.min(count + 1, OCCUPANTS_MAX) : (DEFAULT_OCCUPANTS[vClass] ?? 1),
+        stopsFirst:
+          stopLane !== undefined && this.#isBeforeSignal(edgeOf(stopLane), ahead, sighting),
       };
     });
   }
 
   /** True if a route reaches `edge` no later than the edge that ends at the vehicle's signal. */
-  #isBeforeSignal(edge: string, route: readonly string[], { intersection, group }: VehicleObservation): boolean {
+  #isBeforeSignal(
+    edge: string,
+    route: readonly string[],
+    { intersection, group }: VehicleObservation,
+  ): boolean {
     const signal = this.#intersections.get(intersection)?.groups.find(({ id }) => id === group);
     const approaches = (signal?.movements ?? []).map(({ from }) => edgeOf(from));
     return route.find((one) => one === edge || approaches.includes(one)) === edge;

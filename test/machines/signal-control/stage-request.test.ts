@@ -14,7 +14,9 @@ const listDurationsS = ({ shown }: SensedIntersection, group: string, lamp: stri
     });
 
 test('the requested stage runs although the planner would serve the other street', () => {
-  const site = new SensedIntersection().drive(45, () => traffic([0, 0], [], { requestedStage: 'B' }));
+  const site = new SensedIntersection().drive(45, () =>
+    traffic([0, 0], [], { requestedStage: 'B' }),
+  );
   expect(site.stages).toEqual(['A', 'B']);
   expect(site.modes.at(-1)).toBe('external');
 });
@@ -23,7 +25,9 @@ test.each([
   ['without a request', {}],
   ['with an unknown stage', { requestedStage: 'Z' }],
 ])('the planner resumes at the first frame %s', (_, request) => {
-  const site = new SensedIntersection().drive(30, () => traffic([0, 0], [], { requestedStage: 'B' }));
+  const site = new SensedIntersection().drive(30, () =>
+    traffic([0, 0], [], { requestedStage: 'B' }),
+  );
   site.drive(1, () => traffic([0, 0], [], request)).drive(1, () => undefined);
   expect(site.shown.at(-1)?.lamps['b']).toBe('amber');
   site.drive(5, () => traffic([0, 0], [], request));

@@ -69,7 +69,9 @@ test('under fixed control, a bus that keeps updating its call extends a green on
       if (second >= 20 && second < 20 + updates) site.runner.send(checkIn('a', 5));
       return undefined;
     });
-    const [start, end] = ['green', 'amber'].map((lamp) => site.shown.find(({ lamps }) => lamps['a'] === lamp)?.t ?? 0);
+    const [start, end] = ['green', 'amber'].map(
+      (lamp) => site.shown.find(({ lamps }) => lamps['a'] === lamp)?.t ?? 0,
+    );
     return ((end ?? 0) - (start ?? 0)) / 1000;
   };
   expect(measureGreenS(1)).toBeGreaterThan(measureGreenS(0));
