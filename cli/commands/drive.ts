@@ -12,9 +12,10 @@ import {
 } from '../../integrations/sumo/drive/drive-options.ts';
 import { type DriveSetup, drive } from '../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
+import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
-import { CONTROLS, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
@@ -38,6 +39,7 @@ import {
   parseSeconds,
   reachOption,
 } from '../options/options.ts';
+import { requestOptions, toRequestOptions } from '../options/request-options.ts';
 import { senseOption } from '../options/sense-option.ts';
 import {
   type DriveSettings,
@@ -79,7 +81,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .argument('<scenario>', 'SUMO configuration file (SCENARIO.sumocfg)')
   .addOption(
     new Option('--control <mode>', 'control mode')
-      .choices(CONTROLS)
+      .choices(DRIVE_CONTROLS)
       .default(DRIVE_DEFAULTS.control),
   )
   .addOption(districtOption())
@@ -121,6 +123,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     'end time, in scenario time (default: the scenario’s end time)',
     parseSeconds,
   )
+  .addOptions(requestOptions())
   .addOption(reachOption())
   .addOption(
     new Option(
@@ -180,6 +183,16 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
         needs: 'SUMO',
       },
       {
+        does: 'Test your own controller (see docs/own-controller.md)',
+        run: 'greenwave drive town.sumocfg --controller "python3 controller.py"',
+        needs: 'SUMO',
+      },
+      {
+        does: 'Give priority to buses and trams, and preemption to emergency vehicles',
+        run: 'greenwave drive town.sumocfg --priority --preemption',
+        needs: 'SUMO',
+      },
+      {
         does: 'Kill the leader after ten minutes',
         run: 'greenwave drive town.sumocfg --amber 3 --kill leader@600',
         needs: 'SUMO',
@@ -223,6 +236,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
 };
 
 const toDriveOptions = (options: Options): DriveOptions => ({
+  ...toRequestOptions(options),
   control: options.control,
   sensing: options.sense,
   seed: options.seed,

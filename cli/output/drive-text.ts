@@ -3,12 +3,14 @@
 import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
 import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed-sensors.ts';
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
-import type { Control } from '../../protocol/district/district.ts';
+import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import type { RedClearance } from '../options/options.ts';
 import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';
+import { type RequestArguments, summariseRequestSettings } from '../options/request-options.ts';
+import { formatRequests } from './request-text.ts';
 
-export interface DriveSettings {
-  readonly control: Control;
+export interface DriveSettings extends RequestArguments {
+  readonly control: DriveControl;
   readonly sense: DetectionSpec;
   readonly seed: number;
   readonly amber?: number;
@@ -42,6 +44,7 @@ export const summariseDriveSettings = ({
   teleport,
   forecasts,
   most,
+  ...requests
 }: DriveSettings) => ({
   control,
   sense,
@@ -52,6 +55,7 @@ export const summariseDriveSettings = ({
   teleportS: teleport,
   forecasts,
   ...(most !== undefined && { most }),
+  ...summariseRequestSettings(requests),
 });
 
 /** The fields whose nested numbers are rounded too. */
@@ -95,8 +99,10 @@ export const formatDriveOutcome = (
   const { meanDelayS, meanTripS, meanWaitingS, meanStops, vehicles, arrived } = outcome;
   const { control, sense, seed, amberS, redClearanceS, minGreenS } = settings;
   const forecastNote = settings.forecasts ? '' : ', without forecasts from neighbours';
+  const controlName = settings.controllerCommand ? 'own controller' : control;
+  const weighing = settings.weigh === 'people' ? ', weighing people' : '';
   return [
-    `${control}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
+    `${controlName}${weighing}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
       `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}`,
     ...(settings.lights ? [`controlled lights: ${settings.lights.join(', ')}`] : []),
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
@@ -127,6 +133,7 @@ export const formatDriveOutcome = (
         ]
       : []),
     ...outcome.failedSensors.map(formatSimulatedFailure),
+    ...formatRequests(outcome),
     ...formatFaults(outcome),
     ...diagrams.map((file) => `diagram: ${file}`),
     ...formatBreakdown(outcome),

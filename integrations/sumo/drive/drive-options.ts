@@ -1,9 +1,15 @@
 /** The options of a SUMO run, with the defaults and limits that `greenwave drive` also uses. */
 
-import { CONTROLS, type Control, INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
+import { INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
 import { type DetectionSpec, parseDetection } from '../detection/detection-spec.ts';
+import {
+  DRIVE_CONTROLS,
+  type DriveControl,
+  type RequestOptions,
+  validateRequestOptions,
+} from './request-options.ts';
 
 /** The progress of a run, in simulated seconds since the start of the scenario. */
 export interface DriveProgress {
@@ -16,9 +22,9 @@ export interface DriveProgress {
 }
 
 /** Options of `driveScenario`. Times are in seconds, from 0 to 86,400. */
-export interface DriveOptions {
+export interface DriveOptions extends RequestOptions {
   /** The signal control strategy. Default: `'adaptive'`. */
-  readonly control?: Control | undefined;
+  readonly control?: DriveControl | undefined;
   /**
    * The path of a district file to run instead of an import of the network. Its offsets count from
    * SUMO time 0. Traffic lights that it omits keep SUMO's program. `control`, if given, replaces
@@ -80,7 +86,8 @@ const SECONDS = { min: 0, max: 86_400 };
 /** Throws `OperatorError` for the first invalid option. */
 export const validateDriveOptions = (options: DriveOptions): void => {
   const { control, sensing, seed, redClearanceS, maxDistrictSize } = options;
-  if (control !== undefined) assertOneOf('control', control, CONTROLS);
+  if (control !== undefined) assertOneOf('control', control, DRIVE_CONTROLS);
+  validateRequestOptions(options);
   if (sensing !== undefined) parseDetection(sensing);
   assertInRange('seed', seed, { min: 0, max: SEED_MAX, isInteger: true });
   assertInRange('maxDistrictSize', maxDistrictSize, {

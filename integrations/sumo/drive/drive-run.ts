@@ -30,13 +30,14 @@ import type { SumoWarning } from '../warnings.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
+import { DriveRequests, type RequestOutcome, type RequestSetup } from './drive-requests.ts';
 import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
 import { computeWarmUpS } from './warm-up.ts';
 
-export interface DriveSetup {
+export interface DriveSetup extends RequestSetup {
   readonly scenario: SumoScenario;
   readonly district: District;
   /**
@@ -67,7 +68,7 @@ export interface DriveSetup {
   readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
 }
 
-export interface DriveOutcome extends FaultOutcome, RunFigures {
+export interface DriveOutcome extends FaultOutcome, RequestOutcome, RunFigures {
   /**
    * Mean waiting time per pedestrian at signalised crossings. `longestPeopleWaitingS` is the
    * longest single wait.
@@ -118,14 +119,21 @@ export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   // Fail before the warm-up if SUMO is not installed.
   findSumo(options.gui ? 'sumo-gui' : 'sumo', process.env);
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
+  let requests: DriveRequests | undefined;
   try {
-    return await driveInDirectory(folder, options);
+    requests = new DriveRequests(options);
+    return await driveInDirectory(folder, options, requests);
   } finally {
+    await requests?.close();
     await rm(folder, { recursive: true, force: true });
   }
 };
 
-const driveInDirectory = async (folder: string, options: DriveSetup): Promise<DriveOutcome> => {
+const driveInDirectory = async (
+  folder: string,
+  options: DriveSetup,
+  requests: DriveRequests,
+): Promise<DriveOutcome> => {
   const { scenario, district, sensing, seed, teleportS, journal, gui, trajectorySpan } = options;
   const detection = await prepareDetection({
     scenario,
@@ -176,6 +184,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
   const pedestrianWaits = new PedestrianWaits();
   log?.begin(districts.now(), scenario.beginS);
   const components: RunComponents = {
+    requests,
     districts,
     detection,
     traffic,
@@ -201,6 +210,7 @@ const driveInDirectory = async (folder: string, options: DriveSetup): Promise<Dr
     meanPeopleWaitingS: trips.people > 0 ? pedestrianWaits.totalS / trips.people : 0,
     longestPeopleWaitingS: pedestrianWaits.longestS,
     ...faultEffects.end(),
+    ...requests.summarise(),
     arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
     recording,
     longestRedS: redWaits.longestS,
@@ -239,6 +249,7 @@ const warmUp = async (
 };
 
 interface RunComponents {
+  readonly requests: DriveRequests;
   readonly districts: Districts;
   readonly detection: SimulatedDetection;
   readonly traffic: RunningScenario;
@@ -262,6 +273,7 @@ const runSteps = async (
     faultEffects,
     recording,
     log,
+    requests,
   }: RunComponents,
 ): Promise<{ sumoMs: number }> => {
   const { stepS } = traffic;
@@ -304,7 +316,11 @@ const runSteps = async (
     pedestrianWaits.observe(step.people, stepS);
     const frames = detection.filter(step.reads);
     if (log) for (const [id, frame] of frames) log.sense(id, frame, endMs);
-    districts.sense(frames, endMs);
+    const timeS = (endMs - originMs) / 1000;
+    districts.sense(
+      await requests.apply(frames, { districts, traffic, step, timeS, endMs }),
+      endMs,
+    );
     onProgress?.({
       simulatedS: traffic.timeS - beginS,
       totalS: endS === undefined ? undefined : endS - beginS,

@@ -9,11 +9,12 @@ import { asOperatorError } from '../operator-errors.ts';
 import type { IntersectionDelay } from '../summary/intersection-delay.ts';
 import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
+import type { RequestOutcome } from './drive-requests.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
 import { prepareDrive } from './drive-setup.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
-export interface DriveResult {
+export interface DriveResult extends RequestOutcome {
   readonly vehicles: VehicleAccount & {
     /** All vehicles that were scheduled to depart. */
     readonly count: number;
@@ -175,6 +176,8 @@ const toDriveResult = (
     durationS: forS,
   })),
   failedSensors: outcome.failedSensors,
+  ...(outcome.controller && { controller: outcome.controller }),
+  ...(outcome.calls && { calls: outcome.calls }),
   importWarnings,
   sumoWarnings: outcome.warnings,
   sumoVersion: outcome.sumo,

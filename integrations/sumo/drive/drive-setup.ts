@@ -15,6 +15,7 @@ import {
 } from './drive-options.ts';
 import type { DriveSetup } from './drive-run.ts';
 import { parseFaults } from './fault-script.ts';
+import { toRequestSetup, withNodeControl, withWeighing } from './request-options.ts';
 import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 
 /**
@@ -23,10 +24,11 @@ import { importScenarioDistrict, validateScenarioDistrict } from './scenario-dis
  */
 export const prepareDrive = async (
   file: string,
-  options: DriveOptions,
+  given: DriveOptions,
   onImport: (warnings: readonly ImportWarning[]) => void,
 ): Promise<DriveSetup> => {
-  validateDriveOptions(options);
+  validateDriveOptions(given);
+  const options = withNodeControl(given);
   const { endS, maxDistrictSize, killNodes = [], cutLinks = [] } = options;
   const scenario = await readScenario(file, { reach: options.rootDirectory });
   if (endS !== undefined && endS <= scenario.beginS) {
@@ -62,8 +64,9 @@ export const prepareDrive = async (
         );
   return {
     scenario,
-    district,
-    parts,
+    district: withWeighing(district, options),
+    parts: parts.map((part) => withWeighing(part, options)),
+    ...toRequestSetup(given),
     faults,
     sensing: settings.sensing,
     detection,
