@@ -30,7 +30,12 @@ import {
   TRAJECTORY_TIMEOUT_MS,
 } from '../model/time-space/vehicle-line.ts';
 import { type Approach, renderPurdueSvg } from './purdue-diagram.ts';
-import { type DirectionData, MARGIN_M, renderTimeSpaceSvg } from './time-space-diagram.ts';
+import {
+  type DirectionData,
+  MARGIN_M,
+  renderTimeSpaceSvg,
+  type TimeSpaceDiagram,
+} from './time-space-diagram.ts';
 
 export interface DiagramOptions {
   readonly folder: string;
@@ -104,11 +109,30 @@ const drawTimeSpace = (
   district: District,
   corridor: Corridor,
   { span, title, subtitle, beginS }: DiagramOptions,
-): string => {
-  const ways = corridor.ways.map((way): DirectionData => {
+): string =>
+  renderTimeSpaceSvg(buildTimeSpace(recording, { corridor, links: district.links, span, beginS }), {
+    title: `${title}: time-space diagram`,
+    subtitle,
+  });
+
+/** What a time-space diagram shows. Diagrams with the same view can be compared. */
+export interface TimeSpaceView extends Pick<District, 'links'> {
+  readonly corridor: Corridor;
+  readonly span: TimeRange;
+  /** Time of day at which the scenario starts, in seconds after midnight. */
+  readonly beginS: number;
+}
+
+/** @param counted - The period for the arrivals on green. Default: the whole recording. */
+export const buildTimeSpace = (
+  recording: Recording,
+  { corridor, links, span, beginS }: TimeSpaceView,
+  counted?: TimeRange,
+): TimeSpaceDiagram => {
+  const ways = corridor.ways.map((way, index): DirectionData => {
     const stops = way.stops.map(({ intersection, groups }) => ({
       shown: buildShownStrip(recording.changesOf(intersection.id), groups, span),
-      onGreenPercent: computePercentOnGreen(recording.onGreen(intersection.id, groups)),
+      onGreenPercent: computePercentOnGreen(recording.onGreen(intersection.id, groups, counted)),
     }));
     const passages = way.stops.map(({ travelMs }, k) => ({
       travelMs,
@@ -117,13 +141,17 @@ const drawTimeSpace = (
     return {
       way,
       stops,
-      lines: buildTrajectories(recording.moments, way, district),
-      bands: computeBands(passages),
+      lines: buildTrajectories(recording.moments, way, { links, isDownwards: index > 0 }),
+      bands: passages.length > 1 ? computeBands(passages) : [],
     };
   });
-  const fullTitle = `${title}: time-space diagram`;
-  return renderTimeSpaceSvg({ title: fullTitle, subtitle, corridor, span, beginS, ways });
+  return { corridor, span, beginS, ways };
 };
+
+interface Street extends Pick<District, 'links'> {
+  /** The direction of travel in the diagram, if there is only one stop line. */
+  readonly isDownwards?: boolean;
+}
 
 /**
  * Returns the trajectories of all vehicles on the street, including vehicles that turn off or enter
@@ -132,9 +160,9 @@ const drawTimeSpace = (
 export const buildTrajectories = (
   moments: readonly VehicleSnapshot[],
   way: CorridorDirection,
-  district: District,
+  street: Street,
 ): Polylines => {
-  const mappings = buildDistanceMappings(way, district);
+  const mappings = buildDistanceMappings(way, street);
   const all: Point[][] = [];
   const open = new Map<string, Point[]>();
   for (const { ms, sightings } of moments) {
@@ -172,10 +200,11 @@ interface DistanceMapping {
 
 const buildDistanceMappings = (
   { stops }: CorridorDirection,
-  { links }: District,
+  { links, isDownwards }: Street,
 ): Map<string, DistanceMapping> => {
   const mappings = new Map<string, DistanceMapping>();
-  const sign = (stops.at(-1)?.distanceM ?? 0) >= (stops[0]?.distanceM ?? 0) ? 1 : -1;
+  const riseM = (stops.at(-1)?.distanceM ?? 0) - (stops[0]?.distanceM ?? 0);
+  const sign = riseM < 0 || (riseM === 0 && isDownwards) ? -1 : 1;
   stops.forEach(({ intersection: { id }, distanceM: lineM, groups }, k) => {
     const before = stops[k - 1];
     const link = links.find(({ from, to }) => from === before?.intersection.id && to === id);

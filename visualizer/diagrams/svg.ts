@@ -12,7 +12,7 @@ const XML_ENTITIES: Readonly<Record<string, string>> = {
   '"': '&quot;',
 };
 
-const escapeXml = (text: string): string =>
+export const escapeXml = (text: string): string =>
   text.replace(/[&<>"]/g, (character) => XML_ENTITIES[character] ?? '');
 
 /** Formats an attribute value. Numbers are rounded to a tenth of a pixel. */
@@ -77,14 +77,18 @@ export const toPathData = (points: readonly (readonly [number, number])[]): stri
     .map(([x, y], k) => `${k === 0 ? 'M' : 'L'}${formatAttribute(x)} ${formatAttribute(y)}`)
     .join('');
 
-const STYLE = `
+const LIGHT_COLOURS = `
 svg { --paper: #ffffff; --line: #dbe1df; --text: #17211e; --faint: #5b6965;
   --up: #0b6e8f; --down: #8a3f9e; --green: #12a558; --amber: #e08e00; --red: #c9372c; }
-@media (prefers-color-scheme: dark) {
+`;
+
+const DARK_COLOURS = `@media (prefers-color-scheme: dark) {
   svg { --paper: #171d1b; --line: #2c3633; --text: #e4ebe8; --faint: #93a19c;
     --up: #5cc4e4; --down: #d79cf0; --green: #2fd27a; --amber: #ffb020; --red: #ff6f64; }
 }
-text { font: 12px system-ui, "DejaVu Sans", sans-serif; fill: var(--text); }
+`;
+
+const SHAPES = `text { font: 12px system-ui, "DejaVu Sans", sans-serif; fill: var(--text); }
 .title { font-size: 17px; font-weight: 600; }
 .small, .tick { fill: var(--faint); font-size: 11px; }
 .strong { font-weight: 600; }
@@ -108,6 +112,9 @@ path.down.band { fill: var(--down); }
 .dot { fill: var(--text); opacity: 0.75; }
 .time { fill: var(--green); opacity: 0.13; }
 `;
+
+/** The style sheet for drawings inside a page that is meant for paper. */
+export const PRINT_STYLE = LIGHT_COLOURS + SHAPES;
 
 export interface SvgDocument {
   readonly width: number;
@@ -134,7 +141,7 @@ export const renderSvgDocument = (
     [
       '\n',
       element('title', {}, [escapeXml(`${title}. ${subtitle}`)]),
-      element('style', {}, [STYLE]),
+      element('style', {}, [LIGHT_COLOURS, DARK_COLOURS, SHAPES]),
       box([0, 0], [width, height], 'paper'),
       '\n',
       textElement(title, { x: 20, y: 30, class: 'title' }),

@@ -41,8 +41,6 @@ export interface DirectionData {
 }
 
 export interface TimeSpaceDiagram {
-  readonly title: string;
-  readonly subtitle: string;
   readonly corridor: Corridor;
   readonly span: TimeRange;
   /** Time of day at which the scenario starts, in seconds after midnight. */
@@ -50,10 +48,31 @@ export interface TimeSpaceDiagram {
   readonly ways: readonly DirectionData[];
 }
 
-const WIDTH_PX = 1500;
-const PLOT: Omit<Plot, 'bottom'> = { left: 150, right: WIDTH_PX - 150, top: 84 };
-const HEIGHT_PX_MIN = 420;
-const HEIGHT_PX_MAX = 900;
+interface Layout extends Omit<Plot, 'bottom'> {
+  readonly width: number;
+  /** The limits of the plot's height. */
+  readonly heightMin: number;
+  readonly heightMax: number;
+}
+
+const FILE_LAYOUT: Layout = {
+  width: 1500,
+  left: 150,
+  right: 1350,
+  top: 84,
+  heightMin: 420,
+  heightMax: 900,
+};
+/** Two diagrams of this size fit on a printed page. */
+const PAGE_LAYOUT: Layout = {
+  width: 860,
+  left: 160,
+  right: 765,
+  top: 8,
+  heightMin: 260,
+  heightMax: 380,
+};
+const LEGEND_ROW_PX = 18;
 /**
  * Two lower limits on the plot height: one in pixels per metre of corridor, and one in pixels per
  * intersection.
@@ -71,29 +90,51 @@ export const MARGIN_M = 120;
 
 const directionClassOf = (index: number): 'up' | 'down' => (index === 0 ? 'up' : 'down');
 
-export const renderTimeSpaceSvg = (diagram: TimeSpaceDiagram): string => {
+/** Renders the diagram as an SVG file. */
+export const renderTimeSpaceSvg = (
+  diagram: TimeSpaceDiagram,
+  heading: { readonly title: string; readonly subtitle: string },
+): string => {
+  const { height, children } = draw(diagram, FILE_LAYOUT, 'plot');
+  return renderSvgDocument({ ...heading, width: FILE_LAYOUT.width, height }, children);
+};
+
+/**
+ * Renders the diagram as an element of an HTML page, which must contain `PRINT_STYLE`. `id` must be
+ * unique in the page.
+ */
+export const renderTimeSpaceElement = (
+  diagram: TimeSpaceDiagram,
+  { id, label }: { readonly id: string; readonly label: string },
+): string => {
+  const { height, children } = draw(diagram, PAGE_LAYOUT, id);
+  const viewBox = `0 0 ${PAGE_LAYOUT.width} ${height}`;
+  return element('svg', { viewBox, role: 'img', 'aria-label': label }, children);
+};
+
+const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
   const { corridor, span, beginS, ways } = diagram;
   const lengthM = corridor.stops.at(-1)?.distanceM ?? 0;
   const desiredHeight = Math.max(
     lengthM * PX_PER_M,
     corridor.stops.length * PX_PER_STOP,
-    HEIGHT_PX_MIN,
+    layout.heightMin,
   );
-  const plot = { ...PLOT, bottom: PLOT.top + Math.min(HEIGHT_PX_MAX, desiredHeight) };
+  const plot = { ...layout, bottom: layout.top + Math.min(layout.heightMax, desiredHeight) };
   const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
   const y = createScale([-MARGIN_M, lengthM + MARGIN_M], [plot.bottom, plot.top]);
   const times = [beginS + span.fromMs / 1000, beginS + span.toMs / 1000] as const;
   const timeOfDayScale = createScale(times, [plot.left, plot.right]);
-  const clip = element('clipPath', { id: 'plot' }, [
+  const clip = element('clipPath', { id: clipId }, [
     box([plot.left, plot.top], [plot.right, plot.bottom], ''),
   ]);
-  const height = plot.bottom + 90;
-  return renderSvgDocument({ ...diagram, width: WIDTH_PX, height }, [
+  const legend = renderLegend(ways, plot);
+  const children = [
     clip,
     ...verticalAxis({ values: [0, lengthM], y, title: 'distance (m)', minSpacingPx: 45 }, plot),
     ...timeAxis(times, timeOfDayScale, plot),
     timeAxisTitle(plot),
-    group({ 'clip-path': 'url(#plot)' }, [
+    group({ 'clip-path': `url(#${clipId})` }, [
       ...ways.flatMap((way, index) =>
         renderGreenBands(way, { x, y, kind: directionClassOf(index) }),
       ),
@@ -121,8 +162,9 @@ export const renderTimeSpaceSvg = (diagram: TimeSpaceDiagram): string => {
         }),
       ),
     ),
-    ...renderLegend(ways, plot),
-  ]);
+    ...legend.children,
+  ];
+  return { height: legend.bottom + (layout === FILE_LAYOUT ? 28 : 8), children };
 };
 
 interface Drawing {
@@ -156,8 +198,8 @@ const renderGreenBands = ({ way, bands }: DirectionData, { x, y, kind }: Drawing
     return element('path', { d: `${toPathData(outline)}Z`, class: `${kind} band` });
   });
 
-const renderLegend = (ways: readonly DirectionData[], plot: Plot): string[] => {
-  const y = plot.bottom + 62;
+const renderLegend = (ways: readonly DirectionData[], plot: Plot & Layout) => {
+  let y = plot.bottom + 62;
   const lamps = [
     ['green', 'green'],
     ['greenPermissive', 'permissive green'],
@@ -191,9 +233,12 @@ const renderLegend = (ways: readonly DirectionData[], plot: Plot): string[] => {
       : []),
   ];
   let x = plot.left;
-  return entries.flatMap(({ mark, text }) => {
+  const children = entries.flatMap(({ mark, text }) => {
+    const endPx = 32 + text.length * 6.6;
+    if (x + endPx > plot.width) [x, y] = [plot.left, y + LEGEND_ROW_PX];
     const at = x;
-    x += 52 + text.length * 6.6;
+    x += endPx + 20;
     return [mark(at), textElement(text, { x: at + 32, y, class: 'small' })];
   });
+  return { children, bottom: y };
 };

@@ -38,7 +38,11 @@ export class Recording {
   #nowMs = 0;
 
   /** @param span - The period in which vehicle positions are recorded. */
-  constructor(district: District, roads: Pick<SumoNetwork, 'edges'>, span?: TimeRange) {
+  constructor(
+    district: Pick<District, 'intersections'>,
+    roads: Pick<SumoNetwork, 'edges'>,
+    span?: TimeRange,
+  ) {
     this.#span = span;
     this.#arrivals = new ArrivalRecorder(createSpeedLookup(district, roads));
   }
@@ -78,11 +82,13 @@ export class Recording {
       .sort((a, b) => a - b);
   }
 
-  onGreen(intersection: string, groups: readonly string[]): ArrivalCounts {
+  onGreen(intersection: string, groups: readonly string[], period = this.whole): ArrivalCounts {
     const greens = findGreenPeriods(
       buildShownStrip(this.changesOf(intersection), groups, this.whole),
     );
-    const arrivals = this.arrivalsAt(intersection, groups);
+    const arrivals = this.arrivalsAt(intersection, groups).filter(
+      (ms) => ms >= period.fromMs && ms <= period.toMs,
+    );
     let index = 0;
     const onGreen = arrivals.filter((ms) => {
       while ((greens[index]?.toMs ?? Number.POSITIVE_INFINITY) <= ms) index += 1;
@@ -111,7 +117,10 @@ export const computePercentOnGreen = ({ arrivals, onGreen }: ArrivalCounts): num
 /**
  * Returns a look-up for each signal group's approach speed: the highest speed limit of its lanes.
  */
-const createSpeedLookup = ({ intersections }: District, { edges }: Pick<SumoNetwork, 'edges'>) => {
+const createSpeedLookup = (
+  { intersections }: Pick<District, 'intersections'>,
+  { edges }: Pick<SumoNetwork, 'edges'>,
+) => {
   const lanes = new Map(
     [...edges.values()].flatMap((edge) => edge.lanes.map(({ id, speedMps }) => [id, speedMps])),
   );

@@ -1,0 +1,100 @@
+/**
+ * Records a run in which SUMO's own programs control the signals, in the same form as a run under
+ * Greenwave's control, so that the same code draws both.
+ */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { Results } from '../results.ts';
+import { type RunningScenario, startScenario } from '../running-scenario.ts';
+import type { SumoScenario } from '../scenario.ts';
+import { get } from '../traci/commands.ts';
+import { trafficLight } from '../traci/variables.ts';
+import { Recording } from './recording.ts';
+
+export interface ProgramRecordingOptions {
+  readonly seed: number;
+  /** SUMO's `--time-to-teleport`. */
+  readonly teleportS: number;
+  /** The text of an additional file that SUMO loads last. Default: the scenario's programs. */
+  readonly programs?: string | undefined;
+}
+
+/** SUMO's link states other than red, from most to least permissive. */
+const LAMPS_BY_STATE: readonly (readonly [RegExp, Lamp])[] = [
+  [/[GO]/, 'green'],
+  [/[go]/, 'greenPermissive'],
+  [/[yY]/, 'amber'],
+  [/u/, 'redAmber'],
+];
+
+/** Runs the scenario to the end of `span`. Rejects with `SumoError`. */
+export const recordPrograms = async (
+  scenario: SumoScenario,
+  { intersections, span }: { intersections: readonly Intersection[]; span: TimeRange },
+  { seed, teleportS, programs }: ProgramRecordingOptions,
+): Promise<Recording> => {
+  const folder = await mkdtemp(join(tmpdir(), 'greenwave-recording-'));
+  try {
+    const results = await Results.in(folder, scenario, { discardsOutputs: true });
+    const programFile = join(folder, 'programs.add.xml');
+    await writeFile(programFile, programs ?? '<additional/>');
+    const traffic = await startScenario({
+      scenario: { ...results.scenario, additional: [...results.scenario.additional, programFile] },
+      intersections,
+      sensing: 'vehicles',
+      sights: true,
+      environment: process.env,
+      args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
+    });
+    const recording = new Recording({ intersections }, scenario.roads, span);
+    const lights = intersections.map((one) => ({ ...one, light: findLight(one, scenario) }));
+    await recordSteps(traffic, recording, { lights, untilMs: span.toMs }).finally(traffic.close);
+    return recording;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+};
+
+const recordSteps = async (
+  traffic: RunningScenario,
+  recording: Recording,
+  { lights, untilMs }: { lights: readonly (Intersection & { light: string })[]; untilMs: number },
+): Promise<void> => {
+  const stepMs = traffic.stepS * 1000;
+  const shown = new Map<string, string>();
+  for (let ms = 0; ms < untilMs; ms += stepMs) {
+    const { sightings } = await traffic.step();
+    // After a step, SUMO reports the states that applied during that step.
+    const states = await traffic.sumo.client.requestAll(
+      lights.map(({ light }) => get(trafficLight, 'state', light)),
+    );
+    lights.forEach((intersection, k) => {
+      const outcome = states[k];
+      const state = outcome && 'value' in outcome ? outcome.value : '';
+      if (shown.get(intersection.id) === state) return;
+      shown.set(intersection.id, state);
+      recording.show(intersection.id, toLamps(intersection, state), ms);
+    });
+    recording.observe(ms + stepMs, sightings);
+  }
+};
+
+const toLamps = ({ groups }: Intersection, state: string): Lamps =>
+  Object.fromEntries(
+    groups.map(({ id, movements = [] }) => {
+      const links = movements.map(({ link }) => state[link]).join('');
+      return [id, LAMPS_BY_STATE.find(([pattern]) => pattern.test(links))?.[1] ?? 'red'];
+    }),
+  );
+
+const findLight = ({ groups }: Intersection, { roads }: SumoScenario): string => {
+  const lanes = new Set(groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from)));
+  const connection = roads.connections.find(
+    ({ from, fromLane, signal }) => signal && lanes.has(`${from}_${fromLane}`),
+  );
+  return connection?.signal?.light ?? '';
+};
