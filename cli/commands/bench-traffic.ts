@@ -4,32 +4,25 @@
  * use the same amber, red clearance and minimum green times.
  */
 
-import { once } from 'node:events';
-import { createInterface } from 'node:readline';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { BASELINE_CONTROLS } from '../../integrations/sumo/baseline-programs.ts';
-import { type BenchmarkRun, runBenchmark } from '../../integrations/sumo/benchmark/benchmark.ts';
-import {
-  type AnyControl,
-  type BenchmarkRow,
-  computeMeans,
-} from '../../integrations/sumo/benchmark/means.ts';
+import { BASELINE_CONTROLS, isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
 import {
   findScenarios,
   generateScenarios,
 } from '../../integrations/sumo/benchmark/scenario-files.ts';
+import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts';
+import { computeMeans } from '../../integrations/sumo/study/means.ts';
+import type { AnyControl } from '../../integrations/sumo/study/study-run.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { createPrinter, startGreenwave } from '../../runtime/io/process-io.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import {
   assertComparable,
-  type DistrictArguments,
   districtOption,
   lightsOption,
   summariseDistrictOptions,
-  toDistrictArguments,
+  toDistrictOptions,
 } from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
@@ -40,11 +33,24 @@ import {
   type RedClearance,
   reachOption,
 } from '../options/options.ts';
-import { formatBenchmarkTable } from '../output/benchmark-table.ts';
+import {
+  type RequestArguments,
+  requestOptions,
+  summariseRequestSettings,
+  toRequestOptions,
+} from '../options/request-options.ts';
+import { parseSense, senseOption } from '../options/sense-option.ts';
 import { formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
-import { SIMULATION_V8_FLAGS } from './simulate.ts';
+import { type Configuration, jobsOption, runStudy } from '../study/run-study.ts';
+import { formatStudyTables } from '../study/study-table.ts';
 
-const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...CONTROLS];
+const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...DRIVE_CONTROLS];
+const DEFAULT_CONTROLS: readonly AnyControl[] = [
+  'sumo-fixed',
+  'sumo-actuated',
+  'filed',
+  ...CONTROLS,
+];
 
 /** The default amber time and its per-scenario overrides, in seconds. */
 interface AmberTimes {
@@ -52,10 +58,11 @@ interface AmberTimes {
   readonly of: ReadonlyMap<string, number>;
 }
 
-interface Options extends DistrictArguments {
+interface Options extends RequestArguments {
   readonly seeds: readonly number[];
   readonly controls: readonly AnyControl[];
-  readonly sense: Sensing;
+  readonly sense?: readonly DetectionSpec[];
+  readonly jobs?: number;
   readonly amber: AmberTimes;
   readonly redClearance: RedClearance;
   readonly minGreen: number;
@@ -72,6 +79,10 @@ const parseAmber = (text: string, previous: AmberTimes): AmberTimes => {
   if (name === undefined) return { ...previous, everywhere: amberS };
   return { ...previous, of: new Map([...previous.of, [name, amberS]]) };
 };
+
+const collectSense = (text: string, previous: readonly DetectionSpec[] = []): DetectionSpec[] => [
+  ...new Set([...previous, parseSense(text)]),
+];
 
 const parseControls = (text: string): AnyControl[] => {
   const names = text.split(',');
@@ -101,13 +112,11 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   .addOption(
     new Option('--controls <list>', `control modes to compare, from: ${ALL_CONTROLS.join(',')}`)
       .argParser(parseControls)
-      .default([...ALL_CONTROLS], 'all'),
+      .default(DEFAULT_CONTROLS, 'all except max-pressure'),
   )
-  .addOption(
-    new Option('--sense <level>', 'level of vehicle detection available to the nodes')
-      .choices(SENSING)
-      .default(DRIVE_DEFAULTS.sensing),
-  )
+  .addOption(senseOption().argParser(collectSense))
+  .addOptions(requestOptions())
+  .addOption(jobsOption())
   .addOption(
     new Option(
       '--amber <seconds>',
@@ -134,10 +143,19 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   .addOption(reachOption())
   .option('--json', 'print each run and the means as JSON lines')
   .document({
+    notes: [
+      'Repeat `--sense` to compare kinds of detection; the default is `vehicles`. `filed` is the ' +
+        'scenario’s own programs, and `--controller` adds your controller to the comparison.',
+    ],
     examples: [
       {
         does: 'Compare all control modes on your own scenarios, with a 3 s amber',
         run: 'greenwave bench-traffic scenarios --amber 3 --seeds 1..2',
+        needs: 'SUMO',
+      },
+      {
+        does: 'Compare adaptive control with the filed program under three kinds of detection',
+        run: 'greenwave bench-traffic scenarios --controls filed,adaptive --sense vehicles --sense loops,stop-line-only --sense vehicles,connected=20%',
         needs: 'SUMO',
       },
       {
@@ -163,87 +181,78 @@ const run = async (folder: string, options: Options, command: Command): Promise<
           onGenerated: (name) => process.stderr.write(`generated ${name}\n`),
         });
   assertComparable(command, files.length);
-  const results = runBenchmark(files, {
-    controls: options.controls,
+  const rows = await runStudy({
+    files,
     seeds: options.seeds,
-    amberOf: (scenario) => options.amber.of.get(scenario) ?? options.amber.everywhere,
-    redClearanceS: options.redClearance,
-    teleportAfterS: options.teleport,
-    rootDirectory: options.reach,
-    drive: (run) => runDrive(run, options),
+    jobs: options.jobs,
+    json: options.json,
+    configurationsOf: (scenario) => listConfigurations(scenario, command),
   });
-  const print = createPrinter();
-  const rows: BenchmarkRow[] = [];
-  for await (const row of results) {
-    rows.push(row);
-    const { scenario, control, seed, meanDelayS } = row;
-    if (options.json) print(JSON.stringify(roundNumbers(row)));
-    else process.stderr.write(`${scenario} ${control} seed ${seed}: ${meanDelayS.toFixed(1)} s\n`);
-  }
   const means = computeMeans(rows).map(roundNumbers);
-  if (options.json)
-    print(
-      JSON.stringify({
-        settings: { ...summariseSettings(options), ...summariseDistrictOptions(command) },
-        means,
-      }),
-    );
-  else print(`${formatCaption(options)}\n${formatBenchmarkTable(means, options.controls)}`);
+  const settings = summariseSettings(command);
+  const print = createPrinter();
+  if (options.json) print(JSON.stringify({ settings, means }));
+  else print(`${formatCaption(settings)}\n${formatStudyTables(means)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
 
-/**
- * Runs one scenario in a child process, so that its memory is released when the simulation ends.
- */
-const runDrive = async (
-  { file, ...run }: BenchmarkRun,
-  { sense, redClearance, minGreen, teleport, reach, ...pilot }: Options,
-): Promise<BenchmarkRow> => {
-  const args = [
-    'drive',
-    file,
-    '--json',
-    '--control',
-    run.control,
-    '--sense',
-    sense,
-    '--seed',
-    `${run.seed}`,
-    '--teleport',
-    `${teleport}`,
-    ...(run.amberS === undefined ? [] : ['--amber', `${run.amberS}`]),
-    ...(pilot.district === undefined
-      ? ['--red-clearance', `${redClearance}`, '--min-green', `${minGreen}`]
-      : []),
-    ...toDistrictArguments(pilot),
-    ...(reach === undefined ? [] : ['--reach', reach]),
+/** Lists each baseline once, and each of Greenwave's control modes with each kind of detection. */
+const listConfigurations = (scenario: string, command: Command): Configuration[] => {
+  const options = command.opts<Options>();
+  const { controller, ...requests } = toRequestOptions(options);
+  const amberS = options.amber.of.get(scenario) ?? options.amber.everywhere;
+  const common = {
+    ...requests,
+    amberS,
+    redClearanceS: options.redClearance,
+    minGreenS: options.minGreen,
+    teleportAfterS: options.teleport,
+    rootDirectory: options.reach,
+    ...toDistrictOptions(command),
+  };
+  const { seeds: _, senses, ambersS, ...shared } = summariseSettings(command);
+  const settings = { ...shared, amberS: amberS ?? shared.amberS, forecasts: true, diagrams: [] };
+  const withSenses = (control: string, own: Configuration['options']): Configuration[] =>
+    senses.map((sense) => ({
+      control,
+      sense,
+      settings,
+      options: { ...common, ...own, sensing: sense },
+    }));
+  return [
+    ...options.controls.flatMap((control) =>
+      isBaselineControl(control)
+        ? { control, options: { ...common, control } }
+        : withSenses(control, { control }),
+    ),
+    ...(controller === undefined
+      ? []
+      : withSenses('controller', { control: 'adaptive', controller })),
   ];
-  const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] }, SIMULATION_V8_FLAGS);
-  const closed = once(child, 'close');
-  let lastLine = '';
-  if (child.stdout)
-    for await (const line of createInterface({ input: child.stdout })) lastLine = line;
-  const [code] = await closed;
-  if (lastLine === '') throw new OperatorError(`${file}: greenwave drive exited with code ${code}`);
-  return JSON.parse(lastLine) as BenchmarkRow;
 };
 
-const summariseSettings = ({ sense, amber, redClearance, minGreen, teleport, seeds }: Options) => ({
-  sense,
-  amberS: amber.everywhere ?? 'network',
-  ambersS: Object.fromEntries(amber.of),
-  redClearanceS: redClearance,
-  minGreenS: minGreen,
-  teleportS: teleport,
-  seeds,
-});
+const summariseSettings = (command: Command) => {
+  const options = command.opts<Options>();
+  const { sense: senses = [DRIVE_DEFAULTS.sensing], amber, redClearance, minGreen } = options;
+  return {
+    sense: senses[0],
+    senses,
+    amberS: amber.everywhere ?? 'network',
+    ambersS: Object.fromEntries(amber.of),
+    redClearanceS: redClearance,
+    minGreenS: minGreen,
+    teleportS: options.teleport,
+    seeds: options.seeds,
+    ...summariseRequestSettings(options),
+    ...summariseDistrictOptions(command),
+  };
+};
 
-const formatCaption = (options: Options): string => {
-  const { sense, amberS, ambersS, redClearanceS, minGreenS, seeds } = summariseSettings(options);
+const formatCaption = (settings: ReturnType<typeof summariseSettings>): string => {
+  const { amberS, ambersS, redClearanceS, minGreenS } = settings;
   const overrides = Object.entries(ambersS).map(([name, value]) => ` (${name}: ${value} s)`);
   return (
-    `mean delay in s (min–max over ${seeds.length} seeds); sensing ` +
-    `${sense}, amber ${formatTimeSetting(amberS)}${overrides.join('')}, red clearance ` +
-    `${formatTimeSetting(redClearanceS)}, minimum green ${minGreenS} s`
+    `amber ${formatTimeSetting(amberS)}${overrides.join('')}, red clearance ` +
+    `${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}`
   );
 };

@@ -19,6 +19,7 @@ import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
+import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { selectDefaultSpan } from '../../visualizer/diagrams/default-span.ts';
 import {
@@ -27,6 +28,7 @@ import {
   selectCorridor,
 } from '../../visualizer/diagrams/diagrams.ts';
 import {
+  assertComparable,
   districtOption,
   lightsOption,
   summariseDistrictOptions,
@@ -37,6 +39,7 @@ import {
   integerInRange,
   parseRedClearance,
   parseSeconds,
+  parseSeedRange,
   reachOption,
 } from '../options/options.ts';
 import { requestOptions, toRequestOptions } from '../options/request-options.ts';
@@ -47,11 +50,14 @@ import {
   summariseDriveSettings,
   toJsonResults,
 } from '../output/drive-text.ts';
-import { pluralise } from '../output/pluralise.ts';
+import { formatImportWarnings } from '../output/import-warnings.ts';
 import { createProgressReporter } from '../output/progress.ts';
-import { SIMULATION_V8_FLAGS } from './simulate.ts';
+import { runDriveStudy } from '../study/drive-study.ts';
+import { jobsOption } from '../study/run-study.ts';
 
 interface Options extends DriveSettings {
+  readonly seeds?: readonly number[];
+  readonly jobs?: number;
   readonly until?: number;
   readonly reach?: string;
   readonly kill: readonly string[];
@@ -93,6 +99,15 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     integerInRange(0, SEED_MAX),
     DRIVE_DEFAULTS.seed,
   )
+  .addOption(
+    new Option(
+      '--seeds <range>',
+      'compare with the filed program over a range of seeds, such as 1..5',
+    )
+      .argParser(parseSeedRange)
+      .conflicts(['seed', 'svg', 'eventLog', 'gui', 'journal']),
+  )
+  .addOption(jobsOption())
   .option(
     '--amber <seconds>',
     'amber time for vehicle signals (default: from the network)',
@@ -193,6 +208,11 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
         needs: 'SUMO',
       },
       {
+        does: 'Compare with the filed program over five seeds',
+        run: 'greenwave drive town.sumocfg --seeds 1..5',
+        needs: 'SUMO',
+      },
+      {
         does: 'Kill the leader after ten minutes',
         run: 'greenwave drive town.sumocfg --amber 3 --kill leader@600',
         needs: 'SUMO',
@@ -201,15 +221,32 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
   .action(async (file: string, options: Options, command: Command) => {
+    if (options.seeds) {
+      process.exitCode = (await compare(file, options.seeds, command)) ? 0 : 1;
+      return;
+    }
     const code = await rerunWith(SIMULATION_V8_FLAGS);
     process.exitCode = code ?? ((await run(file, options, command)) ? 0 : 1);
   });
+
+const compare = (file: string, seeds: readonly number[], command: Command): Promise<boolean> => {
+  const options = command.opts<Options>();
+  assertComparable(command, 1);
+  return runDriveStudy({
+    file,
+    seeds,
+    jobs: options.jobs,
+    json: options.json,
+    options: { ...toRunOptions(options), ...toDistrictOptions(command) },
+    settings: { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) },
+  });
+};
 
 const run = async (file: string, options: Options, command: Command): Promise<boolean> => {
   const setup = await asOperatorError(() =>
     prepareDrive(
       file,
-      { ...toDriveOptions(options), ...toDistrictOptions(command) },
+      { ...toRunOptions(options), ...toDistrictOptions(command), ...toOutputOptions(options) },
       printImportWarnings,
     ),
   );
@@ -235,7 +272,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   return outcome.unsafe === 0;
 };
 
-const toDriveOptions = (options: Options): DriveOptions => ({
+const toRunOptions = (options: Options) => ({
   ...toRequestOptions(options),
   control: options.control,
   sensing: options.sense,
@@ -250,22 +287,17 @@ const toDriveOptions = (options: Options): DriveOptions => ({
   rootDirectory: options.reach,
   killNodes: options.kill,
   cutLinks: options.cut,
+});
+
+const toOutputOptions = (options: Options): DriveOptions => ({
   eventLogDirectory: options.eventLog,
+  onControllerNotice: (message) => process.stderr.write(`warning: ${message}\n`),
   onJournalLine: options.journal && createJsonPrinter(),
   onProgress: createProgressPrinter(),
 });
 
-const IMPORT_WARNINGS_SHOWN_MAX = 10;
-
 const printImportWarnings = (warnings: readonly ImportWarning[]): void => {
-  for (const { location, message } of warnings.slice(0, IMPORT_WARNINGS_SHOWN_MAX)) {
-    process.stderr.write(`warning: ${location}: ${message}\n`);
-  }
-  const more = warnings.length - IMPORT_WARNINGS_SHOWN_MAX;
-  if (more > 0)
-    process.stderr.write(
-      `${pluralise(more, 'more warning')} omitted; run greenwave import to see all\n`,
-    );
+  for (const line of formatImportWarnings(warnings)) process.stderr.write(`${line}\n`);
 };
 
 const createProgressPrinter = (): DriveOptions['onProgress'] => {

@@ -9,6 +9,7 @@ import pc from 'picocolors';
 import { simulateCity } from '../../integrations/nats/scenarios/simulate-city.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
+import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
 import { generateFaults, type Outcome, simulate } from '../../simulation/scenarios/run-seed.ts';
@@ -44,12 +45,6 @@ const HOURS_MAX = 24 * 365;
  * long as running a short simulation.
  */
 const SEEDS_PER_PROCESS_MAX = 4;
-/**
- * V8 flags for simulations, which allocate many short-lived objects: a larger young generation and
- * single-threaded garbage collection. Node.js reads these flags only at startup, so the command
- * re-executes itself with them. `NODE_OPTIONS` is not used, because users would have to set it.
- */
-export const SIMULATION_V8_FLAGS = ['--max-semi-space-size=64', '--single-threaded-gc'];
 
 export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulate')
   .option(

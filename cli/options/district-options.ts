@@ -9,6 +9,11 @@ export interface DistrictArguments {
   readonly lights?: readonly string[];
 }
 
+type DistrictOptions = Pick<
+  DriveOptions,
+  'districtFile' | 'lights' | 'control' | 'redClearanceS' | 'minGreenS'
+>;
+
 export const districtOption = (): Option =>
   new Option(
     '--district <file>',
@@ -26,7 +31,7 @@ const isGiven = (command: Command, name: string): boolean =>
   ![undefined, 'default'].includes(command.getOptionValueSource(name));
 
 /** Returns the library's options. With a district file, the command's defaults do not apply. */
-export const toDistrictOptions = (command: Command): DriveOptions => {
+export const toDistrictOptions = (command: Command): DistrictOptions => {
   const { district, lights } = command.opts<DistrictArguments>();
   if (district === undefined) return { lights };
   const given = (name: string) =>
@@ -56,19 +61,14 @@ export const summariseDistrictOptions = (command: Command) => {
   };
 };
 
-/** Returns the arguments that pass both options on to `greenwave drive`. */
-export const toDistrictArguments = ({ district, lights }: DistrictArguments): string[] => [
-  ...(district === undefined ? [] : ['--district', district]),
-  ...(lights ? ['--lights', lights.join(',')] : []),
-];
-
 /**
  * Throws `OperatorError` unless a benchmark with these options compares like with like. The
  * baselines apply signal times to every light, and a pilot would apply them only to its own.
  */
 export const assertComparable = (command: Command, scenarioCount: number): void => {
-  const [flag] = toDistrictArguments(command.opts());
-  if (flag === undefined) return;
+  const { district, lights } = command.opts<DistrictArguments>();
+  if (district === undefined && !lights) return;
+  const flag = district === undefined ? '--lights' : '--district';
   if (scenarioCount > 1) {
     throw new OperatorError(
       `${flag} applies to one network, but there are ${scenarioCount} scenarios; name the directory of one`,

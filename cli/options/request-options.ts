@@ -1,9 +1,6 @@
 /** The options of `greenwave drive` for external controllers, priority and weighing people. */
 import { InvalidArgumentError, Option } from 'commander';
-import {
-  CONTROLLER_TIMEOUT_S,
-  type RequestOptions,
-} from '../../integrations/sumo/drive/request-options.ts';
+import { CONTROLLER_TIMEOUT_S } from '../../integrations/sumo/drive/request-options.ts';
 import { WEIGHINGS, type Weighing } from '../../protocol/district/district.ts';
 
 export interface RequestArguments {
@@ -37,10 +34,9 @@ export const requestOptions = (): Option[] => [
   ).choices(WEIGHINGS),
 ];
 
-export const toRequestOptions = (options: RequestArguments): RequestOptions => ({
+export const toRequestOptions = (options: RequestArguments) => ({
   controller: options.controller,
   controllerTimeoutS: options.controllerTimeout,
-  onControllerNotice: (message) => process.stderr.write(`warning: ${message}\n`),
   usePriority: options.priority,
   usePreemption: options.preemption,
   weigh: options.weigh,

@@ -5,8 +5,8 @@ import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import type { RedClearance } from '../options/options.ts';
-import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';
 import { type RequestArguments, summariseRequestSettings } from '../options/request-options.ts';
+import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';
 import { formatRequests } from './request-text.ts';
 
 export interface DriveSettings extends RequestArguments {

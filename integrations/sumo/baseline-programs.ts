@@ -1,20 +1,25 @@
 /**
- * Generates the baseline programs that SUMO runs by itself: the network's programs with their
- * original timing (`sumo-fixed`), or with gap-based actuation (`sumo-actuated`). They get the same
- * amber and red clearance times as the other control modes in a comparison. They are written to an
- * additional file, because SUMO runs the program that it loads last.
+ * Generates the baseline programs that SUMO runs by itself: the network's programs as they are
+ * (`filed`), with fixed times (`sumo-fixed`), or with gap-based actuation (`sumo-actuated`). They
+ * get the same amber and red clearance times as the other control modes in a comparison. They are
+ * written to an additional file, because SUMO runs the program that it loads last.
  */
 import { flattenRings } from './nema.ts';
 import { formatProgramFile } from './program-file.ts';
 import { isYellow, orderPhases, type SumoPhase, type SumoProgram } from './signal-programs.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 
-export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated'] as const;
+export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated', 'filed'] as const;
 export type BaselineControl = (typeof BASELINE_CONTROLS)[number];
+
+export const isBaselineControl = (control: string): control is BaselineControl =>
+  BASELINE_CONTROLS.some((baseline) => baseline === control);
 
 /** Minimum and maximum duration of an actuated green (`minDur`, `maxDur`). */
 const MIN_DURATION_S = 5;
 const MAX_DURATION_S = 50;
+/** The types of program whose actuation `filed` keeps when it changes their safety times. */
+const ACTUATED_TYPES = ['actuated', 'delay_based'];
 
 /** The control mode of a benchmark baseline, with its amber and red clearance times. */
 export interface BaselineTiming {
@@ -34,6 +39,9 @@ export const formatBaselinePrograms = (
   { programs }: Pick<SumoNetwork, 'programs'>,
   { control, amberS, redClearanceS = 0 }: BaselineTiming,
 ): string => {
+  if (control === 'filed' && amberS === undefined && redClearanceS === 0) {
+    return formatProgramFile([]);
+  }
   const lights = new Map<string, SumoProgram>();
   // If a traffic light has several programs, SUMO runs the last one.
   for (const program of programs) {
@@ -41,7 +49,9 @@ export const formatBaselinePrograms = (
       lights.set(program.light, flattenRings(orderPhases(program)));
   }
   const type = control === 'sumo-actuated' ? 'actuated' : 'static';
-  const baselinePrograms = [...lights.values()].map(({ light, offsetS, phases }): SumoProgram => {
+  const baselinePrograms = [...lights.values()].map((program): SumoProgram => {
+    const { light, offsetS, phases, params } = program;
+    const keepsActuation = control === 'filed' && ACTUATED_TYPES.includes(program.type);
     const timedPhases = phases.flatMap((phase, k) => {
       const previous = phases.at(k - 1) as SumoPhase;
       const { clearance, adjusted } = applyChangeIntervals(previous, phase, {
@@ -50,11 +60,19 @@ export const formatBaselinePrograms = (
       });
       const isActuatedGreen =
         type === 'actuated' && !hasYellow(adjusted) && /[gG]/.test(adjusted.state);
-      const { durationS, state } = adjusted;
+      const { durationS, state, minS, maxS } = adjusted;
       const bounds = isActuatedGreen ? { minS: MIN_DURATION_S, maxS: MAX_DURATION_S } : {};
-      return [...clearance, { durationS, state, ...bounds }];
+      const ownBounds = keepsActuation && !hasYellow(adjusted) && { minS, maxS };
+      return [...clearance, { durationS, state, ...bounds, ...ownBounds }];
     });
-    return { light, id: 'greenwave', type, offsetS, phases: timedPhases };
+    return {
+      light,
+      id: 'greenwave',
+      type,
+      offsetS,
+      phases: timedPhases,
+      ...(keepsActuation && { type: program.type, ...(params && { params }) }),
+    };
   });
   return formatProgramFile(baselinePrograms);
 };

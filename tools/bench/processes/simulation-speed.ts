@@ -8,7 +8,7 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
-import { SIMULATION_V8_FLAGS } from '../../../cli/commands/simulate.ts';
+import { SIMULATION_V8_FLAGS } from '../../../runtime/io/simulation-flags.ts';
 
 type Library = typeof import('../../../index.ts');
 

@@ -1,0 +1,35 @@
+/** `greenwave drive --seeds`: repeats a run with several seeds, and compares it with the filed program. */
+import { computeMeans } from '../../integrations/sumo/study/means.ts';
+import type { StudyOptions } from '../../integrations/sumo/study/study-run.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
+import { roundNumbers } from '../output/drive-text.ts';
+import { runStudy, type Study } from './run-study.ts';
+import { formatStudyTables } from './study-table.ts';
+
+export interface DriveStudy extends Pick<Study, 'seeds' | 'jobs' | 'json'> {
+  readonly file: string;
+  readonly options: StudyOptions;
+  readonly settings: { readonly control: string; readonly sense: string };
+}
+
+/** Returns true if no run had a safety violation. */
+export const runDriveStudy = async ({
+  file,
+  options,
+  settings,
+  ...study
+}: DriveStudy): Promise<boolean> => {
+  const control = options.controller === undefined ? settings.control : 'controller';
+  const rows = await runStudy({
+    ...study,
+    files: [file],
+    configurationsOf: () => [
+      { control: 'filed', options: { ...options, control: 'filed' } },
+      { control, sense: settings.sense, options, settings },
+    ],
+  });
+  const means = computeMeans(rows).map(roundNumbers);
+  const summary = { settings: { ...settings, seed: undefined, seeds: study.seeds }, means };
+  createPrinter()(study.json ? JSON.stringify(summary) : formatStudyTables(means));
+  return rows.every(({ unsafe = 0 }) => unsafe === 0);
+};

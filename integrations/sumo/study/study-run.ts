@@ -1,0 +1,70 @@
+/**
+ * One run of a traffic study: a scenario with one configuration and one seed. Runs and their results
+ * are plain data, so that they can be sent to and from a worker process.
+ */
+import type { ImportWarning } from '../../../runtime/import/import-result.ts';
+import { type BaselineControl, isBaselineControl } from '../baseline-programs.ts';
+import { runBaselinePrograms } from '../benchmark/baseline-run.ts';
+import { DRIVE_DEFAULTS, type DriveOptions, toSumoTeleportS } from '../drive/drive-options.ts';
+import { type DriveOutcome, drive } from '../drive/drive-run.ts';
+import { prepareDrive } from '../drive/drive-setup.ts';
+import type { DriveControl } from '../drive/request-options.ts';
+import { asOperatorError } from '../operator-errors.ts';
+import { readScenario } from '../scenario.ts';
+import type { RunFigures } from '../summary/run-figures.ts';
+
+export type AnyControl = DriveControl | BaselineControl;
+
+/** The options of `driveScenario` without callbacks. A baseline ignores those that concern nodes. */
+export interface StudyOptions
+  extends Omit<
+    DriveOptions,
+    'control' | 'controller' | 'onControllerNotice' | 'onJournalLine' | 'onProgress'
+  > {
+  readonly control?: AnyControl | undefined;
+  readonly controller?: string | undefined;
+}
+
+export interface StudyRun {
+  readonly file: string;
+  readonly options: StudyOptions;
+}
+
+/** A baseline has only the figures that SUMO measures. It is not checked for safety violations. */
+export type StudyFigures = RunFigures &
+  Partial<Omit<DriveOutcome, 'recording'>> & { readonly fallbackPercent?: number };
+
+export interface StudyResult {
+  readonly figures: StudyFigures;
+  readonly importWarnings: readonly ImportWarning[];
+}
+
+/** Discards the scenario's own output files, because runs may be concurrent. Throws `OperatorError`. */
+export const performRun = ({ file, options }: StudyRun): Promise<StudyResult> =>
+  asOperatorError(async () => {
+    const { control } = options;
+    if (control !== undefined && isBaselineControl(control)) {
+      return { figures: await runBaseline(file, control, options), importWarnings: [] };
+    }
+    const importWarnings: ImportWarning[] = [];
+    const setup = await prepareDrive(file, { ...options, control }, (warnings) =>
+      importWarnings.push(...warnings),
+    );
+    const { recording: _, ...figures } = await drive({ ...setup, discardsOutputs: true });
+    return { figures, importWarnings };
+  });
+
+const runBaseline = async (file: string, control: BaselineControl, options: StudyOptions) => {
+  const { amberS, redClearanceS, endS, rootDirectory } = options;
+  const scenario = await readScenario(file, { reach: rootDirectory });
+  return runBaselinePrograms(
+    { ...scenario, ...(endS !== undefined && { endS }) },
+    {
+      control,
+      amberS,
+      redClearanceS: typeof redClearanceS === 'number' ? redClearanceS : 0,
+      seed: options.seed ?? DRIVE_DEFAULTS.seed,
+      teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
+    },
+  );
+};
