@@ -119,6 +119,8 @@ export interface Diagnosis {
   readonly read: SensorFrame;
   /** Signal groups that have a lane without a working sensor. */
   readonly recalled: readonly string[];
+  /** Sensors that an operator has overridden. */
+  readonly forced: readonly SensorState[];
   /** Sensors that failed or recovered in this update. They are recorded in the journal. */
   readonly changed: readonly SensorState[];
 }
@@ -157,6 +159,7 @@ export const diagnoseSensors = (
     sensors,
     read: excluded.length === 0 ? read : withoutFailed(read, excluded),
     recalled: [...new Set([...failed.flatMap(({ groups }) => groups), ...(read.undetected ?? [])])],
+    forced: [...forced],
     changed: sensors.filter(
       ({ sensor, fault }) => fault !== (previousStates.get(sensor)?.fault ?? null),
     ),
