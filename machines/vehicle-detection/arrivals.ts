@@ -41,6 +41,12 @@ import {
   initialGreenUtilisation,
   updateGreenUtilisation,
 } from './green-utilisation.ts';
+import {
+  addUnseenVehicles,
+  initialLoopDemand,
+  type LoopDemand,
+  updateLoopDemand,
+} from './loop-demand.ts';
 import { findNewPedestrianCalls, pedestrianLanes } from './pedestrian-demand.ts';
 import {
   advancePlatoons,
@@ -82,6 +88,7 @@ export interface ArrivalsInput {
 export interface Context extends ArrivalsInput {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
+  readonly loopDemand: LoopDemand;
   readonly greenUtilisation: GreenUtilisation;
   readonly leader: string | null;
   /**
@@ -153,6 +160,12 @@ export const arrivalsMachine = setup({
         read,
         lamps,
       });
+      const loopDemand = updateLoopDemand(context.loopDemand, {
+        intersection,
+        frame: event,
+        diagnosis,
+        lamps,
+      });
       const greenUtilisation = updateGreenUtilisation(intersection, context.greenUtilisation, {
         expected,
         lamps,
@@ -164,6 +177,7 @@ export const arrivalsMachine = setup({
         hasEstimate,
         recallCalls,
         estimator,
+        loopDemand,
         sensors,
         greenUtilisation,
         platoons,
@@ -189,7 +203,7 @@ export const arrivalsMachine = setup({
         return;
       }
       const lanes = [
-        ...expected.lanes,
+        ...addUnseenVehicles(expected.lanes, loopDemand, estimator.lanes),
         ...pedestrianLanes(read, estimator.groups),
         ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
       ];
@@ -256,6 +270,7 @@ export const arrivalsMachine = setup({
     })),
     resetEstimate: assign(({ context: { intersection } }) => ({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
+      loopDemand: initialLoopDemand,
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
       flowsReportedMs: null,
       hasEstimate: false,
@@ -284,6 +299,7 @@ export const arrivalsMachine = setup({
     recallCalls: [],
     hasEstimate: false,
     estimator: initialEstimatorState(input.intersection ?? { groups: [] }),
+    loopDemand: initialLoopDemand,
     greenUtilisation: initialGreenUtilisation(input.intersection ?? { groups: [] }),
     leader: null,
     flowsReportedMs: null,
