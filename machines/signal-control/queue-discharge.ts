@@ -16,13 +16,18 @@ const GAP_S = 3;
 const RESIDUAL_WAIT_S = 30;
 /** Maximum time for which a simulated stage may discharge its queues, in seconds. */
 const MAX_DISCHARGE_S = 40;
+/** The time of the last departure on a lane that has had none. */
+const LONG_AGO_S = -Number.MAX_VALUE;
 
 /** The state of one queue discharge simulation. */
 export class Discharge {
   readonly #snapshot: QueueSnapshot;
-  /** Per lane, the index of the first queued vehicle and the time of the last departure. */
-  readonly #first: Int32Array;
-  readonly #lastDepartureS: Float64Array;
+  /**
+   * Per lane, the index of the first queued vehicle and the time of the last departure. They are
+   * copied for every candidate plan, which is much slower with typed arrays.
+   */
+  readonly #first: number[];
+  readonly #lastDepartureS: number[];
   /** Total delay of all departed vehicles, in weighted vehicle-seconds. */
   delay = 0;
   /** End time of the last stage of the simulated plan, in seconds from now. */
@@ -31,8 +36,8 @@ export class Discharge {
   constructor(snapshot: QueueSnapshot, from?: Discharge) {
     this.#snapshot = snapshot;
     const { lanes, starts } = snapshot.queues;
-    this.#first = from ? from.#first.slice() : starts.slice(0, lanes);
-    this.#lastDepartureS = from ? from.#lastDepartureS.slice() : new Float64Array(lanes).fill(-1e9);
+    this.#first = from ? from.#first.slice() : Array.from(starts.subarray(0, lanes));
+    this.#lastDepartureS = from ? from.#lastDepartureS.slice() : this.#first.map(() => LONG_AGO_S);
     if (from) this.delay = from.delay;
   }
 
