@@ -3,6 +3,7 @@
 import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
 import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed-sensors.ts';
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
+import { formatFallback } from '../../integrations/sumo/drive/fallback-time.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import type { RedClearance } from '../options/options.ts';
 import { type RequestArguments, summariseRequestSettings } from '../options/request-options.ts';
@@ -134,6 +135,7 @@ export const formatDriveOutcome = (
       : []),
     ...outcome.failedSensors.map(formatSimulatedFailure),
     ...formatRequests(outcome),
+    ...formatFallback(outcome.fallbackPercent),
     ...formatFaults(outcome),
     ...diagrams.map((file) => `diagram: ${file}`),
     ...formatBreakdown(outcome),

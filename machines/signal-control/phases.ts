@@ -214,7 +214,8 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   };
   const isFixed = orders.some(({ order }) => order === 'fixed');
   const isUnplanned = isFixed && !findPlan(state);
-  const isDoubted = isInFallback(forecasts, at) && !findRequestedStage(state);
+  const isUnreliable = context.expected?.isUnreliable === true || isInFallback(forecasts, at);
+  const isDoubted = isUnreliable && !findRequestedStage(state);
   const runsOwnProgram = intersection.control === 'fixed' || isDoubted || isUnplanned;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
   return { ...state, program, ...(isFixed && { expected: null }) };
@@ -257,7 +258,7 @@ const callsToServe = (context: Context, at: number) => {
 };
 
 /** Returns the control mode that is reported to operators. */
-const controlMode = (context: Context, at: number): string => {
+export const controlMode = (context: Context, at: number): string => {
   const lamps = orderedLamps(context.orders);
   if (lamps) return lamps === 'amber' ? 'flash' : 'dark';
   const state = controllerStateOf(context, at);

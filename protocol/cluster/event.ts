@@ -765,6 +765,8 @@ export const facts = {
     coming: Type.Optional(expectedLanes),
     /** The stage that an external controller has requested in the sensor frame. */
     requestedStage: Type.Optional(text),
+    /** True if the sensors detect too little for adaptive control, so that the program runs. */
+    isUnreliable: Type.Optional(Type.Boolean()),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),

@@ -31,6 +31,7 @@ import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
 import { DriveRequests, type RequestOutcome, type RequestSetup } from './drive-requests.ts';
+import { FallbackTime } from './fallback-time.ts';
 import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
@@ -80,6 +81,8 @@ export interface DriveOutcome extends FaultOutcome, RequestOutcome, RunFigures {
    * at free-flow speed.
    */
   readonly arrivalsOnGreenPercent: number;
+  /** Percentage of intersection-seconds spent below the preferred control mode. */
+  readonly fallbackPercent: number;
   readonly longestRedS: number;
   readonly longestRedAt: string;
   /**
@@ -211,6 +214,7 @@ const driveInDirectory = async (
     longestPeopleWaitingS: pedestrianWaits.longestS,
     ...faultEffects.end(),
     ...requests.summarise(),
+    fallbackPercent: timing.fallbackPercent,
     arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
     recording,
     longestRedS: redWaits.longestS,
@@ -275,7 +279,7 @@ const runSteps = async (
     log,
     requests,
   }: RunComponents,
-): Promise<{ sumoMs: number }> => {
+): Promise<{ sumoMs: number; fallbackPercent: number }> => {
   const { stepS } = traffic;
   const originMs = districts.now();
   for (const { atS, act } of faults) {
@@ -284,6 +288,7 @@ const runSteps = async (
       simulation.at(originMs + atS * 1000, () => act(simulation, faultEffects.recordFault));
   }
   faultEffects.begin(districts.all, lamps);
+  const fallback = new FallbackTime();
   let sumoMs = 0;
   const shown = new Map<string, Lamps>();
   const showChanged = () => {
@@ -301,6 +306,7 @@ const runSteps = async (
     if (districts.violations.length > 0) break;
     showChanged();
     faultEffects.recordLeaders(stepS);
+    fallback.sample(districts.all);
     const endMs = originMs + (k + 1) * stepS * 1000;
     // While SUMO computes a step, the simulated nodes run in parallel, up to the time at which they
     // need that step's sensor readings. The nodes do not run during the final step, so the
@@ -327,7 +333,7 @@ const runSteps = async (
     });
     if (endS === undefined && step.expected === 0) break;
   }
-  return { sumoMs };
+  return { sumoMs, fallbackPercent: fallback.percent };
 };
 
 /** Speed below which a vehicle counts as stopped. */
