@@ -75,7 +75,7 @@ export const withWeighing = (district: District, { weigh }: RequestOptions): Dis
 
 export const toRequestSetup = (options: Options): RequestSetup => {
   const { usePriority: priority = false, usePreemption: preemption = false } = options;
-  const source = options.control === 'max-pressure' ? createMaxPressure() : options.controller;
+  const source = options.control === 'max-pressure' ? createMaxPressure : options.controller;
   const timeoutS = options.controllerTimeoutS ?? CONTROLLER_TIMEOUT_S.default;
   return {
     ...(source && { controller: { source, timeoutS, onNotice: options.onControllerNotice } }),

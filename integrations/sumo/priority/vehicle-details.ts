@@ -89,8 +89,7 @@ export class VehicleDetails {
       return {
         ...sighting,
         role: ROLES[vClass],
-        occupants:
-          count > 0 ? Math.min(count + 1, OCCUPANTS_MAX) : (DEFAULT_OCCUPANTS[vClass] ?? 1),
+        occupants: count > 0 ? Math.min(count, OCCUPANTS_MAX) : (DEFAULT_OCCUPANTS[vClass] ?? 1),
         stopsFirst:
           stopLane !== undefined && this.#isBeforeSignal(edgeOf(stopLane), ahead, sighting),
       };
