@@ -12,8 +12,8 @@ import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { readStateElement, resumePrograms, type SavedState } from './saved-state.ts';
 import { mergePrograms, programElements, type SumoProgram } from './signal-programs.ts';
 import { DEVICE_MARKERS, isDeviceParameter } from './summary/device-parameters.ts';
-import { NetworkError, readSumoNetwork, type SumoNetwork } from './sumo-network.ts';
-import { createXmlReader } from './xml.ts';
+import { createNetworkReader, NetworkError, type SumoNetwork } from './sumo-network.ts';
+import { createXmlReader, type XmlHandler } from './xml.ts';
 
 export interface SumoScenario extends SumoConfig {
   /** Absolute path of the configuration file. */
@@ -66,9 +66,7 @@ export const readScenario = async (
   const path = (name: string) => scope.resolveInput(name);
   const network = path(config.network);
   const [additional, routes] = [config.additional.map(path), config.routes.map(path)];
-  const roads = await withFileContext(network, () =>
-    readSumoNetwork(plainText(network), scope.createElementChecker(network)),
-  );
+  const roads = await withFileContext(network, () => readNetworkFile(network, scope));
   const additionalPrograms: SumoProgram[] = [];
   const demand = { fleet: new Fleet(), filesWithDeviceParameters: new Set<string>() };
   const context = { scope, ...demand };
@@ -88,6 +86,45 @@ export const readScenario = async (
     beginS,
     roads: { ...roads, programs },
   };
+};
+
+/** Maximum number of files that a network may include, which stops circular includes. */
+const NETWORK_INCLUDES_MAX = 1000;
+
+/**
+ * Reads a network, and then the files that it includes. Its output files are checked only if it
+ * `isRun`. Rejects with `NetworkError` or `SumoError`.
+ */
+export const readNetworkFile = async (
+  file: string,
+  scope: FileScope,
+  { isRun = true } = {},
+): Promise<SumoNetwork> => {
+  const included: string[] = [];
+  const createChecker = (from: string): XmlHandler['open'] => {
+    const check = scope.createElementChecker(from);
+    return (name, attributes, fail) => {
+      if (isRun) check(name, attributes, fail);
+      if (name !== 'include') return;
+      if (included.length === NETWORK_INCLUDES_MAX)
+        fail(
+          `the network includes more than ${NETWORK_INCLUDES_MAX} files; remove any circular include`,
+        );
+      included.push(
+        scope.resolveInput(readTextAttribute({ name, attributes, fail }, 'href'), from),
+      );
+    };
+  };
+  const reader = createNetworkReader(createChecker(file), { followsIncludes: true });
+  for await (const chunk of plainText(file)) reader.write(chunk);
+  for (const one of included) {
+    await withFileContext(one, async () => {
+      const part = reader.include(createChecker(one));
+      for await (const chunk of plainText(one)) part.write(chunk);
+      part.end();
+    });
+  }
+  return reader.end();
 };
 
 const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedState> =>

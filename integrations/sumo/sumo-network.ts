@@ -8,7 +8,7 @@
 import type { Group } from '../../protocol/district/district.ts';
 import { type Element, readNumberAttribute, readTextAttribute, splitList } from './element.ts';
 import { programElements, type SumoProgram } from './signal-programs.ts';
-import { createXmlReader, type XmlHandler } from './xml.ts';
+import { createXmlReader, type XmlHandler, type XmlReader } from './xml.ts';
 
 export type Point = readonly [x: number, y: number];
 
@@ -105,12 +105,20 @@ export const readSumoNetwork = async (
 
 export interface NetworkReader {
   write(text: string): void;
+  /** Returns a parser that adds the elements of an included file to the network. */
+  include(check: XmlHandler['open']): XmlReader;
   /** Returns the network. Call this once, after the last chunk. */
   end(): SumoNetwork;
 }
 
-/** Creates an incremental network parser. Its `write` and `end` methods throw `NetworkError`. */
-export const createNetworkReader = (check?: XmlHandler['open']): NetworkReader => {
+/**
+ * Creates an incremental network parser. Its `write` and `end` methods throw `NetworkError`. It
+ * rejects `<include>` elements unless the caller `followsIncludes`, which it sees through `check`.
+ */
+export const createNetworkReader = (
+  check?: XmlHandler['open'],
+  { followsIncludes = false } = {},
+): NetworkReader => {
   const draft: NetworkDraft = {
     edges: [],
     junctions: [],
@@ -121,22 +129,26 @@ export const createNetworkReader = (check?: XmlHandler['open']): NetworkReader =
   };
   let hasRoot = false;
   let root: Pick<SumoNetwork, 'version' | 'isLeftHand'> = {};
-  const { write, end } = createXmlReader({
-    open: (name, attributes, fail) => {
-      if (!hasRoot && name !== 'net')
-        fail(`the root element is <${name}>, but a SUMO network has <net>`);
-      if (!hasRoot) root = readRoot(attributes);
-      hasRoot = true;
-      check?.(name, attributes, fail);
-      const read = Object.hasOwn(elementHandlers, name) ? elementHandlers[name] : undefined;
-      read?.(draft, { attributes, name, fail });
-    },
-    fail: (message) => {
-      throw new NetworkError(message);
-    },
-  });
+  const createFileReader = (checkElement: XmlHandler['open'] | undefined) =>
+    createXmlReader({
+      open: (name, attributes, fail) => {
+        if (!hasRoot && name !== 'net')
+          fail(`the root element is <${name}>, but a SUMO network has <net>`);
+        if (!hasRoot) root = readRoot(attributes);
+        hasRoot = true;
+        checkElement?.(name, attributes, fail);
+        if (name === 'include' && followsIncludes) return;
+        const read = Object.hasOwn(elementHandlers, name) ? elementHandlers[name] : undefined;
+        read?.(draft, { attributes, name, fail });
+      },
+      fail: (message) => {
+        throw new NetworkError(message);
+      },
+    });
+  const { write, end } = createFileReader(check);
   return {
     write,
+    include: createFileReader,
     end: () => {
       end();
       if (!hasRoot) throw new NetworkError('line 1: the file contains no network');

@@ -20,6 +20,11 @@ Object.assign(sax, { MAX_BUFFER_LENGTH: 2 * VALUE_CHARACTERS_MAX });
 /** Attribute names that would corrupt the object in which the parser collects attributes. */
 const FORBIDDEN_ATTRIBUTES = new Set(['__proto__', 'hasOwnProperty']);
 
+/** A DOCTYPE that only names the root element of a SUMO file declares and references nothing. */
+const BARE_DOCTYPE = /^\s*(net|additional|routes|(sumoC|c)onfiguration)\s*$/;
+/** The start of the small text file that Git checks out in place of a file in Git LFS. */
+const LFS_POINTER = 'version https://git-lfs.github.com/spec/';
+
 export interface XmlHandler {
   /** Called for each opening tag. Its `fail` argument adds the line number to the error. */
   readonly open: (
@@ -53,8 +58,10 @@ export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader 
       isEnding ? `the file is truncated inside <${openElements.at(-1) ?? 'nothing'}>` : message,
     );
   };
-  parser.ondoctype = () =>
-    failWithLine('the file has a DOCTYPE, which SUMO files do not need; remove it');
+  parser.ondoctype = (declaration) => {
+    if (!BARE_DOCTYPE.test(declaration))
+      failWithLine('the file has a DOCTYPE, which SUMO files do not need; remove it');
+  };
   parser.onattribute = ({ name }) => {
     if (FORBIDDEN_ATTRIBUTES.has(name))
       failWithLine(`the attribute name ${name} is not allowed in a SUMO file`);
@@ -95,7 +102,11 @@ export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader 
     parser.oncdata = add;
   }
   return {
-    write: (text) => void parser.write(text),
+    write: (text) => {
+      if (parser.position === 0 && text.startsWith(LFS_POINTER))
+        failWithLine('the file is a Git LFS pointer; download its content with git lfs pull');
+      parser.write(text);
+    },
     end: () => {
       isEnding = true;
       parser.close();

@@ -6,7 +6,12 @@
  * The district has no plans. A network's programs rarely share a cycle length, and where they do,
  * coordination computes a better plan. The programs are kept for comparison.
  */
-import { type Group, INTERSECTIONS_MAX } from '../../../protocol/district/district.ts';
+import {
+  type Group,
+  INTERSECTIONS_MAX,
+  intersectionSchema,
+} from '../../../protocol/district/district.ts';
+import { schemaCheck } from '../../../protocol/schema-check.ts';
 import {
   buildImportedDistrict,
   type DistrictNameOptions,
@@ -35,6 +40,7 @@ export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
 }
 
 const ID_CHARACTERS_MAX = 200;
+const intersectionValidator = schemaCheck(intersectionSchema);
 
 /**
  * Converts a network to a district. Throws `NetworkError` if it has no usable traffic light, or too
@@ -53,29 +59,52 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     );
   }
   const ids = toUniqueIds(lights.map(({ id }) => id));
+  const skipped: Warning[] = [];
   const importedLights: ImportedLight[] = [];
   const roads = { edges: network.edges, lanes: indexLanes(network) };
-  const intersections = lights.map((light, k) => {
+  const intersections = lights.flatMap((light, k) => {
     const id = ids[k] ?? light.id;
     if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });
     const converted = convertLight(light, roads, options);
-    importedLights.push({ id, light: light.id, groups: converted.groups });
-    warnings.push(...converted.warnings);
     const { description, groups } = converted;
     const numbers = options.isNumbered ? assignSignalNumbers(light, groups) : [];
-    return {
+    const intersection = {
       id,
       node: `n${k + 1}`,
       ...description,
       groups: description.groups.map((group, g) => withGroupNumber(group, numbers[g])),
     };
+    const excess = findExceededLimit({ ...intersection, groups: description.groups });
+    if (excess !== undefined) {
+      skipped.push({
+        place: light.id,
+        message: `${excess}; SUMO keeps control of this traffic light`,
+      });
+      return [];
+    }
+    importedLights.push({ id, light: light.id, groups: converted.groups });
+    warnings.push(...converted.warnings);
+    return [intersection];
   });
+  if (intersections.length === 0) throw new NetworkError(formatNoLightError(skipped));
+  warnings.push(...skipped);
   const links = findIntersectionLinks(importedLights, network);
   const recalled = options.skipsRecall
     ? { intersections, warnings: [] }
     : recallUndetectedLanes(intersections, network);
   const district = buildImportedDistrict(options, { intersections: recalled.intersections, links });
   return { district, warnings: [...warnings, ...recalled.warnings] };
+};
+
+/** SUMO has no limits, such as on the length of a cycle, whereas a district file does. */
+const findExceededLimit = (intersection: unknown): string | undefined => {
+  if (intersectionValidator.isValid(intersection)) return undefined;
+  const error = intersectionValidator
+    .errors(intersection)
+    .find(({ keyword }) => keyword.startsWith('max'));
+  return (
+    error && `exceeds a limit of district files (${error.instancePath.slice(1)} ${error.message})`
+  );
 };
 
 const withGroupNumber = ({ id, kind, ...rest }: Group, number: number | undefined) => ({

@@ -9,10 +9,10 @@ import {
 } from '../../../runtime/import/import-result.ts';
 import { assertInRange } from '../../../runtime/option-checks.ts';
 import { SumoError } from '../error.ts';
-import { streamNetworkText } from '../files.ts';
+import { FileScope } from '../file-scope.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import { isConfiguration, readScenario } from '../scenario.ts';
-import { NetworkError, readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
+import { isConfiguration, readNetworkFile, readScenario } from '../scenario.ts';
+import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
 import { importNetwork } from './import-network.ts';
 import { convertStreetMap, isStreetMap } from './street-map.ts';
 
@@ -82,7 +82,8 @@ export const importSumo = async (
 
 const readNetwork = async (file: string, reach: string | undefined): Promise<SumoNetwork> => {
   if (isStreetMap(await readFirstChunk(file))) return convertStreetMap(file);
-  if (!(await isConfiguration(file))) return readSumoNetwork(streamNetworkText(file));
+  if (!(await isConfiguration(file)))
+    return readNetworkFile(file, new FileScope(file, reach), { isRun: false });
   const scenario = await asOperatorError(() => readScenario(file, { reach, isForPrograms: true }));
   return scenario.roads;
 };
