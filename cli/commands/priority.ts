@@ -44,6 +44,8 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
         'arrives. A conflicting green is shortened by at most half of the difference between ' +
         'its planned and minimum durations. No stage is skipped and the plan’s offset is ' +
         'preserved: the other signal groups regain the lost time within one or two cycles.',
+      'Under adaptive control, a red signal group is instead served as if many vehicles were ' +
+        'waiting, so other stages may be skipped.',
       'The request has no effect during preemption. At a shared intersection, greens are ' +
         'scheduled about 20 seconds in advance, and the request affects only greens that have ' +
         'not been scheduled yet.',
