@@ -51,7 +51,12 @@ export const performRun = ({ file, options }: StudyRun): Promise<StudyResult> =>
       importWarnings.push(...warnings),
     );
     const { recording: _, ...figures } = await drive({ ...setup, discardsOutputs: true });
-    return { figures, importWarnings };
+    // For an external controller, adaptive control is a fallback too.
+    const fallbackPercent = Math.max(
+      figures.fallbackPercent,
+      figures.controller?.fallbackPercent ?? 0,
+    );
+    return { figures: { ...figures, fallbackPercent }, importWarnings };
   });
 
 const runBaseline = async (file: string, control: BaselineControl, options: StudyOptions) => {
