@@ -31,8 +31,7 @@ export interface StudyRun {
 }
 
 /** A baseline has only the figures that SUMO measures. It is not checked for safety violations. */
-export type StudyFigures = RunFigures &
-  Partial<Omit<DriveOutcome, 'recording'>> & { readonly fallbackPercent?: number };
+export type StudyFigures = RunFigures & Partial<Omit<DriveOutcome, 'recording'>>;
 
 export interface StudyResult {
   readonly figures: StudyFigures;

@@ -48,6 +48,32 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
     expect(code).toBe(0);
   });
 
+  test('drive --seeds compares with the filed program, and a reused worker gives the result of a single run', async () => {
+    const run = async (...args: string[]) => {
+      const options = ['--until', '120', '--sense', 'loops,missed=10%', '--json', ...args];
+      const process = new Process(['drive', join(square, 'square.sumocfg'), ...options], square);
+      expect(await process.ended(240_000)).toBe(0);
+      return process.stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+    };
+    const [lines, [single]] = await Promise.all([
+      run('--seeds', '1..2', '--jobs', '1'),
+      run('--seed', '2'),
+    ]);
+    expect(lines.map(({ control }) => control)).toEqual([
+      ...['filed', 'filed', 'adaptive', 'adaptive'],
+      undefined,
+    ]);
+    expect(lines[3]).toMatchObject({ seed: 2, sense: single.sense, meanDelayS: single.meanDelayS });
+    const [filed, adaptive] = lines[4].means;
+    expect(adaptive.changePercent).toBeCloseTo(
+      100 * (adaptive.meanDelayS / filed.meanDelayS - 1),
+      0,
+    );
+  });
+
   test('rejects a directory without scenarios, and an unknown control mode', async () => {
     const folder = temporaryFolder();
     mkdirSync(join(folder, 'empty'));

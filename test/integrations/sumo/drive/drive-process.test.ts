@@ -19,6 +19,7 @@ import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
+import type { JournalLine } from '../../../../protocol/journal/journal.ts';
 import { drawDiagrams, selectCorridor } from '../../../../visualizer/diagrams/diagrams.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { hasScenarios, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
@@ -58,6 +59,22 @@ const runScenario = async (file: string, { control, kill = [], cut = [], ...rest
 
 describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
   const config = canRun ? makeSquare() : '';
+
+  test('a run without faults has fewer heartbeats, and the same delay with encoded forecasts', async () => {
+    const run = async (options: Partial<RunOptions>) => {
+      const settings = { control: 'adaptive', sensing: 'loops', endS: 120 } as const;
+      return (await runScenario(config, { ...settings, ...options })).meanDelayS;
+    };
+    const countSent = (counts: Record<string, number>) => (line: JournalLine) => {
+      if (line.kind === 'said') counts[line.type] = (counts[line.type] ?? 0) + 1;
+    };
+    const [study, faulty]: [Record<string, number>, Record<string, number>] = [{}, {}];
+    // A journal makes the nodes encode their forecasts and send them to every node.
+    expect(await run({ journal: countSent(study) })).toBe(await run({}));
+    await run({ journal: countSent(faulty), cut: ['n1-n2@110..111'] });
+    expect(study['arrivals.forecast']).toBeGreaterThan(50);
+    expect(faulty['detector.beat']).toBeGreaterThan(20 * (study['detector.beat'] ?? Number.NaN));
+  });
 
   test('has less delay under adaptive control than under SUMO’s own programs', async () => {
     const scenario = await readScenario(config);
