@@ -115,7 +115,7 @@ const renderChapter = (chapter: Chapter, hasSeveral: boolean): Markup => {
   return html`<section id="${id}" class="${hasSeveral && 'new-page'}">
 <h2>${hasSeveral ? `${study.name}: ${after.name}` : 'Results'}</h2>
 ${renderFinding(chapter)}
-${study.notes?.map((note) => html`<p class="remark">${note}</p>`)}
+${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="remark">${note}</p>`)}
 <h3>Conditions</h3>
 <dl>${listConditions(chapter).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
 <h3>Delay and stops</h3>
@@ -141,6 +141,7 @@ const listConditions = (chapter: Chapter): Condition[] => {
     ['Before', before.name],
     ['After', after.name],
     ...study.conditions,
+    ...(after.conditions ?? []),
     [
       'Traffic per run',
       `${formatNumber(vehicles, 0)} vehicles, ${formatNumber(people, 0)} pedestrians`,

@@ -92,11 +92,13 @@ export const countViolations = ({ after }: Pair): number =>
 const describeSafety = (pair: Pair): string => {
   const { runs } = pair.after;
   const reds = runs.flatMap(({ longestRedS }) => longestRedS ?? []);
+  const fallback = estimateMean(runs.map(({ fallbackPercent = 0 }) => fallbackPercent)).mean;
   const unmeasured = Math.max(...runs.map((run) => run.unmeasured));
   return [
     runs.some(({ unsafe }) => unsafe !== undefined) &&
       `Signal safety violations after the change, in all runs: ${countViolations(pair)}.`,
     reds.length > 0 && `Longest wait at red: ${formatNumber(Math.max(...reds), 0)} s.`,
+    fallback >= 0.05 && `Time in a fallback mode: ${formatNumber(fallback, 1)} %.`,
     runs.every((run) => run.junctionCollisionsChecked)
       ? 'Collisions inside junctions were checked.'
       : 'Collisions inside junctions were not checked.',

@@ -6,6 +6,7 @@ import type { TimeSpaceDiagram } from '../../visualizer/diagrams/time-space-diag
 export interface ReportRun extends RunFigures {
   readonly unsafe?: number;
   readonly longestRedS?: number;
+  readonly fallbackPercent?: number;
 }
 
 /** One way to control the signals of a scenario. */
@@ -16,6 +17,9 @@ export interface Variant {
   readonly runs: readonly ReportRun[];
   /** From the run with the first seed. */
   readonly timeSpace?: TimeSpaceDiagram | undefined;
+  /** Conditions and remarks in addition to those of the study. */
+  readonly conditions?: readonly Condition[];
+  readonly notes?: readonly string[];
 }
 
 export type Condition = readonly [name: string, value: string];

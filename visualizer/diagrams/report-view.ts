@@ -1,6 +1,7 @@
 /** Selects the street and the period for the time-space diagrams of a report. */
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { type Head, layOutIntersections } from '../model/geometry.ts';
 import type { Corridor, CorridorDirection } from '../model/time-space/corridor.ts';
@@ -20,8 +21,8 @@ export interface ViewOptions {
 }
 
 /**
- * Returns undefined if the district has no through traffic. Throws `OperatorError` if no corridor
- * matches the options.
+ * Returns undefined if the district has no through traffic. Throws `OperatorError` if the options do
+ * not fit the scenario.
  */
 export const selectReportView = (
   district: District,
@@ -32,6 +33,9 @@ export const selectReportView = (
   const durationS = endS === undefined ? SPAN_S : endS - beginS;
   const fromS = Math.min(START_S_MAX, Math.max(0, Math.floor((durationS - SPAN_S) / 2)));
   const span = { fromMs: fromS * 1000, toMs: Math.min(fromS + SPAN_S, durationS) * 1000 };
+  if (options.span && endS !== undefined && options.span.toMs > durationS * 1000) {
+    throw new OperatorError(`--span must end within the run, which lasts ${durationS} s`);
+  }
   return corridor && { corridor, links: district.links, span: options.span ?? span, beginS };
 };
 
