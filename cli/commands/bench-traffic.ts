@@ -41,7 +41,9 @@ import {
 } from '../options/request-options.ts';
 import { parseSense, senseOption } from '../options/sense-option.ts';
 import { formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
-import { type Configuration, jobsOption, runStudy } from '../study/run-study.ts';
+import { reportOption } from '../report/report.ts';
+import { runReportedStudy } from '../report/reported-study.ts';
+import { type Configuration, jobsOption } from '../study/run-study.ts';
 import { formatStudyTables } from '../study/study-table.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...DRIVE_CONTROLS];
@@ -70,6 +72,7 @@ interface Options extends RequestArguments {
   readonly reach?: string;
   readonly heldOut?: string;
   readonly towns: number;
+  readonly report?: string;
   readonly json?: true;
 }
 
@@ -141,6 +144,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   .addOption(districtOption())
   .addOption(lightsOption())
   .addOption(reachOption())
+  .addOption(reportOption())
   .option('--json', 'print each run and the means as JSON lines')
   .document({
     notes: [
@@ -156,6 +160,11 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       {
         does: 'Compare adaptive control with the filed program under three kinds of detection',
         run: 'greenwave bench-traffic scenarios --controls filed,adaptive --sense vehicles --sense loops,stop-line-only --sense vehicles,connected=20%',
+        needs: 'SUMO',
+      },
+      {
+        does: 'Write one report that compares two control modes with the filed programs',
+        run: 'greenwave bench-traffic scenarios --controls filed,actuated,adaptive --report study.html',
         needs: 'SUMO',
       },
       {
@@ -181,7 +190,8 @@ const run = async (folder: string, options: Options, command: Command): Promise<
           onGenerated: (name) => process.stderr.write(`generated ${name}\n`),
         });
   assertComparable(command, files.length);
-  const rows = await runStudy({
+  const rows = await runReportedStudy({
+    report: options.report,
     files,
     seeds: options.seeds,
     jobs: options.jobs,

@@ -52,11 +52,13 @@ import {
 } from '../output/drive-text.ts';
 import { formatImportWarnings } from '../output/import-warnings.ts';
 import { createProgressReporter } from '../output/progress.ts';
+import { reportOption } from '../report/report.ts';
 import { runDriveStudy } from '../study/drive-study.ts';
 import { jobsOption } from '../study/run-study.ts';
 
 interface Options extends DriveSettings {
   readonly seeds?: readonly number[];
+  readonly report?: string;
   readonly jobs?: number;
   readonly until?: number;
   readonly reach?: string;
@@ -70,6 +72,9 @@ interface Options extends DriveSettings {
   readonly journal?: true;
   readonly json?: true;
 }
+
+const SINGLE_RUN_OPTIONS = ['seed', 'svg', 'eventLog', 'gui', 'journal'];
+const REPORT_SEEDS = [1, 2, 3, 4, 5];
 
 const parseList = (text: string): string[] => text.split(',');
 
@@ -102,11 +107,12 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .addOption(
     new Option(
       '--seeds <range>',
-      'compare with the filed program over a range of seeds, such as 1..5',
+      'compare with the filed program over a range of seeds, such as 1..5 (the default with --report)',
     )
       .argParser(parseSeedRange)
-      .conflicts(['seed', 'svg', 'eventLog', 'gui', 'journal']),
+      .conflicts(SINGLE_RUN_OPTIONS),
   )
+  .addOption(reportOption().conflicts(SINGLE_RUN_OPTIONS))
   .addOption(jobsOption())
   .option(
     '--amber <seconds>',
@@ -166,7 +172,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   )
   .option(
     '--span <from..to>',
-    'time range of the diagram, in seconds (default: ten minutes)',
+    'time range of the diagram, in seconds (default: ten minutes, or five in a report)',
     parseSpan,
   )
   .option(
@@ -213,6 +219,11 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
         needs: 'SUMO',
       },
       {
+        does: 'Write a before-and-after report for a client',
+        run: 'greenwave drive town.sumocfg --sense loops --report town.html',
+        needs: 'SUMO',
+      },
+      {
         does: 'Kill the leader after ten minutes',
         run: 'greenwave drive town.sumocfg --amber 3 --kill leader@600',
         needs: 'SUMO',
@@ -221,8 +232,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     exits: { 0: 'no safety violation occurred', 1: 'a safety violation occurred' },
   })
   .action(async (file: string, options: Options, command: Command) => {
-    if (options.seeds) {
-      process.exitCode = (await compare(file, options.seeds, command)) ? 0 : 1;
+    if (options.seeds || options.report !== undefined) {
+      process.exitCode = (await compare(file, options.seeds ?? REPORT_SEEDS, command)) ? 0 : 1;
       return;
     }
     const code = await rerunWith(SIMULATION_V8_FLAGS);
@@ -236,6 +247,9 @@ const compare = (file: string, seeds: readonly number[], command: Command): Prom
     file,
     seeds,
     jobs: options.jobs,
+    report: options.report,
+    corridor: options.corridor,
+    span: options.span,
     json: options.json,
     options: { ...toRunOptions(options), ...toDistrictOptions(command) },
     settings: { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) },

@@ -3,10 +3,10 @@ import { computeMeans } from '../../integrations/sumo/study/means.ts';
 import type { StudyOptions } from '../../integrations/sumo/study/study-run.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { roundNumbers } from '../output/drive-text.ts';
-import { runStudy, type Study } from './run-study.ts';
+import { type ReportedStudy, runReportedStudy } from '../report/reported-study.ts';
 import { formatStudyTables } from './study-table.ts';
 
-export interface DriveStudy extends Pick<Study, 'seeds' | 'jobs' | 'json'> {
+export interface DriveStudy extends Omit<ReportedStudy, 'files' | 'configurationsOf'> {
   readonly file: string;
   readonly options: StudyOptions;
   readonly settings: { readonly control: string; readonly sense: string };
@@ -20,7 +20,7 @@ export const runDriveStudy = async ({
   ...study
 }: DriveStudy): Promise<boolean> => {
   const control = options.controller === undefined ? settings.control : 'controller';
-  const rows = await runStudy({
+  const rows = await runReportedStudy({
     ...study,
     files: [file],
     configurationsOf: () => [

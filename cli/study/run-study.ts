@@ -13,6 +13,7 @@ import { createPrinter } from '../../runtime/io/process-io.ts';
 import { integerInRange } from '../options/options.ts';
 import { roundNumbers } from '../output/drive-text.ts';
 import { formatImportWarnings } from '../output/import-warnings.ts';
+import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
 import { formatConfiguration } from './study-table.ts';
 import { WorkerPool } from './worker-pool.ts';
 
@@ -29,7 +30,11 @@ export interface Study {
   readonly jobs?: number | undefined;
   /** Whether to print each run as a JSON line. The lines keep the order of the study. */
   readonly json?: boolean | undefined;
+  /** Returns the time-space diagram to record in a scenario's runs with the first seed. */
+  readonly viewOf?: (file: string) => RecordedRun['view'];
 }
+
+export type RecordedRow = StudyRow & Pick<RecordedResult, 'timeSpace'>;
 
 const JOBS_MAX = 256;
 
@@ -46,7 +51,7 @@ const nameScenario = (file: string, files: readonly string[]): string => {
 };
 
 /** Returns the runs ordered by scenario, configuration and seed. Throws `OperatorError`. */
-export const runStudy = async (study: Study): Promise<StudyRow[]> => {
+export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
   const { files, seeds, jobs = availableParallelism() } = study;
   const runs = files.flatMap((file) =>
     study
@@ -60,7 +65,8 @@ export const runStudy = async (study: Study): Promise<StudyRow[]> => {
   try {
     return await runInParallel([...runs.entries()], jobs, async ([index, run]) => {
       const { file, seed, options, settings, ...name } = run;
-      const result = await pool.perform({ file, options: { ...options, seed } });
+      const view = seed === seeds[0] ? study.viewOf?.(file) : undefined;
+      const result = await pool.perform({ file, view, options: { ...options, seed } });
       const scenario = nameScenario(file, files);
       const row: StudyRow = { ...settings, scenario, ...name, seed, ...result.figures };
       const label = `${scenario} ${formatConfiguration(name)} seed ${seed}`;
@@ -71,7 +77,7 @@ export const runStudy = async (study: Study): Promise<StudyRow[]> => {
       );
       if (study.json)
         printInOrder(index, JSON.stringify(roundNumbers({ ...row, findings: undefined })));
-      return row;
+      return { ...row, timeSpace: result.timeSpace };
     });
   } finally {
     pool.close();

@@ -2,9 +2,9 @@
  * The worker process of a traffic study. It performs one run at a time for its parent, and exits
  * when the parent disconnects. The build writes it to `dist/bin/study-worker.cjs`.
  */
-import { performRun, type StudyRun } from '../../integrations/sumo/study/study-run.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatSystemError } from '../../runtime/files/system-errors.ts';
+import { performRecordedRun, type RecordedRun } from '../report/recorded-run.ts';
 import type { WorkerReply } from './worker-pool.ts';
 
 const toFailure = (error: unknown): WorkerReply => {
@@ -13,7 +13,7 @@ const toFailure = (error: unknown): WorkerReply => {
   return { refusal };
 };
 
-process.on('message', async (run: StudyRun) => {
-  const reply: WorkerReply = await performRun(run).catch(toFailure);
+process.on('message', async (run: RecordedRun) => {
+  const reply: WorkerReply = await performRecordedRun(run).catch(toFailure);
   if (process.connected) process.send?.(reply);
 });

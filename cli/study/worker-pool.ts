@@ -3,18 +3,18 @@
  * optimising the code takes longer than a whole run on a small network.
  */
 import { type ChildProcess, fork } from 'node:child_process';
-import type { StudyResult, StudyRun } from '../../integrations/sumo/study/study-run.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
+import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
 
-export type WorkerReply = StudyResult | { readonly refusal: string };
+export type WorkerReply = RecordedResult | { readonly refusal: string };
 
 export class WorkerPool {
   readonly #idle: ChildProcess[] = [];
 
   /** Starts a further worker if none is idle. Throws `OperatorError` if the run is refused. */
-  async perform(run: StudyRun): Promise<StudyResult> {
+  async perform(run: RecordedRun): Promise<RecordedResult> {
     const worker = this.#idle.pop() ?? startWorker();
     const reply = await request(worker, run);
     this.#idle.push(worker);
@@ -35,7 +35,7 @@ const startWorker = (): ChildProcess =>
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
 
-const request = (worker: ChildProcess, run: StudyRun): Promise<WorkerReply> =>
+const request = (worker: ChildProcess, run: RecordedRun): Promise<WorkerReply> =>
   new Promise((resolve, reject) => {
     const onExit = (code: number | null, signal: string | null) => {
       const cause = signal ?? `exit code ${code}`;

@@ -6,7 +6,7 @@ import type { ImportWarning } from '../../../runtime/import/import-result.ts';
 import { type BaselineControl, isBaselineControl } from '../baseline-programs.ts';
 import { runBaselinePrograms } from '../benchmark/baseline-run.ts';
 import { DRIVE_DEFAULTS, type DriveOptions, toSumoTeleportS } from '../drive/drive-options.ts';
-import { type DriveOutcome, drive } from '../drive/drive-run.ts';
+import { type DriveOutcome, type DriveSetup, drive } from '../drive/drive-run.ts';
 import { prepareDrive } from '../drive/drive-setup.ts';
 import type { DriveControl } from '../drive/request-options.ts';
 import { asOperatorError } from '../operator-errors.ts';
@@ -38,8 +38,17 @@ export interface StudyResult {
   readonly importWarnings: readonly ImportWarning[];
 }
 
+/** Receives the recording of a run under Greenwave's control, with vehicle positions for `span`. */
+interface Recorder {
+  readonly span: DriveSetup['trajectorySpan'];
+  readonly onRecording: (recording: DriveOutcome['recording']) => void;
+}
+
 /** Discards the scenario's own output files, because runs may be concurrent. Throws `OperatorError`. */
-export const performRun = ({ file, options }: StudyRun): Promise<StudyResult> =>
+export const performRun = (
+  { file, options }: StudyRun,
+  recorder?: Recorder,
+): Promise<StudyResult> =>
   asOperatorError(async () => {
     const { control } = options;
     if (control !== undefined && isBaselineControl(control)) {
@@ -49,7 +58,12 @@ export const performRun = ({ file, options }: StudyRun): Promise<StudyResult> =>
     const setup = await prepareDrive(file, { ...options, control }, (warnings) =>
       importWarnings.push(...warnings),
     );
-    const { recording: _, ...figures } = await drive({ ...setup, discardsOutputs: true });
+    const { recording, ...figures } = await drive({
+      ...setup,
+      discardsOutputs: true,
+      trajectorySpan: recorder?.span,
+    });
+    recorder?.onRecording(recording);
     // For an external controller, adaptive control is a fallback too.
     const fallbackPercent = Math.max(
       figures.fallbackPercent,
@@ -59,16 +73,21 @@ export const performRun = ({ file, options }: StudyRun): Promise<StudyResult> =>
   });
 
 const runBaseline = async (file: string, control: BaselineControl, options: StudyOptions) => {
-  const { amberS, redClearanceS, endS, rootDirectory } = options;
+  const { endS, rootDirectory } = options;
   const scenario = await readScenario(file, { reach: rootDirectory });
   return runBaselinePrograms(
     { ...scenario, ...(endS !== undefined && { endS }) },
-    {
-      control,
-      amberS,
-      redClearanceS: typeof redClearanceS === 'number' ? redClearanceS : 0,
-      seed: options.seed ?? DRIVE_DEFAULTS.seed,
-      teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
-    },
+    toBaselineOptions(control, options),
   );
 };
+
+export const toBaselineOptions = (
+  control: BaselineControl,
+  { amberS, redClearanceS, ...options }: StudyOptions,
+) => ({
+  control,
+  amberS,
+  redClearanceS: typeof redClearanceS === 'number' ? redClearanceS : 0,
+  seed: options.seed ?? DRIVE_DEFAULTS.seed,
+  teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
+});
