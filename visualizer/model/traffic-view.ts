@@ -105,9 +105,14 @@ const findPreviousLanes = (
   return found;
 };
 
+const indexedRoads = new WeakMap<TrafficView['roads'], RoadRecord[]>();
+
 /** Returns the road of each lane, indexed by lane number. */
 const indexRoads = (roads: TrafficView['roads']): RoadRecord[] => {
+  const cached = indexedRoads.get(roads);
+  if (cached) return cached;
   const found: RoadRecord[] = [];
+  indexedRoads.set(roads, found);
   for (const road of roads) for (const lane of road.lanes) found[lane] = road;
   return found;
 };

@@ -15,7 +15,7 @@ import {
   toPose,
   turnLeft,
 } from './curve.ts';
-import { locateArmEnd, type PlacedSite, type Projection } from './projection.ts';
+import { type Box, locateArmEnd, type PlacedSite, type Projection } from './projection.ts';
 
 export interface ArmEnd {
   readonly placed: PlacedSite;
@@ -75,4 +75,18 @@ export const poseOnStreet = (street: Carriageway, t: number, across: number): Po
   const widths = across > 0 ? street.inbound : street.outbound;
   const offset = across * mix(widths[0], widths[1], t) * dot(side, turnLeft(out));
   return toPose(move(pose, turnLeft(pose.ahead), offset), pose.ahead);
+};
+
+/** False if neither a street nor the junction at its ends can reach into the picture. */
+export const mayBeVisible = (
+  { curve: [a, b, c, d], start, end }: Carriageway,
+  box: Box,
+): boolean => {
+  const margin = 2 * Math.max(start.placed.radius, end?.placed.radius ?? 0);
+  return (
+    Math.max(a.x, b.x, c.x, d.x) > box.x - margin &&
+    Math.max(a.y, b.y, c.y, d.y) > box.y - margin &&
+    Math.min(a.x, b.x, c.x, d.x) < box.x + box.width + margin &&
+    Math.min(a.y, b.y, c.y, d.y) < box.y + box.height + margin
+  );
 };

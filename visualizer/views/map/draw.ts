@@ -3,7 +3,7 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
 import { leaderOf } from '../../model/district-view.ts';
-import type { Camera, Size, Vector } from '../../model/geometry.ts';
+import type { Size, Vector } from '../../model/geometry.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import type { PlaybackFrame, Selection } from '../../view-model/view-model.ts';
 import { tracePoints } from './canvas-paths.ts';
@@ -14,16 +14,17 @@ import { drawGroupLabels } from './group-labels.ts';
 import { LabelSpace } from './label-space.ts';
 import { drawLabels } from './labels.ts';
 import { drawLayers, type LayerState } from './layers.ts';
+import type { MapProjection } from './map-projector.ts';
 import { drawMessages } from './messages.ts';
 import { drawNetworkFaults } from './network-faults.ts';
-import { type Box, isInside, type PlacedSite, projectMap } from './projection.ts';
+import { type Box, isInside, type PlacedSite } from './projection.ts';
 import type { MapScene, Site } from './scene.ts';
 import { readTraffic } from './traffic.ts';
 
 export interface MapRenderState {
   readonly scene: MapScene;
   readonly playback: PlaybackFrame;
-  readonly camera: Camera;
+  readonly projection: MapProjection;
   readonly size: Size;
   readonly paint: Paint;
   readonly selection: Selection;
@@ -37,25 +38,34 @@ export interface MapRenderState {
 }
 
 export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState): void => {
-  const { scene, playback, camera, size, paint, selection, isLit, closeUps, panels } = state;
+  const { scene, playback, projection, size, paint, selection, isLit, closeUps } = state;
   const { district } = playback;
   const traffic = readTraffic(scene, district.traffic, playback.t);
   const layers = { scene, district, traffic, paint, isLit };
-  const projection = projectMap(scene, camera, size, { hasDetail: closeUps.length === 0 });
+  const { box: view, camera } = projection;
+  const toProjected = (box: Box): Box => ({ ...box, x: box.x + view.x, y: box.y + view.y });
+  const panels = state.panels.map(toProjected);
   const isSelected = ({ site }: { site: Site }) =>
     selection.intersection === site.id ||
     (selection.node !== undefined && scene.layoutByNode.get(selection.node) === site);
   context.fillStyle = paint.ground;
   context.fillRect(0, 0, size.width, size.height);
+  context.save();
+  context.translate(-view.x, -view.y);
   const { sites, streets } = drawLayers(context, projection, layers, () => {
     drawMessages(context, state);
-    drawNetworkFaults(context, state, clamp(scene.blockM * camera.scale * 0.2, 5, 60));
+    drawNetworkFaults(
+      context,
+      { ...state, camera },
+      clamp(scene.blockM * camera.scale * 0.2, 5, 60),
+    );
     for (const placed of projection.sites.values()) {
       if (isSelected(placed)) drawSelectionRing(context, placed, paint);
     }
   });
   const space = new LabelSpace(projection.box, sites);
-  for (const box of [...panels, ...closeUps.map((closeUp) => closeUp.box)]) space.reserve(box);
+  for (const box of [...panels, ...closeUps.map((closeUp) => toProjected(closeUp.box))])
+    space.reserve(box);
   for (const placed of sites.filter(({ isDetailed }) => isDetailed)) {
     const style = { ...layers, ...resolveLamps(district, placed.site.intersection) };
     drawGroupLabels(context, placed, space, style);
@@ -66,6 +76,7 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
   );
   const { scale } = camera;
   drawLabels(context, { space, paint, district, scale, sites: shown, streets, isSelected });
+  context.restore();
   for (const closeUp of closeUps) {
     drawCard(context, closeUp, layers, isSelected(closeUp) ? paint.accent : paint.kerb);
   }

@@ -14,7 +14,8 @@ const FADE_DURATION_MS = 450;
 const MAX_DRAWN_MESSAGES = 600;
 
 export const drawMessages = (context: CanvasRenderingContext2D, state: MapRenderState): void => {
-  const { playback, scene, camera, size, paint } = state;
+  const { playback, scene, size, paint } = state;
+  const { camera } = state.projection;
   const { t, history } = playback;
   const lines = history.between(t - FADE_DURATION_MS, t, 4 * MAX_DRAWN_MESSAGES);
   let drawnCount = 0;

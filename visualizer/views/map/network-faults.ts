@@ -4,13 +4,15 @@
  */
 
 import { font, type Paint } from '../../elements/paint.ts';
-import { direction, toPane, type Vector } from '../../model/geometry.ts';
+import { type Camera, direction, toPane, type Vector } from '../../model/geometry.ts';
 import { isCut } from '../../model/network-view.ts';
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import type { MapRenderState } from './draw.ts';
 import type { MapScene, Site } from './scene.ts';
 
-type FaultRenderState = Pick<MapRenderState, 'scene' | 'camera' | 'size' | 'paint' | 'playback'>;
+type FaultRenderState = Pick<MapRenderState, 'scene' | 'size' | 'paint' | 'playback'> & {
+  readonly camera: Camera;
+};
 
 /** Draws all network faults. A cut link is a dashed line with a cross at its midpoint. */
 export const drawNetworkFaults = (

@@ -5,7 +5,7 @@
  */
 import { type Camera, type Size, toPane, type Vector } from '../../model/geometry.ts';
 import { type Arm, pointOnArm } from './arm.ts';
-import { clamp, distance, move } from './curve.ts';
+import { clamp, move } from './curve.ts';
 import type { MapScene, Site } from './scene.ts';
 
 export interface Box extends Vector, Size {}
@@ -130,11 +130,3 @@ export const isInside = ({ x, y }: Vector, box: Box, margin = 0): boolean =>
 
 export const listVisibleSites = ({ sites, box }: Projection): PlacedSite[] =>
   [...sites.values()].filter(({ centre, radius }) => isInside(centre, box, radius * 1.3));
-
-/** False if no street between two intersections, or out of one, can reach into the picture. */
-export const mayBeVisible = (
-  { box, scale, stubM }: Projection,
-  a: PlacedSite,
-  b: PlacedSite | undefined,
-): boolean =>
-  isInside(a.centre, box, 2 * a.radius + (b ? distance(a.centre, b.centre) : stubM * scale));

@@ -7,6 +7,7 @@ import { type CanvasFrame, CanvasLoop } from './canvas-loop.ts';
 import { distance, findBest } from './curve.ts';
 import { drawMap } from './draw.ts';
 import { type CloseUp, focusOn, layOutFirstView, measureExtent } from './first-view.ts';
+import { MapProjector } from './map-projector.ts';
 import { MapPanels } from './panels.ts';
 import { splitNodesByLine } from './partition-line.ts';
 import { isInside, projectMap } from './projection.ts';
@@ -21,6 +22,7 @@ export class MapSession {
   readonly #loop: CanvasLoop;
   readonly #gestures: Gestures;
   readonly #panels: MapPanels;
+  readonly #projector = new MapProjector();
   #scene: MapScene = buildMapScene({ intersections: [], links: [] });
   #camera: Camera = { at: { x: 0, y: 0 }, scale: 1 };
   #size: Size = { width: 1, height: 1 };
@@ -116,7 +118,9 @@ export class MapSession {
     drawMap(context, {
       ...frame,
       scene: this.#scene,
-      camera: this.#camera,
+      projection: this.#projector.project(this.#scene, this.#camera, this.#size, {
+        hasDetail: this.#closeUps.length === 0,
+      }),
       selection: this.#model.selection.value,
       line: this.#line,
       closeUps: this.#closeUps,

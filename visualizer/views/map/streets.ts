@@ -4,9 +4,9 @@ import type { Paint } from '../../elements/paint.ts';
 import { direction, type Vector } from '../../model/geometry.ts';
 import type { Arm } from './arm.ts';
 import { tracePoints } from './canvas-paths.ts';
-import { type Carriageway, poseOnStreet, shapeCarriageway } from './carriageway.ts';
+import { type Carriageway, mayBeVisible, poseOnStreet, shapeCarriageway } from './carriageway.ts';
 import { distance, mix } from './curve.ts';
-import { type Box, mayBeVisible, type Projection } from './projection.ts';
+import type { Projection } from './projection.ts';
 import type { MapScene } from './scene.ts';
 
 export interface VisibleStreet extends Carriageway {
@@ -16,33 +16,36 @@ export interface VisibleStreet extends Carriageway {
 
 const INDIRECT_OPACITY = 0.2;
 const CURVE_SEGMENTS_MAX = 32;
-/** Half the width of the widest street that may reach into the picture from outside. */
-const CULLING_MARGIN_PX = 200;
 /** Shorter streets out of the district are hidden by the intersection's symbol. */
 const MIN_STUB_PX = 6;
 
+const shapedStreets = new WeakMap<Projection['sites'], VisibleStreet[]>();
+
 export const listVisibleStreets = (scene: MapScene, projection: Projection): VisibleStreet[] => {
-  const { sites, box, scale, stubM } = projection;
+  const streets = shapedStreets.get(projection.sites) ?? shapeStreets(scene, projection);
+  shapedStreets.set(projection.sites, streets);
+  return streets.filter((street) => mayBeVisible(street, projection.box));
+};
+
+const shapeStreets = (scene: MapScene, projection: Projection): VisibleStreet[] => {
+  const { sites, scale, stubM } = projection;
   const streets: VisibleStreet[] = [];
   const joined = new Set<Arm>();
-  const add = (street: Carriageway, name: string | undefined, { isIndirect = false } = {}) => {
-    if (isVisible(street, box)) streets.push(Object.assign(street, { name, isIndirect }));
-  };
+  const add = (street: Carriageway, name: string | undefined, { isIndirect = false } = {}) =>
+    streets.push(Object.assign(street, { name, isIndirect }));
 
   for (const { from, to, fromArm, toArm, name, isIndirect } of scene.streets) {
     const [a, b] = [sites.get(from), sites.get(to)];
-    if (a && b) {
-      const ends = [
-        { placed: a, arm: fromArm },
-        { placed: b, arm: toArm },
-      ] as const;
-      if (mayBeVisible(projection, a, b))
-        add(shapeCarriageway(projection, ...ends), name, { isIndirect });
-      if (!isIndirect) joined.add(fromArm).add(toArm);
-    }
+    if (!a || !b) continue;
+    const street = shapeCarriageway(
+      projection,
+      { placed: a, arm: fromArm },
+      { placed: b, arm: toArm },
+    );
+    add(street, name, { isIndirect });
+    if (!isIndirect) joined.add(fromArm).add(toArm);
   }
   for (const placed of stubM * scale < MIN_STUB_PX ? [] : sites.values()) {
-    if (!mayBeVisible(projection, placed, undefined)) continue;
     for (const arm of placed.site.arms) {
       if (!joined.has(arm))
         add(shapeCarriageway(projection, { placed, arm }), scene.armNames.get(arm));
@@ -50,12 +53,6 @@ export const listVisibleStreets = (scene: MapScene, projection: Projection): Vis
   }
   return streets;
 };
-
-const isVisible = ({ curve }: Carriageway, { x, y, width, height }: Box): boolean =>
-  curve.some((point) => point.x > x - CULLING_MARGIN_PX) &&
-  curve.some((point) => point.y > y - CULLING_MARGIN_PX) &&
-  curve.some((point) => point.x < x + width + CULLING_MARGIN_PX) &&
-  curve.some((point) => point.y < y + height + CULLING_MARGIN_PX);
 
 /** Returns points along a street at a constant position across it, between two values of `t`. */
 const sampleLine = (street: Carriageway, across: number, fromT = 0, toT = 1): Vector[] => {
@@ -74,6 +71,26 @@ const sampleLine = (street: Carriageway, across: number, fromT = 0, toT = 1): Ve
   return points;
 };
 
+const outlines = new WeakMap<Carriageway, Path2D>();
+
+const outlineOf = (street: Carriageway): Path2D => {
+  const cached = outlines.get(street);
+  if (cached) return cached;
+  // A street continues to the centre of a symbol, so that it leaves no gap beside the disc.
+  const [first = [], last = []] = [street.start, street.end].map((one) =>
+    one && !one.placed.isDetailed ? [one.placed.centre] : [],
+  );
+  const outline = new Path2D();
+  tracePoints(outline, [
+    ...sampleLine(street, 1),
+    ...last,
+    ...sampleLine(street, -1, 1, 0),
+    ...first,
+  ]);
+  outlines.set(street, outline);
+  return outline;
+};
+
 export const drawStreets = (
   context: CanvasRenderingContext2D,
   streets: readonly VisibleStreet[],
@@ -81,20 +98,8 @@ export const drawStreets = (
 ): void => {
   context.fillStyle = paint.asphalt;
   for (const street of streets) {
-    const { start, end, isIndirect } = street;
-    context.globalAlpha = isIndirect ? INDIRECT_OPACITY : 1;
-    // A street continues to the centre of a symbol, so that it leaves no gap beside the disc.
-    const [first, last] = [start, end].map((one) =>
-      one && !one.placed.isDetailed ? [one.placed.centre] : [],
-    );
-    context.beginPath();
-    tracePoints(context, [
-      ...sampleLine(street, 1),
-      ...(last ?? []),
-      ...sampleLine(street, -1, 1, 0),
-      ...(first ?? []),
-    ]);
-    context.fill();
+    context.globalAlpha = street.isIndirect ? INDIRECT_OPACITY : 1;
+    context.fill(outlineOf(street));
   }
   context.strokeStyle = paint.marking;
   context.lineWidth = 1;

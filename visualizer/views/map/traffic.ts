@@ -12,9 +12,9 @@ import {
   type TrafficView,
   type VehiclePosition,
 } from '../../model/traffic-view.ts';
-import { type Carriageway, poseOnStreet, shapeCarriageway } from './carriageway.ts';
+import { type Carriageway, mayBeVisible, poseOnStreet, shapeCarriageway } from './carriageway.ts';
 import { clamp, distance, joinPoses, type Pose, poseOnCurve, reverse } from './curve.ts';
-import { isInside, mayBeVisible, type Projection } from './projection.ts';
+import { isInside, type Projection } from './projection.ts';
 import type { MapScene } from './scene.ts';
 import { type SiteArm, type TrafficLane, trafficLanesOf } from './traffic-lanes.ts';
 
@@ -26,6 +26,7 @@ export interface TrafficFrame {
 
 /** The on-screen course of one lane. */
 interface Track {
+  readonly street: Carriageway;
   readonly crossingM: number;
   readonly vehicleLengthPx: number;
   readonly vehicleWidthPx: number;
@@ -56,17 +57,21 @@ export const readTraffic = (
   vehicles: traffic ? interpolateVehicles(traffic, atMs) : [],
 });
 
+const laidTracks = new WeakMap<Projection['sites'], Map<TrafficLane, Track | undefined>>();
+
 export const drawTraffic = (
   context: CanvasRenderingContext2D,
   projection: Projection,
   { lanes, vehicles }: TrafficFrame,
   paint: Paint,
 ): void => {
-  const tracks = new Map<number, Track | undefined>();
+  const tracks = laidTracks.get(projection.sites) ?? new Map<TrafficLane, Track | undefined>();
+  laidTracks.set(projection.sites, tracks);
   const trackOf = (index: number) => {
     const lane = lanes[index];
-    if (lane && !tracks.has(index)) tracks.set(index, layTrack(projection, lane));
-    return tracks.get(index);
+    if (lane && !tracks.has(lane)) tracks.set(lane, layTrack(projection, lane));
+    const track = lane && tracks.get(lane);
+    return track && mayBeVisible(track.street, projection.box) ? track : undefined;
   };
   // Queues are drawn last, so that moving vehicles do not hide them.
   for (const isQueue of [false, true]) {
@@ -96,7 +101,7 @@ const layTrack = (projection: Projection, lane: TrafficLane): Track | undefined 
   };
   const [from, to] = [place(lane.from), place(lane.to)];
   const near = to ?? from;
-  if (!near || !mayBeVisible(projection, near.placed, to && from?.placed)) return undefined;
+  if (!near) return undefined;
   const { lengthM, across } = lane;
   const street = shapeCarriageway(projection, near, to && from);
   const crossingM = from ? Math.min(CROSSING_LENGTH_M, lengthM * ENTRY_SECTION_RATIO) : 0;
@@ -126,7 +131,7 @@ const layTrack = (projection: Projection, lane: TrafficLane): Track | undefined 
     const t = clamp((gain * share) / (1 + (gain - 1) * share), 0, lastT);
     return to ? poseInbound(street, t, across) : poseOnStreet(street, t, -across);
   };
-  return { crossingM, vehicleLengthPx, vehicleWidthPx, at, lengthM };
+  return { street, crossingM, vehicleLengthPx, vehicleWidthPx, at, lengthM };
 };
 
 const poseInbound = (street: Carriageway, t: number, across: number): Pose => {
