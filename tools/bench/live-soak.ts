@@ -1,10 +1,12 @@
 /**
- * Measures the memory of the web UI and of `greenwave up` while a live district with real processes
- * and traffic is streamed to the browser for several minutes. Each tab of the web UI is opened in
- * turn.
- * The web UI retains journal lines up to a fixed limit. A small district does not reach that limit
- * during the test, so this test measures the memory per journal line. `page-soak.ts` verifies that
- * memory is bounded, by streaming as much data as 200 nodes produce.
+ * Measures the memory of the web UI and of `greenwave up` while the shipped district runs with real
+ * processes and traffic. Every view is opened once in each sampling interval.
+ *
+ * The web UI first fills its history, which takes a quarter of an hour. After that, its heap, DOM
+ * nodes and event listeners must stay flat. A shorter run can only check the memory per journal
+ * line.
+ *
+ *     npm run soak -- --only live --page-minutes 60
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,13 +18,25 @@ import { fileURLToPath } from 'node:url';
 import Table from 'cli-table3';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { launchBrowser } from './browser.ts';
-import { createHeapReader, cycleViews } from './page-soak.ts';
+import { createMemoryReader, cycleViews, hasGrown, type PageMemory } from './page-soak.ts';
 
 /**
  * Maximum memory that the web UI may use per journal line. A line holds only a few short strings
  * and numbers.
  */
 const LINE_BYTES_MAX = 600;
+
+const SAMPLE_MINUTES = 3;
+/** Time by which the history of the web UI is full. */
+const FILLED_MINUTES = 18;
+/** Number of samples with a full history that are needed to see a trend. */
+const TREND_SAMPLES_MIN = 3;
+
+interface Sample extends PageMemory {
+  readonly minute: number;
+  readonly lines: number;
+  readonly upMb: number;
+}
 
 const program = fileURLToPath(new URL('../../bin/greenwave.js', import.meta.url));
 
@@ -51,10 +65,27 @@ const readResidentMb = (pid: number): number => {
   }
 };
 
-/**
- * Runs the live soak test and prints the results. Returns true if the web UI's memory per journal
- * line is within the limit.
- */
+const formatSample = ({ minute, lines, pageMb, nodes, listeners, upMb }: Sample) => [
+  minute,
+  lines,
+  pageMb.toFixed(1),
+  nodes,
+  listeners,
+  upMb.toFixed(0),
+];
+
+const isWithinLimits = (samples: readonly Sample[]): boolean => {
+  const filled = samples.filter(({ minute }) => minute >= FILLED_MINUTES);
+  if (filled.length >= TREND_SAMPLES_MIN) {
+    const keys = ['pageMb', 'nodes', 'listeners'] as const;
+    return !keys.some((key) => hasGrown(filled.map((sample) => sample[key])));
+  }
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (!first || !last) return false;
+  return ((last.pageMb - first.pageMb) * 1e6) / (last.lines - first.lines) <= LINE_BYTES_MAX;
+};
+
+/** Runs the live soak test and prints the results. Returns true if memory is within its limits. */
 export const soakLive = async (minutes: number): Promise<boolean> => {
   process.stderr.write(`streaming a live district to the web UI for ${minutes} minutes …\n`);
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-soak-'));
@@ -76,26 +107,28 @@ export const soakLive = async (minutes: number): Promise<boolean> => {
         reject(new Error('greenwave up exited before it printed the URL of the web UI')),
       );
     });
-    const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
+    const page = await browser.newPage({ viewport: { width: 800, height: 600 } });
     await page.goto(url);
     await page.locator('[data-leader]:not([data-leader=""])').waitFor();
-    const readHeapMb = await createHeapReader(page);
-    await cycleViews(page);
-    const first = { lines, pageMb: await readHeapMb() };
-    let lineBytes = Number.NaN;
+    const readMemory = await createMemoryReader(page);
+    const samples: Sample[] = [];
+    for (
+      let minute = SAMPLE_MINUTES;
+      minute <= Math.max(minutes, 2 * SAMPLE_MINUTES);
+      minute += SAMPLE_MINUTES
+    ) {
+      await cycleViews(page, SAMPLE_MINUTES * 60_000);
+      const sample = { minute, lines, ...(await readMemory()), upMb: readResidentMb(up.pid ?? 0) };
+      samples.push(sample);
+      process.stderr.write(`  ${formatSample(sample).join('  ')}\n`);
+    }
     const table = new Table({
-      head: ['minute', 'lines', 'web UI MB', 'bytes per line', 'greenwave up MB'],
+      head: ['minute', 'lines', 'web UI MB', 'DOM nodes', 'listeners', 'greenwave up MB'],
       style: { head: [], border: [], compact: true },
     });
-    for (let minute = 1; minute <= minutes; minute += 1) {
-      await cycleViews(page);
-      const [pageMb, upMb] = [await readHeapMb(), readResidentMb(up.pid ?? 0)];
-      lineBytes = ((pageMb - first.pageMb) * 1e6) / (lines - first.lines);
-      table.push([minute, lines, pageMb.toFixed(1), lineBytes.toFixed(0), upMb.toFixed(0)]);
-      process.stderr.write(`  ${minute} min, ${lines} lines, web UI ${pageMb.toFixed(1)} MB\n`);
-    }
+    table.push(...samples.map(formatSample));
     process.stdout.write(`${table}\n`);
-    return lineBytes <= LINE_BYTES_MAX;
+    return isWithinLimits(samples);
   } finally {
     await browser.close();
     up.kill('SIGTERM');

@@ -21,8 +21,8 @@ import { summariseSamples } from './statistics.ts';
 /** Duration of each frame rate measurement. */
 const FRAME_SAMPLE_MS = 20_000;
 const FRAME_ROUNDS = 3;
-/** Number of web UI tabs that are opened in turn while memory is measured. */
-const VIEW_COUNT = 5;
+/** Time for which each view stays open while memory is measured. */
+const VIEW_MS = 3_000;
 /** Relative increase in memory that is tolerated as noise. */
 const MEMORY_TOLERANCE = 0.15;
 const NODES = 25;
@@ -120,12 +120,14 @@ export const measureMemory = async (
   try {
     const page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
     await page.goto(server.url);
-    const readHeapMb = await createHeapReader(page);
+    await page.locator(CLOCK_SELECTOR).waitFor();
+    const readMemory = await createMemoryReader(page);
     const samples: MemorySample[] = [];
     for (let minute = 1; minute <= minutes; minute += 1) {
       await cycleViews(page);
       const { lines } = loop;
-      const sample = { minute, lines, pageMb: await readHeapMb(), serverMb: readOwnHeapMb() };
+      const { pageMb } = await readMemory();
+      const sample = { minute, lines, pageMb, serverMb: readOwnHeapMb() };
       samples.push(sample);
       onSample(sample);
     }
@@ -188,24 +190,38 @@ const withRoundIds = (line: JournalLine, round: number): JournalLine => ({
   ...('cause' in line && { cause: `${line.cause}${round}` }),
 });
 
-/** Opens each tab of the web UI in turn, over a total of one minute. */
-export const cycleViews = async (page: Page): Promise<void> => {
-  for (let view = 1; view <= VIEW_COUNT; view += 1) {
-    await page.keyboard.press(`${view}`);
-    await page.waitForTimeout(60_000 / VIEW_COUNT);
+/**
+ * Opens each view in turn, then stays on the Cluster view until `durationMs` has passed. That view
+ * needs the least CPU time without a GPU, and ending on the same view makes samples comparable.
+ */
+export const cycleViews = async (page: Page, durationMs = 60_000): Promise<void> => {
+  const endMs = Date.now() + durationMs;
+  const tabs = page.getByRole('tablist').first().getByRole('tab');
+  for (const tab of await tabs.all()) {
+    await tab.click();
+    await page.waitForTimeout(VIEW_MS);
   }
+  await tabs.filter({ hasText: 'Cluster' }).click();
+  await page.waitForTimeout(Math.max(VIEW_MS, endMs - Date.now()));
 };
 
-/**
- * Returns a function that forces a garbage collection in the browser and reads the heap size in MB.
- */
-export const createHeapReader = async (page: Page): Promise<() => Promise<number>> => {
+export interface PageMemory {
+  /** Size of the JavaScript heap. */
+  readonly pageMb: number;
+  /** DOM nodes, including detached ones. */
+  readonly nodes: number;
+  readonly listeners: number;
+}
+
+/** Returns a function that forces a garbage collection in the browser and reads its memory use. */
+export const createMemoryReader = async (page: Page): Promise<() => Promise<PageMemory>> => {
   const devtools = await page.context().newCDPSession(page);
   await devtools.send('HeapProfiler.enable');
   return async () => {
     await devtools.send('HeapProfiler.collectGarbage');
     const { usedSize } = await devtools.send('Runtime.getHeapUsage');
-    return usedSize / 1e6;
+    const { nodes, jsEventListeners } = await devtools.send('Memory.getDOMCounters');
+    return { pageMb: usedSize / 1e6, nodes, listeners: jsEventListeners };
   };
 };
 
@@ -218,13 +234,11 @@ const readOwnHeapMb = (): number => {
  * True if memory usage is still growing. Compares the peak of the last third of the samples with
  * the peak of the middle third, allowing for noise.
  */
-export const hasGrown = (samples: readonly Pick<MemorySample, 'pageMb'>[]): boolean => {
+export const hasGrown = (samples: readonly number[]): boolean => {
   const third = Math.max(1, Math.floor(samples.length / 3));
-  const largest = (subset: readonly Pick<MemorySample, 'pageMb'>[]) =>
-    Math.max(...subset.map(({ pageMb }) => pageMb));
   return (
-    largest(samples.slice(-third)) >
-    largest(samples.slice(-2 * third, -third)) * (1 + MEMORY_TOLERANCE)
+    Math.max(...samples.slice(-third)) >
+    Math.max(...samples.slice(-2 * third, -third)) * (1 + MEMORY_TOLERANCE)
   );
 };
 
@@ -259,5 +273,7 @@ export const soakPage = async (minutes: number): Promise<boolean> => {
   for (const { minute, lines, pageMb, serverMb } of samples)
     memoryTable.push([minute, lines, pageMb.toFixed(1), serverMb.toFixed(1)]);
   process.stdout.write(`${memoryTable}\n`);
-  return !hasGrown(samples) && summariseSamples(rates).median >= TARGET_FPS;
+  return (
+    !hasGrown(samples.map(({ pageMb }) => pageMb)) && summariseSamples(rates).median >= TARGET_FPS
+  );
 };

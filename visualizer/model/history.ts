@@ -17,6 +17,11 @@ import { createSnapshot, type JournalSnapshot, restoreView } from './snapshot.ts
  * hundred busy nodes.
  */
 export const LINES_MAX = 400_000;
+/**
+ * Number of lines that are retained whatever their age: about 20 MB, or several hours of a
+ * monitored controller.
+ */
+const LINES_MIN = 100_000;
 /** Number of lines per segment. A seek replays at most this many lines. */
 export const SEGMENT_LINES = 2_000;
 
@@ -34,6 +39,9 @@ interface Segment {
 export interface HistoryOptions {
   readonly linesMax?: number;
   readonly segmentLines?: number;
+  /** Lines older than this are dropped, except for the latest `linesMin`. Default: no limit. */
+  readonly retentionMs?: number;
+  readonly linesMin?: number;
 }
 
 /** Position of the previous seek, cached so that the next seek can resume from there. */
@@ -51,9 +59,11 @@ export interface TimedLine {
 
 export class History {
   readonly #linesMax: number;
+  readonly #linesMin: number;
   readonly #segmentLines: number;
   readonly #latest: DistrictView;
   #segments: Segment[] = [];
+  #retentionMs: number;
   #count = 0;
   #dropped = 0;
   #lastMs: number;
@@ -61,9 +71,16 @@ export class History {
 
   constructor(
     snapshot: JournalSnapshot,
-    { linesMax = LINES_MAX, segmentLines = SEGMENT_LINES }: HistoryOptions = {},
+    {
+      linesMax = LINES_MAX,
+      linesMin = LINES_MIN,
+      segmentLines = SEGMENT_LINES,
+      retentionMs = Number.POSITIVE_INFINITY,
+    }: HistoryOptions = {},
   ) {
     this.#linesMax = linesMax;
+    this.#linesMin = linesMin;
+    this.#retentionMs = retentionMs;
     this.#segmentLines = segmentLines;
     this.#latest = restoreView(snapshot);
     this.#lastMs = this.#latest.t;
@@ -89,9 +106,14 @@ export class History {
     return this.#lastMs;
   }
 
+  /** Retains lines for at least this long from now on, within the limit on their number. */
+  extendRetention(ms: number): void {
+    this.#retentionMs = Math.max(this.#retentionMs, ms);
+  }
+
   append(lines: readonly JournalLine[]): void {
     for (const line of lines) this.#add(line);
-    while (this.#count > this.#linesMax && this.#segments.length > 1) {
+    while (this.#hasExcessSegment()) {
       const droppedCount = this.#segments.shift()?.lines.length ?? 0;
       this.#count -= droppedCount;
       this.#dropped += droppedCount;
@@ -191,6 +213,13 @@ export class History {
     const first = this.#segments[0];
     const lines = this.#segments.flatMap((segment) => segment.lines);
     return { ...createSnapshot(first?.keyframe ?? this.#latest), lines };
+  }
+
+  #hasExcessSegment(): boolean {
+    const secondStartMs = this.#segments[1]?.times[0];
+    if (secondStartMs === undefined) return false;
+    const isExpired = secondStartMs < this.#lastMs - this.#retentionMs;
+    return this.#count > (isExpired ? Math.min(this.#linesMin, this.#linesMax) : this.#linesMax);
   }
 
   #add(line: JournalLine): void {

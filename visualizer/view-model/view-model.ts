@@ -48,6 +48,8 @@ const THROTTLE_INTERVAL_MS = 200;
  * virtual time.
  */
 const STEP_MS = 100;
+/** How far a live district or a simulation can be rewound. Memory is constant after this time. */
+const RETENTION_MS = 15 * 60_000;
 
 export class ViewModel implements SourceListener {
   readonly source: Source;
@@ -97,7 +99,8 @@ export class ViewModel implements SourceListener {
   }
 
   onSnapshot(snapshot: JournalSnapshot): void {
-    this.#history = new History(snapshot);
+    const isEndless = this.source.kind === 'live' || this.source.kind === 'city';
+    this.#history = new History(snapshot, isEndless ? { retentionMs: RETENTION_MS } : {});
     this.#reachedMs = this.#history.lastMs;
     this.#isStale = true;
   }

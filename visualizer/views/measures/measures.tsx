@@ -74,7 +74,10 @@ export const MeasuresPane = ({ model }: PaneProps) => {
           unit="min"
           counts={MINUTES}
           selected={minutes}
-          onSelect={setMinutes}
+          onSelect={(count) => {
+            playback.history.extendRetention(count * 60_000);
+            setMinutes(count);
+          }}
         />
       </header>
       <Approaches model={model} playback={playback} intersection={intersection} minutes={minutes} />
