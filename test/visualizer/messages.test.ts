@@ -158,6 +158,12 @@ test('later events are drawn lower: receivers below senders, and responses below
   expect(heights).toEqual(heights.toSorted((a, b) => a - b));
 });
 
+test('a stop has a row of its own, and so has each message of a compact diagram', () => {
+  const stop = { atMs: all[5]?.sentAtMs ?? 0, isRunning: false };
+  const { sendY, annotationY } = layOutRows(all, { annotations: [stop], isCompact: true });
+  expect(new Set([...sendY.values(), ...annotationY.values()]).size).toBe(all.length + 1);
+});
+
 const electedLine = ({ lines }: SimulatedJournal) =>
   lines.find(
     (line) => line.kind === 'fact' && line.event.type === 'election.elected' && line.cause,

@@ -7,6 +7,7 @@ import { useKeyboardShortcuts } from './keyboard-shortcuts.ts';
 import { NoticeLine } from './notice-line.tsx';
 import { Panes } from './panes.tsx';
 import { SidePanel } from './side-panel.tsx';
+import { StartUpBanner } from './start-up-banner.tsx';
 import { TimeBar } from './time-bar.tsx';
 import { TopBar } from './top-bar.tsx';
 
@@ -30,28 +31,6 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
       <TimeBar model={model} />
       <NoticeLine model={model} />
     </div>
-  );
-};
-
-/**
- * From this number of intersections, a simulation starts noticeably slowly. Every node discovers every
- * other node, so the cost grows with the square of their number.
- */
-const SLOW_START_INTERSECTIONS_MIN = 60;
-/** The virtual time by which the nodes have formed a cluster. */
-const START_UP_MS = 2000;
-
-const StartUpBanner = ({ model }: { model: ViewModel }) => {
-  const count = model.throttledFrame.value?.district.streets.intersections.length ?? 0;
-  const isSimulating = model.source.kind === 'city' && model.connection.value.state === 'open';
-  if (!isSimulating || count < SLOW_START_INTERSECTIONS_MIN || model.endMs >= START_UP_MS)
-    return null;
-  return (
-    <p class="start-up-line" role="status">
-      <progress aria-label="Start-up" max={START_UP_MS} value={model.endMs} /> The nodes of {count}{' '}
-      intersections are finding each other. This can take a minute or more; the signals start
-      afterwards.
-    </p>
   );
 };
 

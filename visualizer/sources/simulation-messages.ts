@@ -28,8 +28,11 @@ export interface SimulationSpec {
 
 export type WorkerRequest =
   | { readonly kind: 'begin'; readonly plan: SimulationSpec }
-  /** Advances virtual time by `ms` milliseconds. The worker then sends a response of type `ran`. */
-  | { readonly kind: 'run'; readonly ms: number }
+  /**
+   * Advances virtual time by `ms`, or by less if that takes more than `budgetMs` of real time. The
+   * worker then sends a response of type `ran`.
+   */
+  | { readonly kind: 'run'; readonly ms: number; readonly budgetMs?: number }
   | { readonly kind: 'act'; readonly ticket: number; readonly action: Action }
   /**
    * Requests the context of a state machine. The worker returns it in a response of type `looked`.

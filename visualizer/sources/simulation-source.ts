@@ -25,6 +25,9 @@ import type { SimulationClock, Source, SourceListener } from './source.ts';
  */
 const FRAME_MS_MAX = 100;
 
+/** Real time after which a step ends early, so that a large district shows its progress. */
+const STEP_BUDGET_MS = 250;
+
 export class SimulationSource implements Source {
   readonly kind = 'city';
   readonly title: string;
@@ -173,7 +176,7 @@ export class SimulationSource implements Source {
     this.#lastFrameMs = atMs;
     if (!this.#isReady || this.#speed === 0 || elapsedMs <= 0) return;
     this.#isReady = false;
-    this.#send({ kind: 'run', ms: elapsedMs * this.#speed });
+    this.#send({ kind: 'run', ms: elapsedMs * this.#speed, budgetMs: STEP_BUDGET_MS });
   };
 }
 

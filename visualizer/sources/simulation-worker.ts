@@ -13,6 +13,9 @@ import { SimulationRun } from './simulation-run.ts';
  */
 const PROGRESS_INTERVAL_MS = 1000;
 
+/** Virtual time between two checks of a request's real-time budget. */
+const SLICE_MS = 2;
+
 const send = (message: WorkerResponse) => postMessage(message);
 
 let run: SimulationRun | undefined;
@@ -44,11 +47,24 @@ const fastForward = async (simulation: SimulationRun, untilMs: number): Promise<
   await simulation.run(untilMs);
 };
 
+const runWithinBudget = async (
+  simulation: SimulationRun,
+  { ms, budgetMs = Number.POSITIVE_INFINITY }: { ms: number; budgetMs?: number },
+): Promise<void> => {
+  const [untilMs, deadlineMs] = [simulation.nowMs + ms, performance.now() + budgetMs];
+  do await simulation.run(Math.min(untilMs, simulation.nowMs + SLICE_MS));
+  while (
+    simulation.nowMs < untilMs &&
+    simulation.violation === undefined &&
+    performance.now() < deadlineMs
+  );
+};
+
 const handleMessage = async (message: WorkerRequest): Promise<void> => {
   if (message.kind === 'begin') return start(message.plan);
   if (!run) return;
   if (message.kind === 'run') {
-    await run.run(run.nowMs + message.ms);
+    await runWithinBudget(run, message);
     send(createProgressReport(run));
     return;
   }

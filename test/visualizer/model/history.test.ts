@@ -139,3 +139,17 @@ test('all node roles are unknown before the first line', () => {
   expect(leaderOf(district)).toBeUndefined();
   expect(new History(journal.opening).at(1_000)).toEqual(district);
 });
+
+test.each([
+  { name: 'older than the retention time', linesMin: 0, extendedMs: 0, firstMs: 880 },
+  { name: 'older than an extended retention time', linesMin: 0, extendedMs: 300, firstMs: 680 },
+  { name: 'expired and beyond the minimum number', linesMin: 500, extendedMs: 0, firstMs: 500 },
+])('segments are dropped if they are $name', ({ linesMin, extendedMs, firstMs }) => {
+  const history = new History(
+    { name: 'test', streets: { intersections: [], links: [] } },
+    { retentionMs: 100, segmentLines: 20, linesMin },
+  );
+  history.extendRetention(extendedMs);
+  for (let t = 0; t < 1000; t += 1) history.append([{ t, node: 'n1', kind: 'error', message: '' }]);
+  expect(history.firstMs).toBe(firstMs);
+});

@@ -13,7 +13,7 @@ interface Props {
 
 const COLUMNS: readonly (readonly [string, string])[] = [
   ['Node', 'The node and the intersection that it controls'],
-  ['Role', 'The node’s role in the cluster; V marks a voter'],
+  ['Role', 'The node’s role in the cluster, and whether it votes'],
   ['Term', 'The latest election term known to the node'],
   ['Commit', 'The highest log index that the node knows to be committed'],
   ['View', 'Number of peers that the node lists as members, out of all other running nodes'],
@@ -102,18 +102,30 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
       </th>
       <td class={`role ${isLeader ? 'leader' : role}`}>
         <span aria-hidden="true">{roleSymbolOf(node)}</span> {role}
-        {isVoter && <abbr title="voter"> V</abbr>}
+        {isVoter && <span class="faint"> voter</span>}
       </td>
-      <td class="number">{isUp ? node.term : ''}</td>
-      <td class="number">{isUp ? node.commit : ''}</td>
-      <td class="number">{isUp ? formatViewSize(node, runningCount) : ''}</td>
+      <td class="number" data-label="term">
+        {isUp ? node.term : ''}
+      </td>
+      <td class="number" data-label="commit">
+        {isUp ? node.commit : ''}
+      </td>
+      <td class="number" data-label="view">
+        {isUp ? formatViewSize(node, runningCount) : ''}
+      </td>
       <td>{formatSuspicion(node, district, leaderPhi)}</td>
-      <td class="number">{node.incarnation}</td>
-      <td class="number">
+      <td class="number" data-label="incarnation">
+        {node.incarnation}
+      </td>
+      <td class="number" data-label="clock">
         {node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}
       </td>
-      <td class="number">{formatByteRate(node.sent.perSecond)}</td>
-      <td class="number">{formatByteRate(node.received.perSecond)}</td>
+      <td class="number" data-label="sent">
+        {formatByteRate(node.sent.perSecond)}
+      </td>
+      <td class="number" data-label="received">
+        {formatByteRate(node.received.perSecond)}
+      </td>
       <td>
         {isUp && node.stage} <span class="faint">{isUp && node.mode}</span>
       </td>

@@ -22,7 +22,7 @@ export const drawCloseUp = (
   const { sites, streets } = drawLayers(context, projectCloseUp(site, box, { isCompact }), state);
   const space = new LabelSpace(box, sites);
   const style = { ...state, ...resolveLamps(district, site.intersection) };
-  for (const placed of sites) drawGroupLabels(context, placed, space, style);
+  for (const placed of isCompact ? [] : sites) drawGroupLabels(context, placed, space, style);
   drawStreetNames(context, streets, { space, paint });
   context.restore();
 };

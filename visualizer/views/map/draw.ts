@@ -10,7 +10,7 @@ import { tracePoints } from './canvas-paths.ts';
 import { drawCloseUp } from './close-up.ts';
 import { clamp } from './curve.ts';
 import { type CloseUp, HEADING_PX, locateCardDrawing } from './first-view.ts';
-import { drawGroupLabels } from './group-labels.ts';
+import { drawGroupLabels, MIN_LABELLED_LANE_PX } from './group-labels.ts';
 import { LabelSpace } from './label-space.ts';
 import { drawLabels } from './labels.ts';
 import { drawLayers, type LayerState } from './layers.ts';
@@ -66,7 +66,7 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
   const space = new LabelSpace(projection.box, sites);
   for (const box of [...panels, ...closeUps.map((closeUp) => toProjected(closeUp.box))])
     space.reserve(box);
-  for (const placed of sites.filter(({ isDetailed }) => isDetailed)) {
+  for (const placed of sites.filter(({ lanePx }) => lanePx >= MIN_LABELLED_LANE_PX)) {
     const style = { ...layers, ...resolveLamps(district, placed.site.intersection) };
     drawGroupLabels(context, placed, space, style);
   }

@@ -11,8 +11,8 @@ import { drawText, TEXT_HEIGHT_PX } from './label-text.ts';
 import { type Box, type PlacedSite, toPixel } from './projection.ts';
 import { drawHead, type SignalStyle } from './signal-head.ts';
 
-/** Minimum lane width at which there is room for the ids. */
-const MIN_LANE_PX = 16;
+/** Minimum lane width at which the map has room for the ids. */
+export const MIN_LABELLED_LANE_PX = 16;
 const ROW_PX = TEXT_HEIGHT_PX + 1;
 const HEAD_PX = 12;
 
@@ -22,7 +22,6 @@ export const drawGroupLabels = (
   space: LabelSpace,
   style: SignalStyle,
 ): void => {
-  if (placed.lanePx < MIN_LANE_PX) return;
   const { paint } = style;
   context.font = font(11, 600);
   context.textAlign = 'left';

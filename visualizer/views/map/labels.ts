@@ -40,12 +40,16 @@ const DIRECTIONS = [
   [1, 0],
   [-1, 0],
 ] as const;
-const VERTICAL_DIRECTIONS = DIRECTIONS.filter(([dx]) => dx === 0);
+type Direction = (typeof DIRECTIONS)[number];
+/** A label within 25° of a street would hide its queue. */
+const ALIGNED_COSINE_MIN = 0.9;
 const RING_STEP_PX = 14;
 
 export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabelOptions): void => {
   const { district, sites, streets, isSelected } = options;
   const leader = leaderOf(district)?.node;
+  // While the district has no leader, a node without one is no exception.
+  const ordinaryRoles = ['backup', 'unknown', ...(leader === undefined ? ['leaderless'] : [])];
   for (const { start, end, curve } of streets) {
     // Text across the short streets around a symbol would hide their queues.
     if (!end && !start.placed.isDetailed) options.space.reserve(enclose(curve, 2));
@@ -54,7 +58,7 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     const nodes = nodesOf(placed.site.intersection).flatMap((id) => district.nodes.get(id) ?? []);
     const isKey = isSelected(placed) || nodes.some(({ node }) => node === leader);
     const isTroubled = nodes.some(
-      (node) => node.standing === 'stalled' || !['backup', 'unknown'].includes(roleOf(node)),
+      (node) => node.standing === 'stalled' || !ordinaryRoles.includes(roleOf(node)),
     );
     return { placed, nodes, isKey, isTroubled };
   });
@@ -83,15 +87,21 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
         width: Math.max(context.measureText(caption).width, ...badges.map(({ width }) => width)),
         height: captionPx + badges.length * BADGE_ROW_PX,
       };
-      function* candidates() {
+      function* candidates(directions: readonly Direction[]) {
         // Between close neighbours, only a label straight above or below is unambiguous.
-        if (isCrowded && !isSmall) yield* surround(placed, size, 3, VERTICAL_DIRECTIONS);
-        yield* surround(placed, size, rings, DIRECTIONS);
+        if (isCrowded && !isSmall)
+          yield* surround(
+            placed,
+            size,
+            3,
+            directions.filter(([dx]) => dx === 0),
+          );
+        yield* surround(placed, size, rings, directions);
       }
       // A label nearer to another intersection would be misread, so it is only a last resort.
       const box =
-        options.space.claim(keepNearest(candidates(), placed, sites)) ??
-        (isKey || isTroubled ? options.space.claim(candidates()) : undefined);
+        options.space.claim(keepNearest(candidates(listOpenDirections(placed)), placed, sites)) ??
+        (isKey || isTroubled ? options.space.claim(candidates(DIRECTIONS)) : undefined);
       if (!box) continue;
       drawCallout(context, placed, box, options.paint);
       const isLeft = box.x + box.width <= placed.centre.x;
@@ -117,6 +127,14 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
   labels.filter(({ isKey, isTroubled }) => !isKey && !isTroubled).forEach(draw);
 };
 
+/** Lists the directions in which no street leads to another intersection. */
+const listOpenDirections = ({ site }: PlacedSite): Direction[] => {
+  const arms = [...site.armByLink.values()];
+  return DIRECTIONS.filter(([x, y]) =>
+    arms.every(({ out }) => out.x * x + out.y * y < ALIGNED_COSINE_MIN * Math.sqrt(x * x + y * y)),
+  );
+};
+
 /** Yields the boxes that are nearer to an intersection than to any other. */
 function* keepNearest(
   boxes: Iterable<Box>,
@@ -135,7 +153,7 @@ function* surround(
   placed: PlacedSite,
   { width, height }: Size,
   rings: number,
-  directions: readonly (readonly [number, number])[],
+  directions: readonly Direction[],
 ): Generator<Box> {
   const { centre, site, lanePx, radius, isDetailed } = placed;
   const widest = Math.max(...site.arms.map((arm) => Math.max(arm.entryWidth, arm.exitWidth)));

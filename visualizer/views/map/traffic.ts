@@ -46,7 +46,7 @@ const MIN_VEHICLE_WIDTH_PX = 2.6;
 /** Below this width, the direction of a vehicle cannot be seen, so it is drawn as a square. */
 const MIN_ORIENTED_WIDTH_PX = 3;
 /** A queued vehicle that is drawn as a square is enlarged to this size. */
-const QUEUED_SQUARE_PX = 4;
+const QUEUED_SQUARE_PX = 5;
 
 export const readTraffic = (
   scene: MapScene,

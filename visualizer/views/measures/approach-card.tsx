@@ -52,7 +52,7 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
         {approach.name}{' '}
         {hasTraffic && <span class="faint">signal group {approach.groups.join(', ')}</span>}
       </h2>
-      <p>{formatStatistics(measures)}</p>
+      <p>{formatStatistics(measures, span)}</p>
       <div class="drawings" ref={containerRef}>
         {width > 0 && span.toMs > span.fromMs && (
           <svg
@@ -80,13 +80,19 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
   );
 };
 
-const formatStatistics = ({ onGreen, meanDelayS, greens }: ApproachMeasures): string => {
-  const lengths = greens.map(({ fromMs, toMs }) => (toMs - fromMs) / 1000);
+const formatStatistics = (
+  { onGreen, meanDelayS, greens }: ApproachMeasures,
+  span: TimeRange,
+): string => {
+  // A green that is cut off by the time range would shorten the average.
+  const lengths = greens
+    .filter(({ fromMs, toMs }) => fromMs > span.fromMs && toMs < span.toMs)
+    .map(({ fromMs, toMs }) => (toMs - fromMs) / 1000);
   const mean = computeMean(lengths);
   return [
     onGreen === undefined ? '' : `${Math.round(100 * onGreen)} % arrivals on green`,
     meanDelayS === undefined ? '' : `mean delay ${meanDelayS.toFixed(0)} s`,
-    mean === undefined ? 'no green' : formatGreens(greens.length, mean),
+    mean === undefined ? 'no complete green' : formatGreens(lengths.length, mean),
   ]
     .filter((text) => text !== '')
     .join(' · ');

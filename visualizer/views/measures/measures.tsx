@@ -172,6 +172,7 @@ const END_REASON_LABELS = {
   gapOut: 'gap-out (no more vehicles)',
   maxOut: 'max-out (maximum green reached)',
   forceOff: 'force-off (by a plan, a call or competing demand)',
+  unknown: 'still green, or another reason',
 } as const;
 
 const Legend = ({ hasTraffic }: { hasTraffic: boolean }) => (

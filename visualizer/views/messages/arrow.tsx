@@ -1,14 +1,14 @@
 /**
  * Draws one message in the sequence diagram: its type at the sender, and an arrow to each receiver.
  */
+import { type Columns, estimateLabelPx } from './columns.ts';
 import type { Exchange } from './exchange.ts';
 import { deliveryKey, type Rows } from './rows.ts';
-import type { Frame } from './sequence.tsx';
 
 interface Props {
   readonly exchange: Exchange;
   readonly rows: Rows;
-  readonly frame: Frame;
+  readonly frame: Columns;
   readonly isSelected: boolean;
   readonly isInChain: boolean;
 }
@@ -26,11 +26,14 @@ const formatClasses = ({ exchange: { type }, isSelected, isInChain }: Props): st
 
 export const ArrowLabel = (props: Props) => {
   const { key, type, from } = props.exchange;
+  const x = props.frame.x(from);
+  const isFlipped = x + estimateLabelPx(type) > props.frame.width + 1;
   return (
     <text
       class={`message-label ${formatClasses(props)}`}
       data-key={key}
-      x={props.frame.x(from) + 7}
+      x={isFlipped ? x - 7 : x + 7}
+      text-anchor={isFlipped ? 'end' : 'start'}
       y={(props.rows.sendY.get(key) ?? 0) - 4}
     >
       {type}

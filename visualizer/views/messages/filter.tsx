@@ -1,5 +1,6 @@
 /** A toolbar that selects the message types to display. */
 import type { Signal } from '@preact/signals';
+import { useState } from 'preact/hooks';
 
 interface Props {
   readonly counts: ReadonlyMap<string, number>;
@@ -10,6 +11,7 @@ interface Props {
 
 export const MessageFilter = ({ counts, hidden, routine }: Props) => {
   const types = [...counts.keys()].sort();
+  const [isExpanded, setExpanded] = useState(false);
   const isHidden = (type: string) => hidden.value.has(type);
   const toggle = (type: string) => {
     const next = new Set(hidden.value);
@@ -20,7 +22,11 @@ export const MessageFilter = ({ counts, hidden, routine }: Props) => {
     hidden.value = new Set([...routine, ...types].filter((other) => other !== type));
   };
   return (
-    <div class="messages-filter" role="toolbar" aria-label="Message types">
+    <div
+      class={`messages-filter ${isExpanded ? 'expanded' : ''}`}
+      role="toolbar"
+      aria-label="Message types"
+    >
       <button
         type="button"
         class="filter"
@@ -41,6 +47,15 @@ export const MessageFilter = ({ counts, hidden, routine }: Props) => {
         All
       </button>
       <span class="bar" />
+      <button
+        type="button"
+        class="filter expand"
+        aria-expanded={isExpanded}
+        onClick={() => setExpanded(!isExpanded)}
+      >
+        {types.filter((type) => !isHidden(type)).length} of {types.length} types{' '}
+        {isExpanded ? '▴' : '▾'}
+      </button>
       {types.map((type) => (
         <button
           key={type}

@@ -2,22 +2,22 @@
  * Draws a node's lifeline in the sequence diagram: solid while the node is running, and dotted
  * while it is down.
  */
+import type { Annotation } from './rows.ts';
 import type { SequenceScene } from './scene.ts';
-import type { Frame } from './sequence.tsx';
 
 interface Props {
   readonly node: string;
   readonly scene: SequenceScene;
-  readonly frame: Frame;
 }
 
-export const Lifeline = ({ node, scene, frame }: Props) => {
+export const Lifeline = ({ node, scene }: Props) => {
+  const { frame, rows, initiallyRunning } = scene;
   const x = frame.x(node);
-  const { rows, initiallyRunning } = scene;
+  const yOf = (annotation: Annotation) => rows.annotationY.get(annotation) ?? 0;
   const changes = scene.presenceChanges.filter((change) => change.node === node);
   const segments = [
     { fromY: 0, isRunning: initiallyRunning.has(node) },
-    ...changes.map(({ atMs, isRunning }) => ({ fromY: rows.at(atMs), isRunning })),
+    ...changes.map((change) => ({ fromY: yOf(change), isRunning: change.isRunning })),
   ];
   return (
     <g class="lifeline" data-node={node}>
@@ -28,24 +28,24 @@ export const Lifeline = ({ node, scene, frame }: Props) => {
           x1={x}
           x2={x}
           y1={fromY}
-          y2={segments[k + 1]?.fromY ?? frame.height}
+          y2={segments[k + 1]?.fromY ?? rows.height}
         />
       ))}
-      {changes.map(({ atMs, isRunning }) => (
+      {changes.map((change) => (
         <text
-          key={`${atMs} ${isRunning}`}
-          class={isRunning ? 'begins' : 'ends'}
+          key={yOf(change)}
+          class={change.isRunning ? 'begins' : 'ends'}
           x={x}
-          y={rows.at(atMs)}
+          y={yOf(change) + 3}
         >
-          {isRunning ? '● starts' : '✕ stops'}
+          {change.isRunning ? '● starts' : '✕ stops'}
         </text>
       ))}
       {scene.marks
         .filter((mark) => mark.node === node)
-        .map(({ atMs, text }) => (
-          <text key={`${atMs} ${text}`} class="leads" x={x - 7} y={rows.at(atMs) + 16}>
-            ★ {text}
+        .map((mark) => (
+          <text key={yOf(mark)} class="leads" x={x} y={yOf(mark) + 3}>
+            ★ {mark.text}
           </text>
         ))}
     </g>

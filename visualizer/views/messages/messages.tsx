@@ -4,6 +4,7 @@
  */
 
 import { signal } from '@preact/signals';
+import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { useSize } from '../../elements/use-size.ts';
@@ -14,7 +15,7 @@ import { findExchange, MessageDetails } from './details.tsx';
 import { MessageFilter } from './filter.tsx';
 import { NodeHeaders } from './node-headers.tsx';
 import { buildSequenceScene, type SequenceScene } from './scene.ts';
-import { computeSequenceFrame, Sequence } from './sequence.tsx';
+import { Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import { TimeColumn } from './time-column.tsx';
 import './messages.css';
@@ -46,11 +47,18 @@ export const MessagesPane = ({ model }: PaneProps) => {
       </EmptyState>
     );
   }
+  return <Messages model={model} playback={playback} />;
+};
+
+const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) => {
+  const containerRef = useRef<HTMLDivElement>(null);
+  const { width } = useSize(containerRef);
   const key = selectedKey.value;
   const scene = buildSequenceScene(playback, {
     hidden: hidden.value,
     selectedKey: key,
     node: model.selection.value.node,
+    widthPx: width,
   });
   const exchange =
     key === undefined
@@ -64,6 +72,8 @@ export const MessagesPane = ({ model }: PaneProps) => {
       <div class="messages-main">
         <MessageFilter counts={scene.counts} hidden={hidden} routine={ROUTINE_TYPES} />
         <DiagramArea
+          containerRef={containerRef}
+          isDrawn={width > 0}
           model={model}
           playback={playback}
           scene={scene}
@@ -90,38 +100,38 @@ export const MessagesPane = ({ model }: PaneProps) => {
 };
 
 interface DiagramAreaProps extends PaneProps {
+  readonly containerRef: RefObject<HTMLDivElement>;
+  /** False until the width of the container is known. */
+  readonly isDrawn: boolean;
   readonly playback: PlaybackFrame;
   readonly scene: SequenceScene;
   readonly selectedKey: string | undefined;
   readonly onSelect: (key: string | undefined) => void;
 }
 
-const DiagramArea = ({ model, playback, scene, selectedKey, onSelect }: DiagramAreaProps) => {
-  const containerRef = useRef<HTMLDivElement>(null);
-  const { width } = useSize(containerRef);
+const DiagramArea = (props: DiagramAreaProps) => {
+  const { model, playback, scene, containerRef, isDrawn, selectedKey, onSelect } = props;
   useMessageSelection(containerRef, scene, { selectedKey, onSelect });
-  const { exchanges } = scene;
+  const { exchanges, frame } = scene;
   const lastKey = exchanges.at(-1)?.key;
-  const isDrawn = width > 0;
   // Scroll to the latest message, unless a message is selected.
   useLayoutEffect(() => {
     const { current } = containerRef;
     if (!current || !isDrawn) return;
     if (lastKey !== undefined && selectedKey === undefined)
       current.scrollTop = current.scrollHeight;
-  }, [lastKey, selectedKey, isDrawn]);
+  }, [lastKey, selectedKey, isDrawn, scene.rows.height]);
   useLayoutEffect(() => {
     if (selectedKey === undefined) return;
     containerRef.current
       ?.querySelector('.message-label.chosen')
       ?.scrollIntoView({ block: 'nearest', inline: 'nearest' });
   }, [selectedKey]);
-  const frame = computeSequenceFrame(scene, width);
   return (
     <div class="sequence-place" ref={containerRef}>
       {isDrawn && (
         <>
-          <NodeHeaders model={model} scene={scene} frame={frame} playback={playback} />
+          <NodeHeaders model={model} scene={scene} playback={playback} />
           {exchanges.length === 0 ? (
             <p class="empty">
               No messages of the selected types in the minute before {formatTimestamp(playback.t)}.
@@ -129,8 +139,8 @@ const DiagramArea = ({ model, playback, scene, selectedKey, onSelect }: DiagramA
             </p>
           ) : (
             <div class="sequence-rows" style={{ width: `${frame.width}px` }}>
-              <Sequence scene={scene} frame={frame} selectedKey={selectedKey} />
-              <TimeColumn rows={scene.rows} frame={frame} />
+              <Sequence scene={scene} selectedKey={selectedKey} />
+              <TimeColumn rows={scene.rows} />
             </div>
           )}
         </>
@@ -201,6 +211,6 @@ const Legend = ({ omittedCount }: { omittedCount: number }) => (
     <li class="bad">✕ lost</li>
     <li class="faint">┄ may still arrive</li>
     <li class="leads">★ becomes leader</li>
-    {omittedCount > 0 && <li>{omittedCount} more nodes are not shown</li>}
+    {omittedCount > 0 && <li>{omittedCount} more nodes; select one on the map to show it</li>}
   </ul>
 );

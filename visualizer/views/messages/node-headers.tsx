@@ -4,25 +4,26 @@ import { roleSymbolOf } from '../../elements/badge.ts';
 import { leaderOf } from '../../model/district-view.ts';
 import { isTimeOfDay } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
+import { TIME_COLUMN_PX } from './columns.ts';
 import type { SequenceScene } from './scene.ts';
-import { type Frame, TIME_COLUMN_PX } from './sequence.tsx';
 
 interface Props {
   readonly model: ViewModel;
   readonly scene: SequenceScene;
-  readonly frame: Frame;
   readonly playback: PlaybackFrame;
 }
 
 export const NodeHeaders = ({
   model,
-  scene: { columns },
-  frame,
+  scene: { columns, frame },
   playback: { district, t },
 }: Props) => {
   const leader = leaderOf(district)?.node;
   return (
-    <div class="node-heads" style={{ width: `${frame.width}px` }}>
+    <div
+      class={`node-heads ${frame.isCompact ? 'compact' : ''}`}
+      style={{ width: `${frame.width}px` }}
+    >
       <span style={{ width: `${TIME_COLUMN_PX}px` }}>
         {isTimeOfDay(t) ? 'Time of day' : 'Time (min:s)'}
       </span>

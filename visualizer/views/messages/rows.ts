@@ -12,6 +12,13 @@ export interface TimestampRow {
   readonly atMs: number;
 }
 
+/** A text on a lifeline, such as the start of a node. */
+export interface Annotation {
+  readonly atMs: number;
+  /** True for a start, which is drawn above the messages with the same timestamp. */
+  readonly isRunning?: boolean;
+}
+
 export interface Rows {
   /** The y coordinate of each send event, by message key. */
   readonly sendY: ReadonlyMap<string, number>;
@@ -19,8 +26,8 @@ export interface Rows {
   readonly receiveY: ReadonlyMap<string, number>;
   /** The first row of each distinct timestamp, used to label the time axis. */
   readonly instants: readonly TimestampRow[];
-  /** Returns the y coordinate for a time. */
-  readonly at: (ms: number) => number;
+  /** The y coordinate of each annotation. No message label shares its row. */
+  readonly annotationY: ReadonlyMap<Annotation, number>;
   readonly height: number;
 }
 
@@ -45,27 +52,39 @@ interface Event {
   readonly isSend: boolean;
 }
 
-export const layOutRows = (exchanges: readonly Exchange[]): Rows => {
-  const events = exchanges.flatMap(listEvents).sort((a, b) => a.atMs - b.atMs);
-  const sendY = new Map<string, number>();
-  const receiveY = new Map<string, number>();
+interface RowOptions {
+  readonly annotations?: readonly Annotation[];
+  /** Gives each message its own row, for labels that are wider than the columns. */
+  readonly isCompact?: boolean;
+}
+
+export const layOutRows = (
+  exchanges: readonly Exchange[],
+  { annotations = [], isCompact = false }: RowOptions = {},
+): Rows => {
+  const events = exchanges.flatMap(listEvents);
+  const eventsByTime = new Map<number, Event[]>();
+  for (const { atMs } of [...events, ...annotations]) eventsByTime.set(atMs, []);
+  for (const event of events) eventsByTime.get(event.atMs)?.push(event);
+  const positions: RowPositions = { sendY: new Map(), receiveY: new Map() };
+  const annotationY = new Map<Annotation, number>();
   const instants: TimestampRow[] = [];
   let bottom = TOP_PX - ROW_PX;
-  for (const instant of groupByTimestamp(events)) {
-    const atMs = instant[0]?.atMs ?? 0;
-    const lastMs = instants.at(-1)?.atMs ?? atMs;
-    const gapPx = IDLE_GAPS.find(([ms]) => atMs - lastMs >= ms)?.[1] ?? 0;
-    const top = bottom + ROW_PX + gapPx;
-    instants.push({ y: top, atMs });
-    bottom = assignRows(instant, top, { sendY, receiveY });
-  }
-  return {
-    sendY,
-    receiveY,
-    instants,
-    at: (ms) => yAt(instants, ms),
-    height: bottom + ROW_PX + TOP_PX,
+  const addRow = (annotation: Annotation) => {
+    bottom += ROW_PX;
+    annotationY.set(annotation, bottom);
   };
+  for (const [atMs, instant] of [...eventsByTime].sort(([a], [b]) => a - b)) {
+    const lastMs = instants.at(-1)?.atMs ?? atMs;
+    bottom += IDLE_GAPS.find(([ms]) => atMs - lastMs >= ms)?.[1] ?? 0;
+    instants.push({ y: bottom + ROW_PX, atMs });
+    const current = annotations.filter((annotation) => annotation.atMs === atMs);
+    current.filter(({ isRunning }) => isRunning).forEach(addRow);
+    if (instant.length > 0)
+      bottom = assignRows(instant, { top: bottom + ROW_PX, isCompact }, positions);
+    current.filter(({ isRunning }) => !isRunning).forEach(addRow);
+  }
+  return { ...positions, annotationY, instants, height: bottom + ROW_PX + TOP_PX };
 };
 
 const listEvents = (exchange: Exchange): Event[] => [
@@ -78,16 +97,6 @@ const listEvents = (exchange: Exchange): Event[] => [
   })),
 ];
 
-const groupByTimestamp = (events: readonly Event[]): Event[][] => {
-  const instants: Event[][] = [];
-  for (const event of events) {
-    const last = instants.at(-1);
-    if (last?.[0]?.atMs === event.atMs) last.push(event);
-    else instants.push([event]);
-  }
-  return instants;
-};
-
 interface RowPositions {
   readonly sendY: Map<string, number>;
   readonly receiveY: Map<string, number>;
@@ -99,19 +108,20 @@ interface RowPositions {
  */
 const assignRows = (
   events: readonly Event[],
-  top: number,
+  { top, isCompact }: { top: number; isCompact: boolean },
   { sendY, receiveY }: RowPositions,
 ): number => {
   /** For each node, the y coordinate of the next diagram row that is free for a send event. */
   const nextFreeY = new Map<string, number>();
-  let lowest = top;
+  let lowest = top - ROW_PX;
   for (const { node, exchange, isSend } of events) {
     const { key, cause } = exchange;
     const causeY = isSend
       ? cause !== undefined && receiveY.get(deliveryKey(cause, node))
       : sendY.get(key);
     const belowCauseY = typeof causeY === 'number' ? causeY + ROW_PX : top;
-    const y = Math.max(top, belowCauseY, isSend ? (nextFreeY.get(node) ?? top) : top);
+    const freeY = isCompact ? lowest + ROW_PX : (nextFreeY.get(node) ?? top);
+    const y = Math.max(top, belowCauseY, isSend ? freeY : top);
     if (isSend) {
       sendY.set(key, y);
       nextFreeY.set(node, y + ROW_PX);
@@ -119,16 +129,4 @@ const assignRows = (
     lowest = Math.max(lowest, y);
   }
   return lowest;
-};
-
-const yAt = (instants: readonly TimestampRow[], ms: number): number => {
-  let [low, high] = [0, instants.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((instants[middle]?.atMs ?? 0) <= ms) low = middle + 1;
-    else high = middle;
-  }
-  const before = instants[low - 1];
-  if (!before) return 0;
-  return before.y + (before.atMs === ms ? 0 : ROW_PX / 2);
 };

@@ -6,6 +6,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import { findCausalChain, indexEffects } from './chain.ts';
+import { type Columns, countFittingColumns, layOutColumns } from './columns.ts';
 import { collectExchanges, countMessagesByType, type Exchange } from './exchange.ts';
 import { createPresenceTracker, type PresenceChange } from './presence.ts';
 import { layOutRows, type Rows } from './rows.ts';
@@ -15,8 +16,6 @@ const WINDOW_MS = 60_000;
 const MAX_LINES = 20_000;
 /** Maximum number of messages to display. */
 const MAX_DISPLAYED_MESSAGES = 80;
-/** Maximum number of lifelines that fit in the diagram. */
-const MAX_COLUMNS = 12;
 
 /** Marks the time at which a node became leader. */
 export interface LeaderMark {
@@ -30,6 +29,7 @@ export interface SequenceScene {
   /** Number of nodes that are omitted because they do not fit in the sequence diagram. */
   readonly omittedCount: number;
   readonly exchanges: readonly Exchange[];
+  readonly frame: Columns;
   readonly rows: Rows;
   readonly presenceChanges: readonly PresenceChange[];
   readonly marks: readonly LeaderMark[];
@@ -44,6 +44,7 @@ export interface SceneOptions {
   readonly hidden: ReadonlySet<string>;
   readonly selectedKey: string | undefined;
   readonly node: string | undefined;
+  readonly widthPx: number;
 }
 
 export const buildSequenceScene = (
@@ -53,7 +54,7 @@ export const buildSequenceScene = (
   const lines = history.between(t - WINDOW_MS, t, MAX_LINES);
   const fromMs = (lines[0]?.t ?? t) - 1;
   const before = history.at(fromMs);
-  const { columns, omittedCount } = pickColumns(district, lines, options.node);
+  const { columns, omittedCount } = pickColumns(district, lines, options);
   const visibleNodes = new Set(columns);
   const includesType = (type: string) => !options.hidden.has(type);
   const exchanges = collectExchanges({ district: before, lines, untilMs: t, includesType })
@@ -66,15 +67,20 @@ export const buildSequenceScene = (
   const initiallyRunning = new Set(
     columns.filter((node) => wasRunning(node, firstMs, presence.changes, before.nodes)),
   );
+  const isShown = ({ atMs, node }: { atMs: number; node: string }) =>
+    atMs >= firstMs && visibleNodes.has(node);
+  const presenceChanges = presence.changes.filter(isShown);
+  const marks = findLeaderMarks(lines).filter(isShown);
+  const frame = layOutColumns(columns, exchanges, options.widthPx);
+  const annotations = [...presenceChanges, ...marks];
   return {
     columns,
     omittedCount,
     exchanges,
-    rows: layOutRows(exchanges),
-    presenceChanges: presence.changes.filter(
-      ({ atMs, node }) => atMs >= firstMs && visibleNodes.has(node),
-    ),
-    marks: findLeaderMarks(lines, firstMs).filter(({ node }) => visibleNodes.has(node)),
+    frame,
+    rows: layOutRows(exchanges, { annotations, isCompact: frame.isCompact }),
+    presenceChanges,
+    marks,
     counts: countMessagesByType(lines),
     chain: options.selectedKey === undefined ? undefined : findChain(lines, options.selectedKey),
     initiallyRunning,
@@ -88,7 +94,7 @@ export const buildSequenceScene = (
 const pickColumns = (
   district: DistrictView,
   lines: readonly JournalLine[],
-  selectedNode: string | undefined,
+  { node: selectedNode, widthPx }: SceneOptions,
 ): { columns: string[]; omittedCount: number } => {
   const all = [...district.nodes.keys()];
   // A passive observer such as `greenwave watch` also receives messages, although it is not a node
@@ -96,11 +102,12 @@ const pickColumns = (
   for (const { kind, node } of lines) {
     if (kind === 'heard' && !all.includes(node)) all.push(node);
   }
-  if (all.length <= MAX_COLUMNS) return { columns: all, omittedCount: 0 };
+  const countMax = countFittingColumns(all, widthPx);
+  if (all.length <= countMax) return { columns: all, omittedCount: 0 };
   const voters = district.voters.map(({ node }) => node);
   const byPriority = [selectedNode, leaderOf(district)?.node, ...voters, ...all];
   const picked = new Set(byPriority.filter((node) => node !== undefined && all.includes(node)));
-  const columns = new Set([...picked].slice(0, MAX_COLUMNS));
+  const columns = new Set([...picked].slice(0, countMax));
   return {
     columns: all.filter((node) => columns.has(node)),
     omittedCount: all.length - columns.size,
@@ -125,9 +132,9 @@ const wasRunning = (
   return last ? last.isRunning : status !== 'down' && status !== 'unknown';
 };
 
-const findLeaderMarks = (lines: readonly JournalLine[], fromMs: number): LeaderMark[] =>
+const findLeaderMarks = (lines: readonly JournalLine[]): LeaderMark[] =>
   lines.flatMap((line) => {
-    if (line.kind !== 'fact' || line.t < fromMs) return [];
+    if (line.kind !== 'fact') return [];
     const { event, node, t: atMs } = line;
     if (event.type !== 'election.elected' || event.leader !== node) return [];
     return [{ node, atMs, text: `term ${event.term}` }];

@@ -7,55 +7,21 @@ import { Arrow, ArrowLabel } from './arrow.tsx';
 import { Lifeline } from './lifeline.tsx';
 import type { SequenceScene } from './scene.ts';
 
-/** Width of the time axis, which fits a time of day with milliseconds. */
-export const TIME_COLUMN_PX = 96;
 /** An idle period of at least this length is marked in the diagram. */
 export const IDLE_MS_MIN = 1000;
-/** Distance from the time axis to the first lifeline, for the label of a new term. */
-const INDENT_PX = 70;
-const MIN_COLUMN_WIDTH_PX = 74;
-/** Estimated width of a character in a type label, and the space around the label. */
-const CHARACTER_PX = 6;
-const LABEL_MARGIN_PX = 10;
-
-export interface Frame {
-  readonly width: number;
-  readonly height: number;
-  /** Returns the x coordinate of a node's lifeline. */
-  readonly x: (node: string) => number;
-}
-
-export const computeSequenceFrame = (
-  { columns, rows, exchanges }: SequenceScene,
-  availablePx: number,
-): Frame => {
-  const count = Math.max(1, columns.length);
-  // Each label starts at its sender's lifeline, and must end before the next one.
-  const labelPx =
-    Math.max(0, ...exchanges.map(({ type }) => type.length)) * CHARACTER_PX + LABEL_MARGIN_PX;
-  const left = TIME_COLUMN_PX + INDENT_PX;
-  const stepPx = Math.max(MIN_COLUMN_WIDTH_PX, labelPx, (availablePx - left) / count);
-  const xByNode = new Map(columns.map((node, k) => [node, left + k * stepPx]));
-  return {
-    width: Math.floor(left + stepPx * count),
-    height: Math.max(120, rows.height),
-    x: (node) => xByNode.get(node) ?? 0,
-  };
-};
 
 interface Props {
   readonly scene: SequenceScene;
-  readonly frame: Frame;
   readonly selectedKey: string | undefined;
 }
 
-export const Sequence = ({ scene, frame, selectedKey }: Props) => {
-  const { columns, exchanges, rows, chain } = scene;
+export const Sequence = ({ scene, selectedKey }: Props) => {
+  const { columns, exchanges, frame, rows, chain } = scene;
   return (
     <svg
       class={`sequence ${chain ? 'following' : ''}`}
       width={frame.width}
-      height={frame.height}
+      height={rows.height}
       aria-hidden="true"
     >
       <Arrowheads />
@@ -66,7 +32,7 @@ export const Sequence = ({ scene, frame, selectedKey }: Props) => {
           ),
       )}
       {columns.map((node) => (
-        <Lifeline key={node} node={node} scene={scene} frame={frame} />
+        <Lifeline key={node} node={node} scene={scene} />
       ))}
       {/* The labels are drawn last, so that no arrow crosses one. */}
       {[Arrow, ArrowLabel].map((Part) =>

@@ -1,13 +1,14 @@
 /** The time axis of the sequence diagram. It stays in view while the diagram scrolls sideways. */
 import { formatTimestamp } from '../../view-model/format.ts';
+import { TIME_COLUMN_PX } from './columns.ts';
 import type { Rows } from './rows.ts';
-import { type Frame, IDLE_MS_MIN, TIME_COLUMN_PX } from './sequence.tsx';
+import { IDLE_MS_MIN } from './sequence.tsx';
 
 const LABEL_X = TIME_COLUMN_PX - 8;
 
 /** Labels each row with its timestamp, and each long idle period with its duration. */
-export const TimeColumn = ({ rows: { instants }, frame }: { rows: Rows; frame: Frame }) => (
-  <svg class="time-column" width={TIME_COLUMN_PX} height={frame.height} aria-hidden="true">
+export const TimeColumn = ({ rows: { instants, height } }: { rows: Rows }) => (
+  <svg class="time-column" width={TIME_COLUMN_PX} height={height} aria-hidden="true">
     {instants.map(({ y, atMs }, k) => {
       const idleMs = atMs - (instants[k - 1]?.atMs ?? atMs);
       return (

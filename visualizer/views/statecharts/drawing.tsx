@@ -8,7 +8,7 @@ import type { TextLine } from './graph.ts';
 import { HEADER_HEIGHT_PX } from './graph.ts';
 import type { Layout, PositionedEdge, PositionedNode } from './layout.ts';
 import { buildRoundedPath } from './path.ts';
-import { LINE_PX, NAME_FONT_PX } from './text-size.ts';
+import { FONT_PX, LINE_PX, NAME_FONT_PX } from './text-size.ts';
 
 interface Props {
   readonly layout: Layout;
@@ -146,7 +146,7 @@ const Label = ({ edge, taken }: { edge: PositionedEdge; taken: readonly ChartTra
 const Text = ({ lines, x, y }: { lines: readonly TextLine[]; x: number; y: number }) => (
   <>
     {lines.map(({ text, kind }, k) => (
-      <text key={k} class={kind} x={x} y={y + k * LINE_PX + 11}>
+      <text key={k} class={kind} x={x} y={y + k * LINE_PX + FONT_PX - 1}>
         {text}
       </text>
     ))}

@@ -56,7 +56,7 @@ const NAME_MARGIN_PX = 36;
 const PAD_PX = 12;
 const LABEL_PAD_PX = 5;
 const DOT_PX = 10;
-const ANY_PX = 34;
+const ANY_PX = 44;
 /** Maximum number of characters per line in state boxes and edge labels before text is wrapped. */
 const MAX_BOX_CHARS = 38;
 const MAX_LABEL_CHARS = 30;

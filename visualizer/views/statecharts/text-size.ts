@@ -3,10 +3,10 @@
  * width is about 0.6 times the font size in all browsers (0.55 to 0.61).
  */
 
-export const FONT_PX = 11;
+export const FONT_PX = 16;
 /** State names are large, so that they stay readable when a whole chart is fitted to the pane. */
 export const NAME_FONT_PX = 22;
-export const LINE_PX = 15;
+export const LINE_PX = 19;
 const CHAR_WIDTH_RATIO = 0.61;
 
 export interface Extent {

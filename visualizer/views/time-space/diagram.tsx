@@ -97,6 +97,9 @@ export const Diagram = (props: Props) => {
               ))}
             </g>
           ))}
+        </g>
+        <NowLine frame={frame} x={x(nowMs)} />
+        <g clip-path="url(#time-space-plot)">
           {scene.ways.map((wayScene, wayIndex) => (
             <BandwidthLabels
               key={wayScene.way.name}
@@ -119,7 +122,6 @@ export const Diagram = (props: Props) => {
           />
         ))}
         <LeaderLines labels={labels} frame={frame} />
-        <NowLine frame={frame} x={x(nowMs)} />
         <text class="axis-title" x={2} y={12}>
           Distance along the street (m)
         </text>
@@ -227,6 +229,10 @@ const BandwidthLabels = ({ scene, x, y, wayIndex, frame }: BandProps & { frame: 
         .filter((band) => band.isWhole && band.toMs - band.fromMs >= LABELLED_BAND_MS_MIN)
         .filter((band) => middle(band) > frame.left + LABEL_WIDTH_PX / 2)
         .filter((band) => middle(band) < frame.width - frame.right - LABEL_WIDTH_PX / 2)
+        .filter(
+          (band, k, bands) =>
+            k === 0 || middle(band) - middle(bands[k - 1] ?? band) >= LABEL_WIDTH_PX,
+        )
         .map((band) => (
           <text key={band.fromMs} x={middle(band)} y={y(distanceM) + 4} text-anchor="middle">
             {((band.toMs - band.fromMs) / 1000).toFixed(1)} s

@@ -47,9 +47,10 @@ const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) =
   if (!planned) return 'no plan available';
   const count = way.stops.length;
   if (planned.stops < count) {
-    const last = way.stops[planned.stops - 1]?.intersection.id;
     const partialBand =
-      planned.stops > 1 ? `; ${formatSeconds(planned.widthMs)} up to ${last}` : '';
+      planned.stops > 1
+        ? `; ${formatSeconds(planned.widthMs)} through the first ${planned.stops}`
+        : '';
     return `no planned band through all ${count} intersections${partialBand}`;
   }
   const cycleMs = (schedule?.plan.cycleS ?? 0) * 1000;

@@ -3,6 +3,7 @@
  * states in recent cycles, the planned states, and the resulting green bands.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { nodesOf } from '../../../protocol/district/queries.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import type { Streets } from '../../model/district-view.ts';
@@ -119,12 +120,20 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
   const { intersection: selectedId } = model.selection.value;
   const intersection = district.streets.intersections.find(({ id }) => id === selectedId);
   const column = computeLabelColumn(corridor, district.streets, size.width);
+  const adaptiveCount = corridor.stops.filter(
+    (stop) => district.nodes.get(nodesOf(stop.intersection)[0] ?? '')?.mode === 'adaptive',
+  ).length;
   const hasNoLampData = ![...changes.values()].some((lampChanges) =>
     lampChanges.some(({ lamps }) => lamps),
   );
   return (
     <>
       <BandSummary scene={scene} />
+      {scene.schedule && adaptiveCount > 0 && (
+        <p class="faint">
+          Adaptive signals ({adaptiveCount} of {corridor.stops.length}) need not follow the plan.
+        </p>
+      )}
       {hasNoLampData && <p class="warn">This part of the journal contains no lamp data.</p>}
       {!scene.schedule && district.plan && (
         <p class="warn">
