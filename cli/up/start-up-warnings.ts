@@ -1,11 +1,10 @@
 /**
  * Selects the timing warnings that `greenwave up` prints. The bundled intersections have warnings
- * that cannot be corrected, because existing stores contain their digests. They are reduced to one
- * line. The example is recognised by its content, so any edit brings the usual warnings back.
+ * that cannot be corrected, because existing stores contain their digests. They are printed only
+ * on request. The example is recognised by its content, so any edit brings the usual warnings back.
  */
 import { digestOf } from '../../protocol/digest.ts';
 import type { TimingWarningOptions } from '../options/timing-warnings.ts';
-import { pluralise } from '../output/pluralise.ts';
 import { readDistrictWithWarnings } from '../output/timing-warning-text.ts';
 
 /** The digest of the intersections and plans in districts/arterial.json. */
@@ -15,8 +14,5 @@ const EXAMPLE_DIGEST = '460f4e4a4de9563b';
 export const listStartUpWarnings = (file: string, options: TimingWarningOptions): string[] => {
   const { district, warnings } = readDistrictWithWarnings(file, options);
   const isExample = digestOf([district.intersections, district.plans]) === EXAMPLE_DIGEST;
-  if (!isExample || (options.timingWarnings ?? 'summary') !== 'summary') return warnings;
-  const { length } = readDistrictWithWarnings(file, { timingWarnings: 'all' }).warnings;
-  const count = pluralise(length, 'timing warning');
-  return [`The example district has ${count}; list them with --timing-warnings all`];
+  return isExample && options.timingWarnings !== 'all' ? [] : warnings;
 };

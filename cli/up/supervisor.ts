@@ -262,6 +262,7 @@ export class Supervisor {
 
   async #stopAll(): Promise<void> {
     this.#isStopping = true;
+    this.#state.beginShutdown();
     this.#restartPolicy.stop();
     const nodes = [...this.#children.keys()].filter((name) => name !== 'lamps');
     await Promise.all(

@@ -73,6 +73,7 @@ export class TerminalState {
   #lampLines = 0;
   #refused = 0;
   #errors = 0;
+  #isStopping = false;
 
   constructor(district: District) {
     this.district = district;
@@ -121,6 +122,11 @@ export class TerminalState {
     }
   }
 
+  /** Stops counting elections, because a leader that shuts down hands over to another node. */
+  beginShutdown(): void {
+    this.#isStopping = true;
+  }
+
   /** True if all running nodes list each other as members and follow the same leader. */
   isConverged(): boolean {
     const running = this.nodes.filter(isRunning);
@@ -160,7 +166,7 @@ export class TerminalState {
       const { size = 0 } = this.#view.nodes.get(node)?.view ?? {};
       this.#largestView = Math.max(this.#largestView, size + 1);
     }
-    if (event.type !== 'election.elected') return;
+    if (event.type !== 'election.elected' || this.#isStopping) return;
     const { leader, term } = event;
     this.#elections.add(`${term} ${leader}`);
     if (term > (this.#lastElection?.term ?? 0)) this.#lastElection = { leader, term };

@@ -10,6 +10,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Screen } from '../../runtime/io/live-output.ts';
 import { type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
 import { formatJournalLine, formatLogTime } from '../output/journal-text.ts';
+import { pluralise } from '../output/pluralise.ts';
 import {
   isRunning,
   type Summary,
@@ -240,7 +241,7 @@ const formatSummary = (summary: RunSummary): string => {
         );
   return [
     `${nodes} nodes ran for ${seconds} s: at most ${largestView} members, last leader ` +
-      `${leader ?? 'none'} in term ${term}, ${leaderChanges} leader changes, ` +
+      `${leader ?? 'none'} in term ${term}, ${pluralise(leaderChanges, 'leader change')}, ` +
       `${commit} commands committed, ${lampLines} lamp changes, ` +
       `${summary.refused} messages rejected, ${summary.errors} errors.`,
     ...(summary.traffic ? [formatTrafficSummary(summary.traffic)] : []),

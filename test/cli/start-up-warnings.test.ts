@@ -6,12 +6,10 @@ import { listStartUpWarnings } from '../../cli/up/start-up-warnings.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { createTempFolder } from '../../tools/bench/processes/scratch.ts';
 
-test('the warnings of the example district take one line, which says how to list them', () => {
+test('the warnings of the example district are printed only on request', () => {
   const { length } = listStartUpWarnings(shippedDistrict, { timingWarnings: 'all' });
   expect(length).toBeGreaterThan(1);
-  expect(listStartUpWarnings(shippedDistrict, { timingWarnings: 'summary' })).toEqual([
-    `The example district has ${length} timing warnings; list them with --timing-warnings all`,
-  ]);
+  expect(listStartUpWarnings(shippedDistrict, { timingWarnings: 'summary' })).toEqual([]);
   expect(listStartUpWarnings(shippedDistrict, { timingWarnings: 'none' })).toEqual([]);
 });
 
