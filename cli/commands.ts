@@ -183,6 +183,11 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       import: async () => (await import('./commands/bench-traffic.ts')).benchTrafficCommand,
     },
     {
+      name: 'retime',
+      description: 'Find better cycles, splits and offsets for the programs of a SUMO scenario',
+      import: async () => (await import('./commands/retime.ts')).retimeCommand,
+    },
+    {
       name: 'new',
       description: 'Create a district file from a short description of one intersection',
       import: async () => (await import('./commands/new.ts')).newCommand,

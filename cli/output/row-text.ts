@@ -33,7 +33,7 @@ const formatNumber = (value: number): string => {
 const FORMULA = /^[=+@\t\r-]/;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 
-const formatCsvField = (value: Value): string => {
+export const formatCsvField = (value: Value): string => {
   if (value === null) return '';
   if (value instanceof Date) return formatTimestamp(value);
   if (typeof value !== 'string')

@@ -1,0 +1,236 @@
+/**
+ * `greenwave retime SCENARIO`: finds cycles, splits and offsets for the signal programs of a SUMO
+ * scenario, and writes them as a district file, as programs for SUMO and as a timing sheet.
+ */
+import { writeFileSync } from 'node:fs';
+import { constants } from 'node:os';
+import { join, resolve } from 'node:path';
+import { InvalidArgumentError, Option } from 'commander';
+import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
+import { findSumo } from '../../integrations/sumo/executables.ts';
+import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import { type RetimeProgress, type Retiming, retime } from '../../integrations/sumo/retime/retime.ts';
+import type { CycleRange } from '../../integrations/sumo/retime/timing.ts';
+import { buildTimingSheet } from '../../integrations/sumo/retime/timing-sheet.ts';
+import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
+import { relativeSchemaPath, withWriteErrors, writeDistrict } from '../../runtime/files/district-writer.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
+import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
+import { DocumentedCommand } from '../options/documented-command.ts';
+import { integerInRange, jobsOption, parseSeconds, parseSeedRange, reachOption } from '../options/options.ts';
+import { roundNumbers } from '../output/drive-text.ts';
+import { startProgressBar } from '../output/progress-bar.ts';
+import { formatRetimeProgress, formatRetiming, formatTimingSheet, summariseRetiming } from '../output/retime-text.ts';
+
+interface Options {
+  readonly output?: string;
+  readonly budget?: number;
+  readonly runs?: number;
+  readonly seeds: readonly number[];
+  readonly cycle: CycleRange;
+  readonly minGreen?: number;
+  readonly until?: number;
+  readonly teleport: number;
+  readonly jobs: number;
+  readonly reach?: string;
+  readonly json?: true;
+}
+
+const BUDGET_S = 600;
+const SEEDS_MIN = 5;
+const CYCLES: CycleRange = { minS: 30, maxS: 150 };
+const CYCLE_S_MIN = 10;
+/** The part of the budget that is kept for stopping SUMO and writing the files. */
+const WRITING_MS = 1000;
+
+const parseJudgingSeeds = (text: string): number[] => {
+  const seeds = parseSeedRange(text);
+  if (seeds.length >= SEEDS_MIN) return seeds;
+  throw new InvalidArgumentError(`It must have at least ${SEEDS_MIN} seeds, such as 1..5.`);
+};
+
+/** No red lasts longer than the cycle, so the upper limit keeps the default waiting limit. */
+const parseCycles = (text: string): CycleRange => {
+  const [, first, last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
+  const [minS, maxS] = [Number(first), Number(last)];
+  if (minS >= CYCLE_S_MIN && minS <= maxS && maxS <= DEFAULT_MAX_WAIT_S) return { minS, maxS };
+  throw new InvalidArgumentError(
+    `It must be a number of seconds or a range such as 60..120, between ${CYCLE_S_MIN} and ${DEFAULT_MAX_WAIT_S}.`,
+  );
+};
+
+export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
+  .argument('<scenario>', 'SUMO scenario (SCENARIO.sumocfg) with the existing programs and demand')
+  .option('-o, --output <folder>', 'directory for the results (default: SCENARIO-retimed)')
+  .option(
+    '--budget <seconds>',
+    `time limit, including the judging (default: ${BUDGET_S}, or none with --runs)`,
+    integerInRange(1, 86_400),
+  )
+  .option(
+    '--runs <count>',
+    'number of SUMO runs for the search; the same number gives the same result',
+    integerInRange(1, 100_000),
+  )
+  .addOption(
+    new Option('--seeds <range>', 'random seeds for judging, at least five; the search uses others')
+      .argParser(parseJudgingSeeds)
+      .default([1, 2, 3, 4, 5], '1..5'),
+  )
+  .addOption(
+    new Option('--cycle <range>', 'allowed cycle lengths in seconds, or one length')
+      .argParser(parseCycles)
+      .default(CYCLES, `${CYCLES.minS}..${CYCLES.maxS}`),
+  )
+  .option(
+    '--min-green <seconds>',
+    'raise the minimum of every adjustable green, for example for pedestrians that the network omits',
+    integerInRange(1, 120),
+  )
+  .option('--until <seconds>', 'end time, in scenario time (default: the scenario’s end time)', parseSeconds)
+  .option(
+    '--teleport <seconds>',
+    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
+    parseSeconds,
+    DRIVE_DEFAULTS.teleportAfterS,
+  )
+  .addOption(jobsOption())
+  .addOption(reachOption())
+  .option('--json', 'print the summary as JSON')
+  .document({
+    notes: [
+      'Phase order, ambers, red clearances, intergreens, minimum greens and pedestrian times are ' +
+        'kept. The directory gets district.json, programs.add.xml and timing-sheet.csv. If nothing ' +
+        'better is found, they contain the filed timing.',
+    ],
+    examples: [
+      {
+        does: 'Retime a scenario within ten minutes, and run the result with Greenwave’s nodes',
+        run: `greenwave retime town.sumocfg
+greenwave drive town.sumocfg --district town-retimed/district.json --control fixed`,
+        needs: 'SUMO',
+      },
+      {
+        does: 'Retime with cycles of 60 to 120 s and greens of at least 10 s, within two minutes',
+        run: 'greenwave retime town.sumocfg --cycle 60..120 --min-green 10 --budget 120',
+        needs: 'SUMO',
+      },
+    ],
+    exits: {
+      0: 'a better timing was written, or none was found',
+      1: 'the time budget was too short; the filed timing was written',
+    },
+  })
+  .action(async (file: string, options: Options) => {
+    const stop = new AbortController();
+    const interrupt = (signal: NodeJS.Signals) => {
+      process.exitCode = 128 + constants.signals[signal];
+      stop.abort();
+    };
+    for (const signal of STOP_SIGNALS) process.on(signal, interrupt);
+    try {
+      await asOperatorError(() => run(file, options, stop.signal));
+    } catch (error) {
+      if (!stop.signal.aborted) throw error;
+      process.stderr.write('interrupted; nothing was written\n');
+    }
+  });
+
+const run = async (file: string, options: Options, signal: AbortSignal): Promise<void> => {
+  const { seeds, runs, output = `${defaultDistrictName(file)}-retimed` } = options;
+  const budgetS = options.budget ?? (runs === undefined ? BUDGET_S : undefined);
+  findSumo('sumo', process.env);
+  const scenario = limitPeriod(await readScenario(file, { reach: options.reach }), options.until);
+  const files = prepareFiles(output, scenario);
+  let stopProgress = () => {};
+  const retiming = await retime(scenario, {
+    seeds,
+    cycles: options.cycle,
+    minGreenS: options.minGreen,
+    teleportS: options.teleport,
+    jobs: options.jobs,
+    deadlineMs: budgetS && budgetS * 1000 - WRITING_MS,
+    searchRunsMax: runs,
+    signal,
+    watch: (read) => {
+      stopProgress = startProgressBar(() => ({
+        fraction: computeFraction(read(), { ...options, budgetS }),
+        text: formatRetimeProgress(read()),
+      }));
+    },
+  }).finally(() => stopProgress());
+  writeFiles(files, retiming);
+  const summary = summariseRetiming(retiming, {
+    scenario: file,
+    seeds,
+    files,
+    command: formatCommand(file, { ...options, runs: retiming.searchRuns }),
+    elapsedS: performance.now() / 1000,
+  });
+  const text = options.json ? JSON.stringify(roundNumbers(summary)) : formatRetiming(summary);
+  process.stdout.write(`${text}\n`);
+  if (retiming.outcome === 'out-of-time') process.exitCode = 1;
+};
+
+const limitPeriod = (scenario: SumoScenario, untilS: number | undefined): SumoScenario => {
+  if (untilS === undefined) return scenario;
+  if (untilS > scenario.beginS) return { ...scenario, endS: untilS };
+  throw new OperatorError(`--until must be after the scenario’s begin time, ${scenario.beginS} s`);
+};
+
+/** Checks the output files before the search, so that no result is lost to a wrong path. */
+const prepareFiles = (folder: string, { additional }: SumoScenario) => {
+  const files = {
+    district: join(folder, 'district.json'),
+    programs: join(folder, 'programs.add.xml'),
+    sheet: join(folder, 'timing-sheet.csv'),
+  };
+  if (additional.includes(resolve(files.programs)))
+    throw new OperatorError(`the scenario reads ${files.programs}; choose another directory with -o`);
+  makeWritableFolder(folder);
+  for (const path of Object.values(files)) withWriteErrors(path, () => assertWritableFile(path));
+  return files;
+};
+
+const writeFiles = (files: ReturnType<typeof prepareFiles>, retiming: Retiming): void => {
+  const { district, programs, lights } = retiming;
+  const $schema = relativeSchemaPath(files.district);
+  writeDistrict(files.district, isCity(district) ? district : { $schema, ...district });
+  withWriteErrors(files.programs, () => writeFileSync(files.programs, programs));
+  const sheet = formatTimingSheet(buildTimingSheet(lights));
+  withWriteErrors(files.sheet, () => writeFileSync(files.sheet, sheet));
+};
+
+/** Returns the used part of the time or of the runs, whichever is larger. */
+const computeFraction = (
+  { searchRuns, judgingRuns }: RetimeProgress,
+  { budgetS, runs, seeds }: Options & { readonly budgetS: number | undefined },
+): number =>
+  Math.max(
+    budgetS === undefined ? 0 : performance.now() / 1000 / budgetS,
+    runs === undefined ? 0 : (searchRuns + judgingRuns) / (runs + 2 * seeds.length),
+  );
+
+/** Returns the command with every option that the result depends on. */
+const formatCommand = (file: string, options: Options): string => {
+  const { runs, seeds, cycle, minGreen, until, teleport, reach } = options;
+  const values = {
+    runs: Math.max(1, runs ?? 0),
+    seeds: `${seeds[0]}..${seeds.at(-1)}`,
+    cycle: cycle === CYCLES ? undefined : `${cycle.minS}..${cycle.maxS}`,
+    'min-green': minGreen,
+    until,
+    teleport: teleport === DRIVE_DEFAULTS.teleportAfterS ? undefined : teleport,
+    reach,
+  };
+  const flags = Object.entries(values).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, `${value}`],
+  );
+  return ['greenwave', 'retime', file, ...flags].map(quoteForShell).join(' ');
+};
+
+const quoteForShell = (word: string): string =>
+  /^[\w./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

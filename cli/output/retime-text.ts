@@ -1,0 +1,145 @@
+/** Formats the result of `greenwave retime`: its JSON summary, its text and its timing sheet. */
+import type { RunResults } from '../../integrations/sumo/retime/plain-run.ts';
+import type { RetimeProgress, Retiming } from '../../integrations/sumo/retime/retime.ts';
+import { isRetimed } from '../../integrations/sumo/retime/retimed-programs.ts';
+import { cycleOf } from '../../integrations/sumo/retime/timing.ts';
+import { listSheetWarnings, type SheetRow } from '../../integrations/sumo/retime/timing-sheet.ts';
+import {
+  type Estimate,
+  estimateChangePercent,
+  estimateDifference,
+  estimateMean,
+} from '../../integrations/sumo/study/statistics.ts';
+import { toImportWarning } from '../../runtime/import/import-result.ts';
+import { pluralise } from './pluralise.ts';
+import { formatCsvField } from './row-text.ts';
+
+export interface RetimeContext {
+  readonly scenario: string;
+  readonly seeds: readonly number[];
+  /** The paths of the output files. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The command that repeats the result exactly. */
+  readonly command: string;
+  readonly elapsedS: number;
+}
+
+/** The number of intersections that a line of the text lists by name. */
+const NAMES_MAX = 4;
+
+const MEASURES = {
+  meanDelayS: 'delay (s)',
+  meanStops: 'stops',
+  meanPeopleDelayS: 'pedestrian delay (s)',
+  teleports: 'teleports',
+} as const;
+type Measure = keyof typeof MEASURES;
+
+const compare = ({ filedRuns, candidateRuns }: Retiming, measure: Measure) => {
+  const select = (runs: readonly RunResults[]) => runs.map((run) => run[measure]);
+  const [filed, candidate] = [select(filedRuns), select(candidateRuns)];
+  return {
+    ...(filed.length > 0 && { filed: estimateMean(filed) }),
+    ...(candidate.length > 0 && {
+      candidate: estimateMean(candidate),
+      difference: estimateDifference(filed, candidate),
+      ...(filed.some(Boolean) && { changePercent: estimateChangePercent(filed, candidate) }),
+    }),
+  };
+};
+
+export const summariseRetiming = (retiming: Retiming, context: RetimeContext) => {
+  const { outcome, reason, searchSeeds, searchRuns, filedRuns, candidateRuns, lights } = retiming;
+  const measures = Object.keys(MEASURES) as Measure[];
+  const selectMeasures = (run: RunResults | undefined) =>
+    run && Object.fromEntries(measures.map((measure) => [measure, run[measure]]));
+  return {
+    ...context,
+    outcome,
+    reason,
+    searchSeeds,
+    searchRuns,
+    comparison: Object.fromEntries(measures.map((name) => [name, compare(retiming, name)])),
+    runs: filedRuns.map((run, k) => ({
+      seed: context.seeds[k],
+      filed: selectMeasures(run),
+      candidate: selectMeasures(candidateRuns[k]),
+    })),
+    intersections: lights.map(({ light, timing }) => ({
+      id: light.id,
+      isRetimed: isRetimed(light, timing),
+      keptBecause: light.keptBecause,
+      before: { cycleS: cycleOf(light.filed), ...light.filed },
+      after: { cycleS: cycleOf(timing), ...timing },
+    })),
+    warnings: lights.flatMap(listSheetWarnings).map(toImportWarning),
+  };
+};
+
+export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): string => {
+  const { scenario, outcome, reason, seeds, searchRuns, intersections, warnings } = summary;
+  const retimed = intersections.filter((one) => one.isRetimed);
+  const cycles = [...new Set(retimed.map(({ after }) => after.cycleS))].sort((a, b) => a - b);
+  const headline = {
+    improved: `retimed ${retimed.length} of ${pluralise(intersections.length, 'intersection')}; cycle ${cycles.join(', ')} s`,
+    'nothing-better': `found nothing better, and kept the filed programs: ${reason}`,
+    'out-of-time': `kept the filed programs: ${reason}`,
+  }[outcome];
+  const kept = intersections.flatMap(({ id, keptBecause }) =>
+    keptBecause ? [{ location: id, message: keptBecause }] : [],
+  );
+  return [
+    `${scenario}: ${headline}`,
+    ...formatComparison(summary),
+    `searched with ${pluralise(searchRuns, 'run')} on other seeds; took ${Math.round(summary.elapsedS)} s`,
+    ...groupByMessage(kept).map((line) => `kept: ${line}`),
+    ...groupByMessage(warnings).map((line) => `warning: ${line}`),
+    `written: ${Object.values(summary.files).join(', ')}`,
+    `${outcome === 'out-of-time' ? 'without a time limit' : 'to repeat'}: ${summary.command}`,
+  ].join('\n');
+};
+
+const formatComparison = ({ comparison, outcome, seeds }: ReturnType<typeof summariseRetiming>) => {
+  const rows = Object.entries(MEASURES).flatMap(([measure, label]) => {
+    const { filed, candidate, difference, changePercent } = comparison[measure] ?? {};
+    if (!filed || !(filed.mean || candidate?.mean)) return [];
+    const percent = changePercent ? ` (${formatEstimate(changePercent, 1, '+')} %)` : '';
+    const digits = measure === 'meanStops' ? 2 : 1;
+    const change = `${formatEstimate(difference, digits, '+')}${percent}`;
+    return [[label, formatEstimate(filed, digits), formatEstimate(candidate, digits), change]];
+  });
+  if (rows.length === 0) return [];
+  const table = [['', 'filed', outcome === 'improved' ? 'retimed' : 'candidate', 'change'], ...rows];
+  const widthOf = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));
+  return [
+    ...table.map((row) => `  ${row.map((cell, k) => cell.padEnd(widthOf(k))).join('   ')}`.trimEnd()),
+    `means with 95 % intervals on seeds ${seeds[0]}..${seeds.at(-1)}; changes are paired by seed`,
+  ];
+};
+
+const formatEstimate = (estimate: Estimate | undefined, digits: number, plus = ''): string => {
+  if (!estimate) return '–';
+  const { mean, margin = 0 } = estimate;
+  return `${mean > 0 ? plus : ''}${mean.toFixed(digits)} ± ${margin.toFixed(digits)}`;
+};
+
+const groupByMessage = (notes: readonly { location: string; message: string }[]): string[] =>
+  [...new Set(notes.map(({ message }) => message))].map((message) => {
+    const names = notes.filter((note) => note.message === message).map((note) => note.location);
+    return `${names.length > NAMES_MAX ? `${names.length} intersections` : names.join(', ')}: ${message}`;
+  });
+
+export const formatRetimeProgress = (progress: RetimeProgress): string => {
+  const { step, searchRuns, filedDelayS, bestDelayS } = progress;
+  if (filedDelayS === undefined) return 'measuring the filed programs';
+  const best = bestDelayS === undefined ? '' : `, best ${bestDelayS.toFixed(1)} s`;
+  return `${step}: ${pluralise(searchRuns, 'run')}, filed ${filedDelayS.toFixed(1)} s${best}`;
+};
+
+export const formatTimingSheet = (rows: readonly SheetRow[]): string =>
+  [
+    ['intersection', 'item', 'setting', 'before (s)', 'after (s)', 'note'],
+    ...rows.map((row) => [row.intersection, row.item, row.setting, row.beforeS, row.afterS, row.note]),
+  ]
+    .map((fields) => `${fields.map((field) => formatCsvField(field ?? null)).join(',')}\n`)
+    .join('');

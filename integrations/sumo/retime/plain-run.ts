@@ -1,0 +1,134 @@
+/**
+ * Runs a scenario in SUMO alone, optionally with other signal programs.
+ *
+ * Runs are concurrent and their outputs are of no use to the user, so every output file of the
+ * scenario is redirected to the run's temporary directory. SUMO inserts `--output-prefix` before the
+ * last component of each output path. A prefix that climbs to the root directory and descends from
+ * there therefore redirects all outputs, including those of detectors.
+ */
+import { spawn } from 'node:child_process';
+import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { SumoError } from '../error.ts';
+import { findSumo } from '../executables.ts';
+import { Results } from '../results.ts';
+import type { SumoScenario } from '../scenario.ts';
+import {
+  buildRouteOutputArguments,
+  type MeasuredTrip,
+  readMeasuredTrips,
+} from './measured-trips.ts';
+
+export type RunResults = Awaited<ReturnType<Results['read']>>;
+
+export interface PlainRunOptions {
+  readonly seed: number;
+  readonly teleportS: number;
+  /** The text of an additional file that SUMO loads last. */
+  readonly programs?: string | undefined;
+  /** Kills SUMO. The run then rejects with the signal's reason, once SUMO has exited. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+const DIRECTORY_DEPTH_MAX = 64;
+const STDERR_CHARACTERS_MAX = 4096;
+const ROUTES_FILE = 'greenwave-routes.xml';
+/** The options by which `Results` would copy its files to the scenario's directory. */
+const COPIED_OUTPUT = /^(tripinfo(-output)?|statistics?-output|output-prefix)$/;
+
+/** Runs a scenario and returns its figures. Rejects with `SumoError` if SUMO fails. */
+export const runPlain = (scenario: SumoScenario, options: PlainRunOptions): Promise<RunResults> =>
+  inTemporaryFolder((folder) => measure(scenario, { ...options, folder, args: [] }));
+
+/** Runs a scenario and returns its figures and the trip of every vehicle that departed. */
+export const runWithTrips = (
+  scenario: SumoScenario,
+  options: PlainRunOptions,
+): Promise<{ results: RunResults; trips: MeasuredTrip[] }> =>
+  inTemporaryFolder(async (folder) => {
+    const file = join(folder, ROUTES_FILE);
+    const args = buildRouteOutputArguments(file);
+    const results = await measure(scenario, { ...options, folder, args });
+    return { results, trips: await readMeasuredTrips(file) };
+  });
+
+/**
+ * Returns the trips of a scenario in which nearly all vehicles can depart, even if the real one is
+ * congested: SUMO's mesoscopic model ignores junctions, and takes a fraction of the time.
+ */
+export const measureDemand = (
+  scenario: SumoScenario,
+  options: PlainRunOptions,
+): Promise<MeasuredTrip[]> =>
+  inTemporaryFolder(async (folder) => {
+    const file = join(folder, ROUTES_FILE);
+    const args = [
+      ...buildRouteOutputArguments(file),
+      ...['--mesosim', 'true', '--meso-junction-control', 'false', '--max-depart-delay', '-1'],
+    ];
+    await runSumo(scenario, { ...options, folder, args });
+    return readMeasuredTrips(file);
+  });
+
+const inTemporaryFolder = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {
+  const folder = await realpath(await mkdtemp(join(tmpdir(), 'greenwave-retime-')));
+  try {
+    return await use(folder);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+};
+
+interface Launch extends PlainRunOptions {
+  readonly folder: string;
+  readonly args: readonly string[];
+}
+
+const measure = async (scenario: SumoScenario, launch: Launch): Promise<RunResults> => {
+  const values = new Map([...scenario.values].filter(([name]) => !COPIED_OUTPUT.test(name)));
+  const results = await Results.in(launch.folder, { ...scenario, values });
+  await runSumo(scenario, { ...launch, args: [...results.args, ...launch.args] });
+  return results.read();
+};
+
+const runSumo = async (
+  { file, additional, endS }: SumoScenario,
+  { folder, args, seed, teleportS, programs, signal }: Launch,
+): Promise<void> => {
+  const programFile = join(folder, 'programs.add.xml');
+  if (programs !== undefined) await writeFile(programFile, programs);
+  const options = {
+    'configuration-file': file,
+    ...(programs !== undefined && { 'additional-files': [...additional, programFile].join(',') }),
+    ...(endS !== undefined && { end: endS }),
+    'output-prefix': `${'../'.repeat(DIRECTORY_DEPTH_MAX)}${folder.slice(1)}/`,
+    seed,
+    random: false,
+    'time-to-teleport': teleportS,
+    'remote-port': 0,
+    'no-step-log': true,
+    'no-warnings': true,
+    'xml-validation': 'never',
+  };
+  const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+  signal?.throwIfAborted();
+  const child = spawn(findSumo('sumo', process.env), [...flags, ...args], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  let errors = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    errors = (errors + text).slice(-STDERR_CHARACTERS_MAX);
+  });
+  const kill = () => void child.kill('SIGKILL');
+  signal?.addEventListener('abort', kill);
+  process.prependListener('exit', kill);
+  const status = await new Promise<number | string | null>((resolve) => {
+    child.once('close', (code, name) => resolve(code ?? name));
+    child.once('error', ({ message }) => resolve(message));
+  });
+  signal?.removeEventListener('abort', kill);
+  process.off('exit', kill);
+  signal?.throwIfAborted();
+  if (status !== 0) throw new SumoError(`SUMO failed on ${file} (${status}):\n${errors.trim()}`);
+};

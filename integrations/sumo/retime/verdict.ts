@@ -1,0 +1,48 @@
+/** Decides whether one timing is better than another, from the results of SUMO runs. */
+import { computeMean, estimateDifference } from '../study/statistics.ts';
+import type { RunResults } from './plain-run.ts';
+
+/** The number of teleports that a run may have even if the filed programs have fewer. */
+const TELEPORTS_TOLERATED = 2;
+/** The fraction by which each further teleport or collision raises the score of a run. */
+const INCIDENT_PENALTY = 0.02;
+
+/** The mean delay of vehicles and pedestrians together. */
+const computeOverallDelayS = ({ vehicles, meanDelayS, people, meanPeopleDelayS }: RunResults) =>
+  (vehicles * meanDelayS + people * meanPeopleDelayS) / (vehicles + people || 1);
+
+/** Returns what the search minimises: the overall delay, with a penalty for more incidents. */
+export const scoreRun = (run: RunResults, filed: RunResults): number => {
+  const incidents =
+    Math.max(0, run.teleports - Math.max(TELEPORTS_TOLERATED, filed.teleports)) +
+    Math.max(0, run.collisions - filed.collisions);
+  const usual = 1 + (filed.teleports + filed.collisions) / TELEPORTS_TOLERATED;
+  return computeOverallDelayS(run) * (1 + (INCIDENT_PENALTY * incidents) / usual);
+};
+
+/**
+ * Returns why a timing must not replace the filed programs, or undefined if it is better. Runs with
+ * the same index have the same seed.
+ */
+export const findObjection = (
+  filed: readonly RunResults[],
+  retimed: readonly RunResults[],
+): string | undefined => {
+  const findChange = (select: (run: RunResults) => number) => {
+    const { mean, margin = Number.POSITIVE_INFINITY } = estimateDifference(
+      filed.map(select),
+      retimed.map(select),
+    );
+    return { isLower: mean + margin < 0, isHigher: mean - margin > 0 };
+  };
+  if (!findChange(({ meanDelayS }) => meanDelayS).isLower)
+    return 'the best candidate does not clearly lower the delay';
+  if (!findChange(computeOverallDelayS).isLower)
+    return 'the best candidate costs pedestrians about as much time as it saves vehicles, or more';
+  const teleportsOf = (runs: readonly RunResults[]) => computeMean(runs.map((run) => run.teleports));
+  if (teleportsOf(retimed) > Math.max(TELEPORTS_TOLERATED, teleportsOf(filed)))
+    return 'more vehicles get stuck and are teleported under the best candidate';
+  if (findChange(({ collisions }) => collisions).isHigher)
+    return 'SUMO reports more collisions under the best candidate';
+  return undefined;
+};
