@@ -9,21 +9,43 @@ import { InvalidArgumentError, Option } from 'commander';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { findSumo } from '../../integrations/sumo/executables.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { type RetimeProgress, type Retiming, retime } from '../../integrations/sumo/retime/retime.ts';
+import {
+  DEFAULT_CYCLES,
+  type RetimeProgress,
+  type Retiming,
+  retime,
+} from '../../integrations/sumo/retime/retime.ts';
 import type { CycleRange } from '../../integrations/sumo/retime/timing.ts';
 import { buildTimingSheet } from '../../integrations/sumo/retime/timing-sheet.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
-import { relativeSchemaPath, withWriteErrors, writeDistrict } from '../../runtime/files/district-writer.ts';
+import {
+  relativeSchemaPath,
+  withWriteErrors,
+  writeDistrict,
+} from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { integerInRange, jobsOption, parseSeconds, parseSeedRange, reachOption } from '../options/options.ts';
+import {
+  integerInRange,
+  jobsOption,
+  parseSeconds,
+  parseSeedRange,
+  reachOption,
+} from '../options/options.ts';
 import { roundNumbers } from '../output/drive-text.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
-import { formatRetimeProgress, formatRetiming, formatTimingSheet, summariseRetiming } from '../output/retime-text.ts';
+import {
+  formatRetimeProgress,
+  formatRetiming,
+  formatTimingSheet,
+  summariseRetiming,
+} from '../output/retime-text.ts';
+import { reportOption, writeReport } from '../report/report.ts';
+import { buildRetimingStudy, DIAGRAM_RUNS } from '../report/retime-report.ts';
 
 interface Options {
   readonly output?: string;
@@ -36,12 +58,12 @@ interface Options {
   readonly teleport: number;
   readonly jobs: number;
   readonly reach?: string;
+  readonly report?: string;
   readonly json?: true;
 }
 
 const BUDGET_S = 600;
 const SEEDS_MIN = 5;
-const CYCLES: CycleRange = { minS: 30, maxS: 150 };
 const CYCLE_S_MIN = 10;
 /** The part of the budget that is kept for stopping SUMO and writing the files. */
 const WRITING_MS = 1000;
@@ -83,20 +105,25 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
   .addOption(
     new Option('--cycle <range>', 'allowed cycle lengths in seconds, or one length')
       .argParser(parseCycles)
-      .default(CYCLES, `${CYCLES.minS}..${CYCLES.maxS}`),
+      .default(DEFAULT_CYCLES, `${DEFAULT_CYCLES.minS}..${DEFAULT_CYCLES.maxS}`),
   )
   .option(
     '--min-green <seconds>',
     'raise the minimum of every adjustable green, for example for pedestrians that the network omits',
     integerInRange(1, 120),
   )
-  .option('--until <seconds>', 'end time, in scenario time (default: the scenario’s end time)', parseSeconds)
+  .option(
+    '--until <seconds>',
+    'end time, in scenario time (default: the scenario’s end time)',
+    parseSeconds,
+  )
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
     parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
+  .addOption(reportOption())
   .addOption(jobsOption())
   .addOption(reachOption())
   .option('--json', 'print the summary as JSON')
@@ -140,11 +167,13 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
   });
 
 const run = async (file: string, options: Options, signal: AbortSignal): Promise<void> => {
-  const { seeds, runs, output = `${defaultDistrictName(file)}-retimed` } = options;
+  const { seeds, runs, report, output = `${defaultDistrictName(file)}-retimed` } = options;
   const budgetS = options.budget ?? (runs === undefined ? BUDGET_S : undefined);
   findSumo('sumo', process.env);
   const scenario = limitPeriod(await readScenario(file, { reach: options.reach }), options.until);
   const files = prepareFiles(output, scenario);
+  if (report !== undefined) withWriteErrors(report, () => assertWritableFile(report));
+  const deadlineMs = budgetS && budgetS * 1000 - WRITING_MS;
   let stopProgress = () => {};
   const retiming = await retime(scenario, {
     seeds,
@@ -152,7 +181,8 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
     minGreenS: options.minGreen,
     teleportS: options.teleport,
     jobs: options.jobs,
-    deadlineMs: budgetS && budgetS * 1000 - WRITING_MS,
+    deadlineMs,
+    ...(report !== undefined && { byIntersection: true, laterRuns: DIAGRAM_RUNS }),
     searchRunsMax: runs,
     signal,
     watch: (read) => {
@@ -162,12 +192,25 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
       }));
     },
   }).finally(() => stopProgress());
+  const command = listArguments(file, { ...options, runs: retiming.searchRuns });
+  const hasReport = report !== undefined && retiming.filedRuns.length > 0;
+  if (hasReport) {
+    const timeout =
+      deadlineMs && AbortSignal.timeout(Math.max(0, Math.floor(deadlineMs - performance.now())));
+    const study = await buildRetimingStudy(scenario, retiming, {
+      seeds,
+      teleportS: options.teleport,
+      signal: timeout ? AbortSignal.any([signal, timeout]) : signal,
+    });
+    signal.throwIfAborted();
+    await writeReport(report, { title: `Retiming of ${study.name}`, command, studies: [study] });
+  }
   writeFiles(files, retiming);
   const summary = summariseRetiming(retiming, {
     scenario: file,
     seeds,
-    files,
-    command: formatCommand(file, { ...options, runs: retiming.searchRuns }),
+    files: { ...files, ...(hasReport && { report }) },
+    command: ['greenwave', ...command].map(quoteForShell).join(' '),
     elapsedS: performance.now() / 1000,
   });
   const text = options.json ? JSON.stringify(roundNumbers(summary)) : formatRetiming(summary);
@@ -189,7 +232,9 @@ const prepareFiles = (folder: string, { additional }: SumoScenario) => {
     sheet: join(folder, 'timing-sheet.csv'),
   };
   if (additional.includes(resolve(files.programs)))
-    throw new OperatorError(`the scenario reads ${files.programs}; choose another directory with -o`);
+    throw new OperatorError(
+      `the scenario reads ${files.programs}; choose another directory with -o`,
+    );
   makeWritableFolder(folder);
   for (const path of Object.values(files)) withWriteErrors(path, () => assertWritableFile(path));
   return files;
@@ -214,22 +259,24 @@ const computeFraction = (
     runs === undefined ? 0 : (searchRuns + judgingRuns) / (runs + 2 * seeds.length),
   );
 
-/** Returns the command with every option that the result depends on. */
-const formatCommand = (file: string, options: Options): string => {
-  const { runs, seeds, cycle, minGreen, until, teleport, reach } = options;
+/** Returns the arguments that repeat a retiming exactly. */
+const listArguments = (file: string, options: Options): string[] => {
+  const { runs, seeds, cycle, minGreen, until, teleport, reach, output, report } = options;
   const values = {
     runs: Math.max(1, runs ?? 0),
     seeds: `${seeds[0]}..${seeds.at(-1)}`,
-    cycle: cycle === CYCLES ? undefined : `${cycle.minS}..${cycle.maxS}`,
+    cycle: cycle === DEFAULT_CYCLES ? undefined : `${cycle.minS}..${cycle.maxS}`,
     'min-green': minGreen,
     until,
     teleport: teleport === DRIVE_DEFAULTS.teleportAfterS ? undefined : teleport,
     reach,
+    output,
+    report,
   };
   const flags = Object.entries(values).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, `${value}`],
   );
-  return ['greenwave', 'retime', file, ...flags].map(quoteForShell).join(' ');
+  return ['retime', file, ...flags];
 };
 
 const quoteForShell = (word: string): string =>

@@ -1,8 +1,8 @@
 /** Formats the result of `greenwave retime`: its JSON summary, its text and its timing sheet. */
-import type { RunResults } from '../../integrations/sumo/retime/plain-run.ts';
+
 import type { RetimeProgress, Retiming } from '../../integrations/sumo/retime/retime.ts';
 import { isRetimed } from '../../integrations/sumo/retime/retimed-programs.ts';
-import { cycleOf } from '../../integrations/sumo/retime/timing.ts';
+import { cycleOf, type LightTiming } from '../../integrations/sumo/retime/timing.ts';
 import { listSheetWarnings, type SheetRow } from '../../integrations/sumo/retime/timing-sheet.ts';
 import {
   type Estimate,
@@ -10,6 +10,7 @@ import {
   estimateDifference,
   estimateMean,
 } from '../../integrations/sumo/study/statistics.ts';
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import { toImportWarning } from '../../runtime/import/import-result.ts';
 import { pluralise } from './pluralise.ts';
 import { formatCsvField } from './row-text.ts';
@@ -24,7 +25,7 @@ export interface RetimeContext {
   readonly elapsedS: number;
 }
 
-/** The number of intersections that a line of the text lists by name. */
+/** The number of intersections or cycles that a line of the text lists. */
 const NAMES_MAX = 4;
 
 const MEASURES = {
@@ -36,7 +37,7 @@ const MEASURES = {
 type Measure = keyof typeof MEASURES;
 
 const compare = ({ filedRuns, candidateRuns }: Retiming, measure: Measure) => {
-  const select = (runs: readonly RunResults[]) => runs.map((run) => run[measure]);
+  const select = (runs: readonly RunFigures[]) => runs.map((run) => run[measure]);
   const [filed, candidate] = [select(filedRuns), select(candidateRuns)];
   return {
     ...(filed.length > 0 && { filed: estimateMean(filed) }),
@@ -51,7 +52,7 @@ const compare = ({ filedRuns, candidateRuns }: Retiming, measure: Measure) => {
 export const summariseRetiming = (retiming: Retiming, context: RetimeContext) => {
   const { outcome, reason, searchSeeds, searchRuns, filedRuns, candidateRuns, lights } = retiming;
   const measures = Object.keys(MEASURES) as Measure[];
-  const selectMeasures = (run: RunResults | undefined) =>
+  const selectMeasures = (run: RunFigures | undefined) =>
     run && Object.fromEntries(measures.map((measure) => [measure, run[measure]]));
   return {
     ...context,
@@ -76,12 +77,17 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
   };
 };
 
+export const listCycles = (timings: readonly LightTiming[]): string => {
+  const cyclesS = [...new Set(timings.map(cycleOf))].sort((a, b) => a - b);
+  return cyclesS.length > NAMES_MAX ? `${cyclesS[0]} to ${cyclesS.at(-1)}` : cyclesS.join(', ');
+};
+
 export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): string => {
-  const { scenario, outcome, reason, seeds, searchRuns, intersections, warnings } = summary;
+  const { scenario, outcome, reason, searchRuns, intersections, warnings } = summary;
   const retimed = intersections.filter((one) => one.isRetimed);
-  const cycles = [...new Set(retimed.map(({ after }) => after.cycleS))].sort((a, b) => a - b);
+  const cycles = listCycles(retimed.map(({ after }) => after));
   const headline = {
-    improved: `retimed ${retimed.length} of ${pluralise(intersections.length, 'intersection')}; cycle ${cycles.join(', ')} s`,
+    improved: `retimed ${retimed.length} of ${pluralise(intersections.length, 'intersection')}; cycle ${cycles} s`,
     'nothing-better': `found nothing better, and kept the filed programs: ${reason}`,
     'out-of-time': `kept the filed programs: ${reason}`,
   }[outcome];
@@ -109,10 +115,15 @@ const formatComparison = ({ comparison, outcome, seeds }: ReturnType<typeof summ
     return [[label, formatEstimate(filed, digits), formatEstimate(candidate, digits), change]];
   });
   if (rows.length === 0) return [];
-  const table = [['', 'filed', outcome === 'improved' ? 'retimed' : 'candidate', 'change'], ...rows];
+  const table = [
+    ['', 'filed', outcome === 'improved' ? 'retimed' : 'candidate', 'change'],
+    ...rows,
+  ];
   const widthOf = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));
   return [
-    ...table.map((row) => `  ${row.map((cell, k) => cell.padEnd(widthOf(k))).join('   ')}`.trimEnd()),
+    ...table.map((row) =>
+      `  ${row.map((cell, k) => cell.padEnd(widthOf(k))).join('   ')}`.trimEnd(),
+    ),
     `means with 95 % intervals on seeds ${seeds[0]}..${seeds.at(-1)}; changes are paired by seed`,
   ];
 };
@@ -123,7 +134,7 @@ const formatEstimate = (estimate: Estimate | undefined, digits: number, plus = '
   return `${mean > 0 ? plus : ''}${mean.toFixed(digits)} ± ${margin.toFixed(digits)}`;
 };
 
-const groupByMessage = (notes: readonly { location: string; message: string }[]): string[] =>
+export const groupByMessage = (notes: readonly { location: string; message: string }[]): string[] =>
   [...new Set(notes.map(({ message }) => message))].map((message) => {
     const names = notes.filter((note) => note.message === message).map((note) => note.location);
     return `${names.length > NAMES_MAX ? `${names.length} intersections` : names.join(', ')}: ${message}`;
@@ -139,7 +150,14 @@ export const formatRetimeProgress = (progress: RetimeProgress): string => {
 export const formatTimingSheet = (rows: readonly SheetRow[]): string =>
   [
     ['intersection', 'item', 'setting', 'before (s)', 'after (s)', 'note'],
-    ...rows.map((row) => [row.intersection, row.item, row.setting, row.beforeS, row.afterS, row.note]),
+    ...rows.map((row) => [
+      row.intersection,
+      row.item,
+      row.setting,
+      row.beforeS,
+      row.afterS,
+      row.note,
+    ]),
   ]
     .map((fields) => `${fields.map((field) => formatCsvField(field ?? null)).join(',')}\n`)
     .join('');

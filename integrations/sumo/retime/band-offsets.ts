@@ -35,7 +35,8 @@ export const findLightPairs = ({ trips }: QueueNetwork): LightPair[] => {
     let from: Movement | undefined;
     let travelS = 0;
     for (let leg: Leg | undefined = entry; leg?.movement; leg = leg.next) {
-      const { movement: to, exits } = leg;
+      const to: Movement = leg.movement;
+      const { exits } = leg;
       travelS += exits[0]?.queue.travelS ?? 0;
       if (leg.next?.movement !== to) {
         const key = `${from?.index} ${to.index}`;
@@ -77,7 +78,11 @@ export const alignOffsets = (
   const trees = new Map(network.movable.map((light) => [light, [light]]));
   const timingAt = (light: number) => aligned[light] as LightTiming;
   const windowOf = (movement: Movement) =>
-    findLongestGreen(network.lights[movement.light] as FiledLight, timingAt(movement.light), movement);
+    findLongestGreen(
+      network.lights[movement.light] as FiledLight,
+      timingAt(movement.light),
+      movement,
+    );
   for (const { lights, out, back } of network.pairs) {
     const [first, second] = lights.map((light) => trees.get(light));
     const cycleS = cycleOf(timingAt(lights[0]));

@@ -38,7 +38,8 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
     const convert: FiledLight['convert'] = (timing) => {
       const programs = [applyTiming(program, timing)];
       const [converted] = describe({ ...light, programs }).programs ?? [];
-      if (!converted?.timetable) return { problem: 'its greens are too short for its safety times' };
+      if (!converted?.timetable)
+        return { problem: 'its greens are too short for its safety times' };
       const [problem] = checkTimetable(rules, converted.timetable);
       return problem ? { problem: problem.message } : { program: converted };
     };

@@ -223,7 +223,9 @@ export class ModelSearch {
     }
     // Only one phase has time to spare.
     const [other = to] = others;
-    return moveGreen(limits, timing, { from: to, to: other, byS: other === to ? 0 : byS }) ?? timing;
+    return (
+      moveGreen(limits, timing, { from: to, to: other, byS: other === to ? 0 : byS }) ?? timing
+    );
   }
 
   /** Shifts the offsets of connected lights together, which keeps the green waves among them. */

@@ -1,10 +1,6 @@
 /**
- * Runs a scenario in SUMO alone, optionally with other signal programs.
- *
- * Runs are concurrent and their outputs are of no use to the user, so every output file of the
- * scenario is redirected to the run's temporary directory. SUMO inserts `--output-prefix` before the
- * last component of each output path. A prefix that climbs to the root directory and descends from
- * there therefore redirects all outputs, including those of detectors.
+ * Runs a scenario in SUMO alone, optionally with other signal programs. Runs are concurrent, so the
+ * output files that the scenario specifies are discarded.
  */
 import { spawn } from 'node:child_process';
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
@@ -14,38 +10,35 @@ import { SumoError } from '../error.ts';
 import { findSumo } from '../executables.ts';
 import { Results } from '../results.ts';
 import type { SumoScenario } from '../scenario.ts';
+import type { RunFigures } from '../summary/run-figures.ts';
 import {
   buildRouteOutputArguments,
   type MeasuredTrip,
   readMeasuredTrips,
 } from './measured-trips.ts';
 
-export type RunResults = Awaited<ReturnType<Results['read']>>;
-
 export interface PlainRunOptions {
   readonly seed: number;
   readonly teleportS: number;
+  readonly byIntersection?: boolean | undefined;
   /** The text of an additional file that SUMO loads last. */
   readonly programs?: string | undefined;
   /** Kills SUMO. The run then rejects with the signal's reason, once SUMO has exited. */
   readonly signal?: AbortSignal | undefined;
 }
 
-const DIRECTORY_DEPTH_MAX = 64;
 const STDERR_CHARACTERS_MAX = 4096;
 const ROUTES_FILE = 'greenwave-routes.xml';
-/** The options by which `Results` would copy its files to the scenario's directory. */
-const COPIED_OUTPUT = /^(tripinfo(-output)?|statistics?-output|output-prefix)$/;
 
 /** Runs a scenario and returns its figures. Rejects with `SumoError` if SUMO fails. */
-export const runPlain = (scenario: SumoScenario, options: PlainRunOptions): Promise<RunResults> =>
+export const runPlain = (scenario: SumoScenario, options: PlainRunOptions): Promise<RunFigures> =>
   inTemporaryFolder((folder) => measure(scenario, { ...options, folder, args: [] }));
 
 /** Runs a scenario and returns its figures and the trip of every vehicle that departed. */
 export const runWithTrips = (
   scenario: SumoScenario,
   options: PlainRunOptions,
-): Promise<{ results: RunResults; trips: MeasuredTrip[] }> =>
+): Promise<{ results: RunFigures; trips: MeasuredTrip[] }> =>
   inTemporaryFolder(async (folder) => {
     const file = join(folder, ROUTES_FILE);
     const args = buildRouteOutputArguments(file);
@@ -85,24 +78,21 @@ interface Launch extends PlainRunOptions {
   readonly args: readonly string[];
 }
 
-const measure = async (scenario: SumoScenario, launch: Launch): Promise<RunResults> => {
-  const values = new Map([...scenario.values].filter(([name]) => !COPIED_OUTPUT.test(name)));
-  const results = await Results.in(launch.folder, { ...scenario, values });
-  await runSumo(scenario, { ...launch, args: [...results.args, ...launch.args] });
-  return results.read();
-};
+const measure = async (scenario: SumoScenario, launch: Launch): Promise<RunFigures> =>
+  (await runSumo(scenario, launch)).read();
 
-const runSumo = async (
-  { file, additional, endS }: SumoScenario,
-  { folder, args, seed, teleportS, programs, signal }: Launch,
-): Promise<void> => {
+const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results> => {
+  const { folder, args, seed, teleportS, programs, byIntersection, signal } = launch;
+  const results = await Results.in(folder, scenario, { byIntersection, discardsOutputs: true });
+  const { file, additional, beginS, endS } = results.scenario;
   const programFile = join(folder, 'programs.add.xml');
   if (programs !== undefined) await writeFile(programFile, programs);
+  const files = [...additional, ...(programs === undefined ? [] : [programFile])];
   const options = {
     'configuration-file': file,
-    ...(programs !== undefined && { 'additional-files': [...additional, programFile].join(',') }),
+    ...(files.length > 0 && { 'additional-files': files.join(',') }),
+    begin: beginS,
     ...(endS !== undefined && { end: endS }),
-    'output-prefix': `${'../'.repeat(DIRECTORY_DEPTH_MAX)}${folder.slice(1)}/`,
     seed,
     random: false,
     'time-to-teleport': teleportS,
@@ -113,7 +103,7 @@ const runSumo = async (
   };
   const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
   signal?.throwIfAborted();
-  const child = spawn(findSumo('sumo', process.env), [...flags, ...args], {
+  const child = spawn(findSumo('sumo', process.env), [...flags, ...results.args, ...args], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   let errors = '';
@@ -131,4 +121,5 @@ const runSumo = async (
   process.off('exit', kill);
   signal?.throwIfAborted();
   if (status !== 0) throw new SumoError(`SUMO failed on ${file} (${status}):\n${errors.trim()}`);
+  return results;
 };

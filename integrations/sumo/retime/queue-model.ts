@@ -214,7 +214,8 @@ export class QueueModel {
     const nextExit = usesPocket ? exit : leg.next && this.#chooseExit(leg.next);
     const target = usesPocket ? pocket : nextExit && this.#laneOf(nextExit.queue);
     let possibleS = target ? findRoomS(target, nowS) : nowS;
-    if (exit.departure) possibleS = Math.max(possibleS, findRoomS(this.#laneOf(exit.departure), nowS));
+    if (exit.departure)
+      possibleS = Math.max(possibleS, findRoomS(this.#laneOf(exit.departure), nowS));
     if (mustYield && !usesPocket && possibleS <= nowS) possibleS = this.#findGapS(exit, nowS);
     const isStuck = !lane.isEntry && nowS - Math.max(vehicle.readyS, lane.freeS) > BLOCKED_S_MAX;
     lane.isBlocked = possibleS > nowS && !isStuck;
@@ -224,7 +225,8 @@ export class QueueModel {
     }
     const waitS = nowS - vehicle.readyS;
     const stopsAnyway = state === 'stopThenTurn';
-    const lossS = stopsAnyway || lane.isEntry ? STOP_LOSS_S : isAtSignal ? Math.min(waitS, STOP_LOSS_S) : 0;
+    const lossS =
+      stopsAnyway || lane.isEntry ? STOP_LOSS_S : isAtSignal ? Math.min(waitS, STOP_LOSS_S) : 0;
     this.#addDelay(leg, waitS + lossS, true);
     const movement = exit.signal && leg.movement;
     const factor = movement ? (this.headwayFactors[movement.index] ?? 1) : 1;

@@ -5,7 +5,6 @@
 import type { SumoConnection, SumoLane, SumoNetwork } from '../sumo-network.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 import { sumOf } from './timing.ts';
-import type { VehicleType } from './vehicle-types.ts';
 
 /** A first-in, first-out queue: a lane, a waiting position inside a junction, or an entry. */
 export interface Queue {
@@ -78,14 +77,32 @@ const DISCHARGE_MPS = 11;
 /** Drivers choose their lane before an edge that is shorter than this. */
 const LANE_CHANGE_M = 50;
 
+/** The length of road that a queued vehicle takes up, with SUMO's default lengths and gaps. */
+export const CAR_SPACING_M = 7.5;
+const SPACINGS_M = new Map([
+  ['bicycle', 2.1],
+  ['moped', 4.6],
+  ['motorcycle', 4.7],
+  ['truck', 9.6],
+  ['bus', 14.5],
+  ['coach', 16.5],
+  ['trailer', 19],
+  ['tram', 24.5],
+]);
+
+type ClassifiedTrip = MeasuredTrip & { readonly vehicleClass: string };
+
+const spacingOf = ({ vehicleClass }: ClassifiedTrip) =>
+  SPACINGS_M.get(vehicleClass) ?? CAR_SPACING_M;
+
 export const buildQueueNetwork = (
   network: SumoNetwork,
   lightIds: readonly string[],
-  measured: readonly (MeasuredTrip & VehicleType)[],
+  measured: readonly ClassifiedTrip[],
 ): QueueNetwork => {
   const lights = new Map(lightIds.map((id, k) => [id, k]));
   const roads = indexRoads(network);
-  const spacingM = sumOf(measured.map((trip) => trip.spacingM)) / measured.length;
+  const spacingM = sumOf(measured.map(spacingOf)) / measured.length;
   const queues: Queue[] = [];
   const exits: Exit[] = [];
   const addQueue = (capacity: number, travelS: number): Queue => {
@@ -94,14 +111,23 @@ export const buildQueueNetwork = (
   };
   const addExit = (queue: Queue, fields: Partial<Exit> = {}): Exit => {
     const free = { signal: undefined, isMinor: false, crossingS: 0, speedMps: DISCHARGE_MPS };
-    exits.push({ index: exits.length, queue, ...free, foes: [], pocket: undefined, departure: undefined, ...fields });
+    exits.push({
+      index: exits.length,
+      queue,
+      ...free,
+      foes: [],
+      pocket: undefined,
+      departure: undefined,
+      ...fields,
+    });
     return exits.at(-1) as Exit;
   };
   const laneQueues = new Cache((lane: SumoLane) =>
     addQueue(Math.ceil(lane.lengthM / spacingM) + 1, travelTimeS([lane])),
   );
   const entries = new Cache((lane: SumoLane) =>
- addExit(addQueue(Number.POSITIVE_INFINITY, 0), { departure: laneQueues.get(lane) }));
+    addExit(addQueue(Number.POSITIVE_INFINITY, 0), { departure: laneQueues.get(lane) }),
+  );
   const arrivals = new Cache((lane: SumoLane) => addExit(laneQueues.get(lane)));
   const connectionExits = new Cache((connection: SumoConnection) => {
     const { signal, hasPriority } = connection;
@@ -122,7 +148,7 @@ export const buildQueueNetwork = (
       movements.set(key, { index: movements.size, light, exits: choices, vehicles: 0 });
     return movements.get(key);
   };
-  const buildRoute = ({ edges, vehicleClass, departLane }: MeasuredTrip & VehicleType): Leg => {
+  const buildRoute = ({ edges, vehicleClass, departLane }: ClassifiedTrip): Leg => {
     const choices = roads
       .chooseConnections(edges, vehicleClass)
       .map((connections, k) =>
@@ -131,7 +157,8 @@ export const buildQueueNetwork = (
           : roads.listLanes(edges[k] ?? '', vehicleClass).map((lane) => arrivals.get(lane)),
       );
     const lanes = network.edges.get(edges[0] ?? '')?.lanes ?? [];
-    const lane = (lanes[Number(departLane)] ?? roads.listLanes(edges[0] ?? '', vehicleClass)[0]) as SumoLane;
+    const lane = (lanes[Number(departLane)] ??
+      roads.listLanes(edges[0] ?? '', vehicleClass)[0]) as SumoLane;
     const staying = choices[0]?.filter(({ queue }) => queue === laneQueues.get(lane)) ?? [];
     const own = choices.map((choice, k) => findMovement(`${edges[k]} ${edges[k + 1]}`, choice));
     if (lane.lengthM < LANE_CHANGE_M && staying.length > 0) choices[0] = staying;
@@ -145,12 +172,14 @@ export const buildQueueNetwork = (
   };
   const routes = new Map<string, Leg>();
   const trips = measured
-    .filter(({ edges }) => edges.length > 0 && edges.every((id) => network.edges.get(id)?.lanes.length))
+    .filter(
+      ({ edges }) => edges.length > 0 && edges.every((id) => network.edges.get(id)?.lanes.length),
+    )
     .map((trip): ModelTrip => {
       const key = `${trip.vehicleClass} ${trip.departLane} ${trip.edges.join(' ')}`;
       const entry = routes.get(key) ?? buildRoute(trip);
       routes.set(key, entry);
-      return { departS: trip.departS, spacingM: trip.spacingM, entry };
+      return { departS: trip.departS, spacingM: spacingOf(trip), entry };
     });
   for (const [connection, exit] of connectionExits.entries) {
     exit.foes = roads.listFoes(connection).flatMap((foe) => connectionExits.entries.get(foe) ?? []);

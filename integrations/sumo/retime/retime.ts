@@ -6,8 +6,9 @@
 import type { DistrictFile, Intersection } from '../../../protocol/district/district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { SumoScenario } from '../scenario.ts';
+import type { RunFigures } from '../summary/run-figures.ts';
 import { listFiledLights } from './filed-lights.ts';
-import { type RunResults, runPlain, runWithTrips } from './plain-run.ts';
+import { runPlain, runWithTrips } from './plain-run.ts';
 import { buildRetimedDistrict, importFiledDistrict } from './retimed-district.ts';
 import { formatRetimedPrograms, isRetimed } from './retimed-programs.ts';
 import { BudgetExhausted, RunBudget } from './run-budget.ts';
@@ -27,6 +28,10 @@ export interface RetimeOptions {
   readonly deadlineMs?: number | undefined;
   /** The largest number of SUMO runs of candidates. */
   readonly searchRunsMax?: number | undefined;
+  /** Measures the judging runs by intersection, as a report needs. */
+  readonly byIntersection?: boolean;
+  /** The number of runs for which the caller needs time before the deadline. */
+  readonly laterRuns?: number;
   /** Stops all runs. The retiming then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
   /** Called once with a function that returns the current progress. */
@@ -50,8 +55,8 @@ export interface Retiming {
   readonly searchSeeds: readonly number[];
   readonly searchRuns: number;
   /** The results on the judging seeds. A list is empty if those runs were not completed. */
-  readonly filedRuns: readonly RunResults[];
-  readonly candidateRuns: readonly RunResults[];
+  readonly filedRuns: readonly RunFigures[];
+  readonly candidateRuns: readonly RunFigures[];
   readonly lights: readonly RetimedLight[];
   readonly filedDistrict: DistrictFile;
   readonly district: DistrictFile;
@@ -59,22 +64,36 @@ export interface Retiming {
   readonly programs: string;
 }
 
+export const DEFAULT_CYCLES: CycleRange = { minS: 30, maxS: 150 };
 const SEARCH_SEED_FIRST = 1001;
 
 /** Rejects with `SumoError` if SUMO fails, and with `OperatorError` if the scenario is unsuitable. */
 export const retime = async (scenario: SumoScenario, options: RetimeOptions): Promise<Retiming> => {
-  const { seeds, cycles, teleportS, jobs, deadlineMs, searchRunsMax, signal } = options;
+  const { seeds, cycles, teleportS, jobs, deadlineMs, searchRunsMax, byIntersection, signal } =
+    options;
   const first = seeds.some((seed) => Math.abs(seed - SEARCH_SEED_FIRST - 1) <= 1)
     ? Math.max(...seeds) + 1
     : SEARCH_SEED_FIRST;
   const searchSeeds = [first, first + 1, first + 2] as const;
-  const budget = new RunBudget({ jobs, deadlineMs, searchRunsMax, signal, judgingRuns: seeds.length });
+  const budget = new RunBudget({
+    jobs,
+    deadlineMs,
+    searchRunsMax,
+    signal,
+    judgingRuns: seeds.length + jobs * (options.laterRuns ?? 0),
+  });
   let progress: Omit<RetimeProgress, 'searchRuns'> = { step: 'measuring', judgingRuns: 0 };
   options.watch?.(() => ({ ...progress, searchRuns: budget.searchRuns }));
   const judge = (programs?: string) =>
     seeds.map((seed) =>
       budget.run(async (signal) => {
-        const results = await runPlain(scenario, { seed, teleportS, programs, signal });
+        const results = await runPlain(scenario, {
+          seed,
+          teleportS,
+          programs,
+          byIntersection,
+          signal,
+        });
         progress = { ...progress, judgingRuns: progress.judgingRuns + 1 };
         return results;
       }),
@@ -83,11 +102,15 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
     const filedDistrict = importFiledDistrict(scenario);
     const lights = listFiledLights(scenario.roads, options.minGreenS).map((light) =>
       light.keptBecause === undefined && minCycleOf(light) > cycles.maxS
-        ? { ...light, adjustable: [], keptBecause: `its shortest cycle is ${minCycleOf(light)} s, which exceeds the limit` }
+        ? {
+            ...light,
+            adjustable: [],
+            keptBecause: `its shortest cycle is ${minCycleOf(light)} s, which exceeds the limit`,
+          }
         : light,
     );
-    let filedRuns: RunResults[] = [];
-    let candidateRuns: RunResults[] = [];
+    let filedRuns: RunFigures[] = [];
+    let candidateRuns: RunFigures[] = [];
     const conclude = (outcome: Retiming['outcome'], reason?: string, found?: Timing): Retiming => {
       const timing = found ?? lights.map(({ filed }) => filed);
       const district = buildRetimedDistrict(filedDistrict, lights, timing);
@@ -110,12 +133,16 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       };
     };
     try {
-      const measuring = budget.run((signal) => runWithTrips(scenario, { seed: first, teleportS, signal }));
+      const measuring = budget.run((signal) =>
+        runWithTrips(scenario, { seed: first, teleportS, signal }),
+      );
       // The filed programs are judged while the model, which needs only one processor, is searched.
       const judging = judge();
       const filedRun = await measuring;
       if (filedRun.results.vehicles === 0)
-        throw new OperatorError(`${scenario.file} has no vehicles in its period; retiming needs demand`);
+        throw new OperatorError(
+          `${scenario.file} has no vehicles in its period; retiming needs demand`,
+        );
       progress = { ...progress, step: 'searching', filedDelayS: filedRun.results.meanDelayS };
       const onLeader = (bestDelayS: number) => {
         progress = { ...progress, bestDelayS };
@@ -136,8 +163,14 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
     } catch (error) {
       if (!(error instanceof BudgetExhausted)) throw error;
       const runs = 2 * Math.ceil(seeds.length / jobs) + 4;
-      const needed = budget.runMs > 0 ? `; it needs at least ${Math.ceil((runs * budget.runMs * 1.25) / 1000)} s` : '';
-      return conclude('out-of-time', `the time budget is too short to find and judge a timing${needed}`);
+      const needed =
+        budget.runMs > 0
+          ? `; it needs at least ${Math.ceil((runs * budget.runMs * 1.25) / 1000)} s`
+          : '';
+      return conclude(
+        'out-of-time',
+        `the time budget is too short to find and judge a timing${needed}`,
+      );
     }
   } finally {
     await budget.close();

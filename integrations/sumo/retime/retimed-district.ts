@@ -4,7 +4,7 @@
  * rules. It also has a plan with the same cycles, splits and offsets, for `coordinated` control.
  */
 import { assert } from '../../../protocol/assert.ts';
-import { checkPlan } from '../../../protocol/district/check-district.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import {
   CITY_INTERSECTIONS_MAX,
   type DistrictFile,
@@ -47,7 +47,11 @@ export const buildRetimedDistrict = (
         `the timing for ${light.id} breaks a signal timing rule, so nothing was written: ${converted.problem}`,
       );
     }
-    return { ...intersection, control: 'fixed', programs: [{ ...converted.program, id: RETIMED_ID }] };
+    return {
+      ...intersection,
+      control: 'fixed',
+      programs: [{ ...converted.program, id: RETIMED_ID }],
+    };
   });
   const plan = buildPlan(intersections.filter((_, k) => lights[k]?.rules.control !== 'fixed'));
   const district = { ...filed, intersections, ...(plan && { plans: [plan] }) };
@@ -62,15 +66,19 @@ const PLAN_CYCLE_S = { min: 5, max: 600 };
  * program it cannot express is omitted.
  */
 const buildPlan = (intersections: readonly Intersection[]): Plan | undefined => {
-  const entries = intersections.flatMap((intersection): (IntersectionPlan & { cycleS: number })[] => {
-    const { id, programs: [program] = [] } = intersection;
-    const splits = (program?.steps ?? []).map(({ stage, splitS = 0 }) => ({ stage, splitS }));
-    const cycleS = roundToMs(sumOf(splits.map(({ splitS }) => splitS)));
-    if (!program || cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return [];
-    const entry = { id, cycleS, offsetS: mod(program.offsetS, cycleS), splits };
-    const problems = checkPlan({ id: RETIMED_ID, cycleS, intersections: [entry] }, [intersection]);
-    return problems.length === 0 ? [entry] : [];
-  });
+  const entries = intersections.flatMap(
+    (intersection): (IntersectionPlan & { cycleS: number })[] => {
+      const { id, programs: [program] = [] } = intersection;
+      const splits = (program?.steps ?? []).map(({ stage, splitS = 0 }) => ({ stage, splitS }));
+      const cycleS = roundToMs(sumOf(splits.map(({ splitS }) => splitS)));
+      if (!program || cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return [];
+      const entry = { id, cycleS, offsetS: mod(program.offsetS, cycleS), splits };
+      const problems = checkPlan({ id: RETIMED_ID, cycleS, intersections: [entry] }, [
+        intersection,
+      ]);
+      return problems.length === 0 ? [entry] : [];
+    },
+  );
   const countUsers = ({ cycleS }: { cycleS: number }) =>
     entries.filter((entry) => entry.cycleS === cycleS).length;
   const [common] = entries.toSorted((a, b) => countUsers(b) - countUsers(a) || b.cycleS - a.cycleS);

@@ -6,8 +6,10 @@ import { applyTiming, isSameTiming, type LightTiming, type Timing } from './timi
 
 export const RETIMED_ID = 'retimed';
 
-export const isRetimed = ({ filed }: FiledLight, timing: LightTiming | undefined): timing is LightTiming =>
-  timing !== undefined && !isSameTiming(timing, filed);
+export const isRetimed = (
+  { filed }: FiledLight,
+  timing: LightTiming | undefined,
+): timing is LightTiming => timing !== undefined && !isSameTiming(timing, filed);
 
 export const formatRetimedPrograms = (
   { programs }: SumoNetwork,

@@ -62,7 +62,9 @@ export class RunBudget {
   /** Starts a run as soon as a job is free. Rejects with `BudgetExhausted` at the deadline. */
   run<T>(run: Run<T>, signal = this.#all.signal): Promise<T> {
     const result = this.#runInTurn(run, signal);
-    const settled = result.catch(() => {}).then(() => this.#pending.delete(settled));
+    const settled: Promise<unknown> = result
+      .catch(() => {})
+      .then(() => this.#pending.delete(settled));
     this.#pending.add(settled);
     return result;
   }

@@ -4,20 +4,20 @@
  * Candidates are compared on the same seed, and on further seeds if the result is close.
  */
 import { createRandom } from '../../../simulation/district/random.ts';
-import type { SumoScenario } from '../scenario.ts';
 import { SumoError } from '../error.ts';
+import type { SumoScenario } from '../scenario.ts';
 import { computeMean } from '../study/statistics.ts';
+import type { RunFigures } from '../summary/run-figures.ts';
 import { calibrate, measureMovementDelays, type Observation } from './calibration.ts';
 import type { FiledLight } from './filed-lights.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 import { ModelSearch } from './model-search.ts';
-import { measureDemand, type RunResults, runPlain, runWithTrips } from './plain-run.ts';
+import { measureDemand, runPlain, runWithTrips } from './plain-run.ts';
 import { QueueModel } from './queue-model.ts';
 import { buildQueueNetwork } from './queue-network.ts';
 import { formatRetimedPrograms } from './retimed-programs.ts';
 import { BudgetExhausted, type RunBudget } from './run-budget.ts';
 import { type CycleRange, type LightTiming, sumOf, type Timing } from './timing.ts';
-import { CAR, readVehicleTypes } from './vehicle-types.ts';
 import { scoreRun } from './verdict.ts';
 
 export interface SearchOptions {
@@ -29,7 +29,7 @@ export interface SearchOptions {
   readonly teleportS: number;
   readonly budget: RunBudget;
   /** The run of the filed programs on the first seed. */
-  readonly filedRun: { readonly results: RunResults; readonly trips: readonly MeasuredTrip[] };
+  readonly filedRun: { readonly results: RunFigures; readonly trips: readonly MeasuredTrip[] };
   /** Called with the mean delay on the first seed whenever a candidate takes the lead. */
   readonly onLeader: (meanDelayS: number) => void;
 }
@@ -43,7 +43,7 @@ interface Proposal {
 interface Candidate extends Proposal, Observation {
   readonly meanDelayS: number;
   /** The delay of every movement, including those that the calibration ignores. */
-  readonly measuredS: Observation["delaysS"];
+  readonly measuredS: Observation['delaysS'];
   /** The scores on the search seeds, in their order. */
   readonly scores: number[];
 }
@@ -87,12 +87,13 @@ const buildModel = async (options: SearchOptions): Promise<QueueModel> => {
       });
     if (demand.length > trips.length) trips = demand;
   }
-  const types = await readVehicleTypes(scenario);
   const network = buildQueueNetwork(
     scenario.roads,
     lights.map(({ id }) => id),
-    // SUMO appends `@` and the vehicle's id to the name of a type that it has modified.
-    trips.map((trip) => ({ ...trip, ...(types.get(trip.type.replace(/@.*/, '')) ?? CAR) })),
+    trips.map((trip) => ({
+      ...trip,
+      vehicleClass: scenario.fleet?.classOf(trip.type) ?? 'passenger',
+    })),
   );
   const lastS = trips.reduce((s, trip) => Math.max(s, trip.exitsS.at(-1) ?? trip.departS), 0);
   const beginS = Math.max(scenario.beginS, trips[0]?.departS ?? 0);
@@ -194,7 +195,8 @@ class Search {
     const leader = this.#leader;
     if (leader) {
       const change = compareScores(challenger, leader);
-      if (change > -CLEAR_GAIN && change < CLEAR_LOSS) await this.#runOtherSeeds(challenger, leader);
+      if (change > -CLEAR_GAIN && change < CLEAR_LOSS)
+        await this.#runOtherSeeds(challenger, leader);
       if (compareScores(challenger, leader) >= 0) return;
     }
     this.#leader = challenger;
@@ -207,7 +209,11 @@ class Search {
       candidates.filter(({ scores }) => scores.length <= k).map((one) => ({ one, seed })),
     );
     const results = await budget.runBatch(
-      missing.map(({ one, seed }) => (signal: AbortSignal) => runPlain(scenario, this.#configure(one, seed, signal))),
+      missing.map(
+        ({ one, seed }) =>
+          (signal: AbortSignal) =>
+            runPlain(scenario, this.#configure(one, seed, signal)),
+      ),
     );
     for (const [k, run] of results.entries())
       missing[k]?.one.scores.push(scoreRun(run, filedRun.results));

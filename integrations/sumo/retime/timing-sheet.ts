@@ -28,7 +28,13 @@ export interface RetimedLight {
   readonly after: Intersection;
 }
 
-type Row = [item: string, setting: string, beforeS: number | undefined, afterS: number | undefined, note?: string];
+type Row = [
+  item: string,
+  setting: string,
+  beforeS: number | undefined,
+  afterS: number | undefined,
+  note?: string,
+];
 
 export const NO_PEDESTRIAN_TIMES =
   'the network has no pedestrian times here; if people cross, check walk and clearance ' +
@@ -37,13 +43,18 @@ export const NO_PEDESTRIAN_TIMES =
 /** Returns what an engineer must check before using the timing of a light. */
 export const listSheetWarnings = ({ light, timing, after }: RetimedLight): Warning[] => {
   const crossings = after.groups.filter(({ kind }) => kind === 'pedestrian');
-  const short = crossings.filter(({ amberS, crossingLengthM = 0 }) => amberS < crossingLengthM / WALK_MPS);
-  const hasClearance = after.intergreensS || after.groups.some((group) => group.kind !== 'pedestrian' && group.redClearanceS > 0);
+  const short = crossings.filter(
+    ({ amberS, crossingLengthM = 0 }) => amberS < crossingLengthM / WALK_MPS,
+  );
+  const hasClearance =
+    after.intergreensS ||
+    after.groups.some((group) => group.kind !== 'pedestrian' && group.redClearanceS > 0);
   const messages = [
     crossings.length === 0 && NO_PEDESTRIAN_TIMES,
     short.length > 0 &&
       `the filed pedestrian clearance of ${short.map(({ id }) => id).join(', ')} is too short to cross at ${WALK_MPS} m/s`,
-    !hasClearance && after.conflicts.length > 0 &&
+    !hasClearance &&
+      after.conflicts.length > 0 &&
       'the filed program has no red clearance; if the controller has one, add it to the scenario and retime again',
     isRetimed(light, timing) &&
       light.program.type !== 'static' &&
@@ -58,9 +69,17 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
     const kept = light.keptBecause ? `kept, because ${light.keptBecause}` : 'unchanged';
     const rows: Row[] = [
       ['program', 'status', undefined, undefined, isRetimed(light, timing) ? 'retimed' : kept],
-      ...listSheetWarnings(retimed).map(({ message }): Row => ['program', 'WARNING', undefined, undefined, message]),
+      ...listSheetWarnings(retimed).map(
+        ({ message }): Row => ['program', 'WARNING', undefined, undefined, message],
+      ),
       ['program', 'cycle', cycleOf(light.filed), cycleOf(timing)],
-      ['program', 'offset', light.filed.offsetS, timing.offsetS, 'start of interval 1; cycles count from time 0'],
+      [
+        'program',
+        'offset',
+        light.filed.offsetS,
+        timing.offsetS,
+        'start of interval 1; cycles count from time 0',
+      ],
       ...listIntervals(retimed),
       ...listSplits(retimed),
       ...retimed.after.groups.flatMap((group) => listGroupTimes(group, retimed)),
@@ -94,7 +113,8 @@ const listIntervals = ({ light, timing, after }: RetimedLight): Row[] =>
 
 const listSplits = ({ before, after }: RetimedLight): Row[] => {
   const [filed = [], steps = []] = [before, after].map(({ programs }) => programs?.[0]?.steps);
-  const isAlike = filed.length === steps.length && steps.every((s, k) => s.stage === filed[k]?.stage);
+  const isAlike =
+    filed.length === steps.length && steps.every((s, k) => s.stage === filed[k]?.stage);
   return steps.map(({ stage, splitS }, k): Row => {
     const { green = [], permissive = [] } = after.stages.find(({ id }) => id === stage) ?? {};
     const note = `green: ${green.join(' ')}${permissive.length > 0 ? `; permissive: ${permissive.join(' ')}` : ''}`;
@@ -137,6 +157,11 @@ const listGreens = (group: Group, { programs }: Intersection, { offsetS }: Light
 const listIntergreens = ({ after: { intergreensS = {} } }: RetimedLight): Row[] =>
   Object.entries(intergreensS).flatMap(([ending, row]) =>
     Object.entries(row).map(
-      ([starting, valueS]): Row => [`signal group ${ending}`, `intergreen to ${starting}`, valueS, valueS],
+      ([starting, valueS]): Row => [
+        `signal group ${ending}`,
+        `intergreen to ${starting}`,
+        valueS,
+        valueS,
+      ],
     ),
   );

@@ -1,6 +1,6 @@
 /** Decides whether one timing is better than another, from the results of SUMO runs. */
 import { computeMean, estimateDifference } from '../study/statistics.ts';
-import type { RunResults } from './plain-run.ts';
+import type { RunFigures } from '../summary/run-figures.ts';
 
 /** The number of teleports that a run may have even if the filed programs have fewer. */
 const TELEPORTS_TOLERATED = 2;
@@ -8,11 +8,11 @@ const TELEPORTS_TOLERATED = 2;
 const INCIDENT_PENALTY = 0.02;
 
 /** The mean delay of vehicles and pedestrians together. */
-const computeOverallDelayS = ({ vehicles, meanDelayS, people, meanPeopleDelayS }: RunResults) =>
+const computeOverallDelayS = ({ vehicles, meanDelayS, people, meanPeopleDelayS }: RunFigures) =>
   (vehicles * meanDelayS + people * meanPeopleDelayS) / (vehicles + people || 1);
 
 /** Returns what the search minimises: the overall delay, with a penalty for more incidents. */
-export const scoreRun = (run: RunResults, filed: RunResults): number => {
+export const scoreRun = (run: RunFigures, filed: RunFigures): number => {
   const incidents =
     Math.max(0, run.teleports - Math.max(TELEPORTS_TOLERATED, filed.teleports)) +
     Math.max(0, run.collisions - filed.collisions);
@@ -25,10 +25,10 @@ export const scoreRun = (run: RunResults, filed: RunResults): number => {
  * the same index have the same seed.
  */
 export const findObjection = (
-  filed: readonly RunResults[],
-  retimed: readonly RunResults[],
+  filed: readonly RunFigures[],
+  retimed: readonly RunFigures[],
 ): string | undefined => {
-  const findChange = (select: (run: RunResults) => number) => {
+  const findChange = (select: (run: RunFigures) => number) => {
     const { mean, margin = Number.POSITIVE_INFINITY } = estimateDifference(
       filed.map(select),
       retimed.map(select),
@@ -39,7 +39,8 @@ export const findObjection = (
     return 'the best candidate does not clearly lower the delay';
   if (!findChange(computeOverallDelayS).isLower)
     return 'the best candidate costs pedestrians about as much time as it saves vehicles, or more';
-  const teleportsOf = (runs: readonly RunResults[]) => computeMean(runs.map((run) => run.teleports));
+  const teleportsOf = (runs: readonly RunFigures[]) =>
+    computeMean(runs.map((run) => run.teleports));
   if (teleportsOf(retimed) > Math.max(TELEPORTS_TOLERATED, teleportsOf(filed)))
     return 'more vehicles get stuck and are teleported under the best candidate';
   if (findChange(({ collisions }) => collisions).isHigher)

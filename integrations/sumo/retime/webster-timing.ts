@@ -10,9 +10,8 @@
 import { roundToMs } from '../import/program-greens.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { computeHeadwayS, type QueueModel } from './queue-model.ts';
-import type { Queue } from './queue-network.ts';
+import { CAR_SPACING_M, type Queue } from './queue-network.ts';
 import { type LightTiming, minCycleOf, sumOf } from './timing.ts';
-import { CAR } from './vehicle-types.ts';
 
 /** The traffic of one lane that obeys one signal. */
 interface Stream {
@@ -47,7 +46,7 @@ export const measureLaneFlows = (
       if (sumOf(weights) === 0) continue;
       const stream = {
         perSecond: vehicles / exits.length / (period.endS - period.beginS),
-        headwayS: computeHeadwayS(CAR.spacingM, exit) * (headwayFactors[index] ?? 1),
+        headwayS: computeHeadwayS(CAR_SPACING_M, exit) * (headwayFactors[index] ?? 1),
         weights,
       };
       lanes.set(exit.queue, [...(lanes.get(exit.queue) ?? []), stream]);
@@ -69,7 +68,8 @@ export const estimateWebsterDelay = (lanes: LaneFlows, durationsS: readonly numb
       redWeight += perSecond * (1 - share);
     }
     const red = redWeight / flow;
-    const uniformS = red > 0 ? (cycleS * red ** 2) / (2 - 2 * Math.min(1, saturation) * (1 - red)) : 0;
+    const uniformS =
+      red > 0 ? (cycleS * red ** 2) / (2 - 2 * Math.min(1, saturation) * (1 - red)) : 0;
     const excess = saturation - 1;
     const randomness = (4 * saturation ** 2) / (flow * ANALYSIS_PERIOD_S);
     const overflowS = (ANALYSIS_PERIOD_S / 4) * (excess + Math.sqrt(excess ** 2 + randomness));

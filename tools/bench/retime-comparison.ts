@@ -1,0 +1,109 @@
+/**
+ * Compares `greenwave retime` with the filed programs and with SUMO's own timing tools, on every
+ * scenario in a directory. All three are judged on the same seeds. Needs Python and SUMO's tools
+ * (Debian: `sumo-tools`), with `SUMO_HOME` set.
+ *
+ *   node dist/tools/bench/retime-comparison.js FOLDER [--seeds 1..5] [--jobs 2]
+ *     [--budget SECONDS | --runs COUNT] [--red-clearance SECONDS]
+ */
+import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
+import { parseArgs } from 'node:util';
+import { parseSeedRange } from '../../cli/options/options.ts';
+import { findScenarios } from '../../integrations/sumo/benchmark/scenario-files.ts';
+import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
+import { runPlain } from '../../integrations/sumo/retime/plain-run.ts';
+import { DEFAULT_CYCLES, retime } from '../../integrations/sumo/retime/retime.ts';
+import { readScenario } from '../../integrations/sumo/scenario.ts';
+import { runInParallel } from '../../integrations/sumo/study/parallel-runs.ts';
+import {
+  type Estimate,
+  estimateChangePercent,
+  estimateMean,
+} from '../../integrations/sumo/study/statistics.ts';
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { addRedClearance, timeWithSumoTools, withScratchFolder } from './sumo-timing-tools.ts';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seeds: { type: 'string', default: '1..5' },
+    jobs: { type: 'string', default: `${availableParallelism()}` },
+    budget: { type: 'string' },
+    runs: { type: 'string' },
+    'red-clearance': { type: 'string' },
+  },
+});
+const seeds = parseSeedRange(values.seeds);
+const jobs = Number(values.jobs);
+const teleportS = DRIVE_DEFAULTS.teleportAfterS;
+const budgetS = Number(values.budget ?? (values.runs ? Number.NaN : 600));
+
+const format = ({ mean, margin = 0 }: Estimate) => `${mean.toFixed(1)} ± ${margin.toFixed(1)}`;
+const delaysOf = (runs: readonly RunFigures[]) => runs.map(({ meanDelayS }) => meanDelayS);
+const printRow = (cells: readonly string[]) => process.stdout.write(`| ${cells.join(' | ')} |\n`);
+
+const compare = async (file: string, folder: string) => {
+  const startedMs = performance.now();
+  const read = await readScenario(file);
+  const clearanceS = values['red-clearance'];
+  const scenario = clearanceS ? await addRedClearance(read, Number(clearanceS), folder) : read;
+  const retiming = await retime(scenario, {
+    seeds,
+    jobs,
+    teleportS,
+    cycles: DEFAULT_CYCLES,
+    deadlineMs: budgetS ? startedMs + budgetS * 1000 : undefined,
+    searchRunsMax: values.runs ? Number(values.runs) : undefined,
+  });
+  const elapsedS = (performance.now() - startedMs) / 1000;
+  const run = (seed: number, programs?: string) =>
+    runPlain(scenario, { seed, teleportS, programs });
+  const { filedRuns, candidateRuns, outcome, searchSeeds } = retiming;
+  const filed = delaysOf(filedRuns.length > 0 ? filedRuns : await runInParallel(seeds, jobs, run));
+  const retimed = outcome === 'improved' ? delaysOf(candidateRuns) : filed;
+  const found = await timeWithSumoTools(scenario, {
+    folder,
+    jobs,
+    teleportS,
+    seed: searchSeeds[0] ?? 0,
+  });
+  const tools =
+    found.programs === undefined
+      ? undefined
+      : delaysOf(await runInParallel(seeds, jobs, (seed) => run(seed, found.programs)));
+  const overTools = tools && estimateChangePercent(tools, retimed);
+  printRow([
+    basename(file, '.sumocfg'),
+    format(estimateMean(filed)),
+    tools ? format(estimateMean(tools)) : 'failed',
+    outcome === 'improved' ? format(estimateMean(retimed)) : `filed (${outcome})`,
+    format(estimateChangePercent(filed, retimed)),
+    overTools ? format(overTools) : '–',
+    `${retiming.searchRuns} runs, ${elapsedS.toFixed(0)} s`,
+    found.notes.join('; '),
+  ]);
+  return overTools && overTools.mean + (overTools.margin ?? 0) < 0;
+};
+
+const files = (await Promise.all(positionals.map(findScenarios))).flat();
+if (files.length === 0) throw new Error('specify a directory with SUMO scenarios');
+const header = [
+  'Scenario',
+  'Filed (s)',
+  'SUMO’s tools (s)',
+  '`retime` (s)',
+  'Against filed (%)',
+  'Against tools (%)',
+  'Search, total time',
+  'Tools',
+];
+printRow(header);
+printRow(header.map(() => '---'));
+const wins: (boolean | undefined)[] = [];
+for (const file of files) wins.push(await withScratchFolder((folder) => compare(file, folder)));
+process.stdout.write(
+  `\nMean delay with 95 % intervals on seeds ${values.seeds}; changes are paired. \`retime\` is clearly ` +
+    `better than SUMO’s tools on ${wins.filter(Boolean).length} of ${files.length} scenarios; ` +
+    `the tools failed on ${wins.filter((win) => win === undefined).length}.\n`,
+);
