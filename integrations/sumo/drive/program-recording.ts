@@ -21,6 +21,8 @@ export interface ProgramRecordingOptions {
   readonly teleportS: number;
   /** The text of an additional file that SUMO loads last. Default: the scenario's programs. */
   readonly programs?: string | undefined;
+  /** Stops the run, which then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** SUMO's link states other than red, from most to least permissive. */
@@ -35,8 +37,9 @@ const LAMPS_BY_STATE: readonly (readonly [RegExp, Lamp])[] = [
 export const recordPrograms = async (
   scenario: SumoScenario,
   { intersections, span }: { intersections: readonly Intersection[]; span: TimeRange },
-  { seed, teleportS, programs }: ProgramRecordingOptions,
+  { seed, teleportS, programs, signal }: ProgramRecordingOptions,
 ): Promise<Recording> => {
+  signal?.throwIfAborted();
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-recording-'));
   try {
     const results = await Results.in(folder, scenario, { discardsOutputs: true });
@@ -52,7 +55,9 @@ export const recordPrograms = async (
     });
     const recording = new Recording({ intersections }, scenario.roads, span);
     const lights = intersections.map((one) => ({ ...one, light: findLight(one, scenario) }));
-    await recordSteps(traffic, recording, { lights, untilMs: span.toMs }).finally(traffic.close);
+    await recordSteps(traffic, recording, { lights, untilMs: span.toMs, signal }).finally(
+      traffic.close,
+    );
     return recording;
   } finally {
     await rm(folder, { recursive: true, force: true });
@@ -62,11 +67,20 @@ export const recordPrograms = async (
 const recordSteps = async (
   traffic: RunningScenario,
   recording: Recording,
-  { lights, untilMs }: { lights: readonly (Intersection & { light: string })[]; untilMs: number },
+  {
+    lights,
+    untilMs,
+    signal,
+  }: {
+    lights: readonly (Intersection & { light: string })[];
+    untilMs: number;
+    signal: AbortSignal | undefined;
+  },
 ): Promise<void> => {
   const stepMs = traffic.stepS * 1000;
   const shown = new Map<string, string>();
   for (let ms = 0; ms < untilMs; ms += stepMs) {
+    signal?.throwIfAborted();
     const { sightings } = await traffic.step();
     // After a step, SUMO reports the states that applied during that step.
     const states = await traffic.sumo.client.requestAll(
