@@ -29,7 +29,19 @@ export interface ApproachLane {
   readonly stretches: readonly ApproachSegment[];
   /** Length of the traced upstream path, at most the sensor range. */
   readonly reachM: number;
+  /**
+   * The lanes that lead into a very short approach lane, including those inside the previous
+   * junction. The first vehicle of a queue stands on one of them.
+   */
+  readonly feeders?: readonly Feeder[];
 }
+
+/** A lane upstream of a stop line, and the distance of its downstream end from that line. */
+export type Feeder = Pick<ApproachSegment, 'lane' | 'endM'>;
+
+/** Feeders are traced this far upstream of the place where vehicles stop. */
+const FEEDER_REACH_M = 5;
+const FEEDERS_MAX = 32;
 
 /** Returns all approach lanes except pedestrian lanes, ordered by intersection and signal group. */
 export const findApproachLanes = (
@@ -38,6 +50,7 @@ export const findApproachLanes = (
   rangeM: number = SENSOR_RANGE_M,
 ): ApproachLane[] => {
   const traceUpstream = createUpstreamTracer(network);
+  const traceFeeders = createFeederTracer(network);
   const lanes = new Map<string, { lane: SumoLane; street: string }>();
   for (const [street, edge] of network.edges) {
     if (edge.use === 'normal') for (const lane of edge.lanes) lanes.set(lane.id, { lane, street });
@@ -64,6 +77,7 @@ export const findApproachLanes = (
           speedMps: lane.speedMps,
           stretches: segments,
           reachM,
+          feeders: traceFeeders(lane),
         },
       ];
     });
@@ -103,6 +117,35 @@ const createUpstreamTracer = (network: SumoNetwork): ((lane: SumoLane) => Approa
           : undefined;
     }
     return segments;
+  };
+};
+
+/** Returns a function that finds the lanes just upstream of a lane, along all connections. */
+const createFeederTracer = ({
+  edges,
+  connections,
+}: SumoNetwork): ((lane: SumoLane) => Feeder[]) => {
+  const predecessors = new Map<string, SumoLane[]>();
+  for (const { from, fromLane, to, toLane, via, signal } of connections) {
+    const lane = edges.get(from)?.lanes[fromLane];
+    const next = via ?? edges.get(to)?.lanes[toLane]?.id;
+    // A vehicle before another stop line waits for that signal.
+    if (!lane || next === undefined || signal || edges.get(from)?.use === 'walkingarea') continue;
+    predecessors.set(next, [...(predecessors.get(next) ?? []), lane]);
+  }
+  return (approach) => {
+    const reachM = (approach.stopOffsetM ?? 0) + FEEDER_REACH_M;
+    const found: Feeder[] = [{ lane: approach, endM: 0 }];
+    // Iterating an array also visits the elements that the loop adds.
+    for (const { lane, endM } of found) {
+      const startM = endM + lane.lengthM;
+      if (startM >= reachM || found.length > FEEDERS_MAX) continue;
+      const unseen = (predecessors.get(lane.id) ?? []).filter(
+        (one) => !found.some((feeder) => feeder.lane === one),
+      );
+      found.push(...unseen.map((one) => ({ lane: one, endM: startM })));
+    }
+    return found.slice(1);
   };
 };
 

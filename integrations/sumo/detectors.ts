@@ -8,15 +8,21 @@
  */
 import type { ApproachLane, ApproachSegment } from './approach.ts';
 
-export interface LoopSite {
+/** One induction loop (E1) in SUMO. */
+export interface LoopPart {
   readonly id: string;
-  readonly intersection: string;
-  readonly place: 'stopLine' | 'advance';
   /** Id of the lane that contains the loop. `positionM` is measured from the start of this lane. */
   readonly lane: string;
   readonly positionM: number;
   /** Length of the detection zone, starting at `positionM`. Undefined for a point detector. */
   readonly lengthM?: number;
+}
+
+export interface LoopSite extends LoopPart {
+  readonly intersection: string;
+  readonly place: 'stopLine' | 'advance';
+  /** Loops on other lanes that are wired in parallel with this one, and report as one sensor. */
+  readonly parallel?: readonly LoopPart[];
   readonly distanceM: number;
   /** The approach lanes downstream of this loop. `groups` lists their signal groups. */
   readonly lanes: string[];
@@ -43,6 +49,8 @@ export interface AreaSite {
 
 /** Setback of the stop-line loop, which puts the loop under the first queued vehicle. */
 const STOP_LINE_SETBACK_M = 2;
+/** Length of the stop-line loop. A point detector misses a vehicle that stops a little early. */
+const STOP_LINE_LOOP_M = 1;
 /**
  * Length of the detection zone on bicycle lanes. It is used instead of a point detector, because
  * bicycles are short and stop at varying positions.
@@ -80,7 +88,10 @@ const findSegment = (stretches: ApproachLane['stretches'], distanceM: number) =>
   stretches.find(({ lane, endM }) => distanceM <= endM + lane.lengthM - LANE_START_MARGIN_M) ??
   stretches.at(-1);
 
-/** True if the stop-line loop lies under the first queued vehicle, wherever it came from. */
+/**
+ * True if a detector on the approach lanes, outside any junction, covers the first queued vehicle,
+ * wherever it came from.
+ */
 export const canDetectFirstVehicle = ({ stretches }: ApproachLane): boolean => {
   const segment = findSegment(stretches, STOP_LINE_SETBACK_M);
   if (!segment) return false;
@@ -98,49 +109,104 @@ export const canDetectFirstVehicle = ({ stretches }: ApproachLane): boolean => {
  */
 export const computeLoopSites = (lanes: readonly ApproachLane[]): LoopSite[] => {
   const sites = new Map<string, LoopSite>();
-  const add = (approach: ApproachLane, loopType: LoopSite['place'], distanceM: number) => {
-    const { intersection, id: lane, groups, stretches } = approach;
-    const segment = findSegment(stretches, distanceM);
-    if (!segment) return;
-    const { kind, lengthM: laneM } = segment.lane;
-    const isZone = loopType === 'stopLine' && kind === 'bicycle';
-    const aheadM = isZone ? BICYCLE_ZONE_M : Math.max(0, distanceM - segment.endM);
-    const positionM = roundToCm(Math.max(LANE_START_MARGIN_M, laneM - aheadM));
-    const id = `greenwave~${loopType}~${intersection}~${segment.lane.id}`;
-    const existing = sites.get(id);
-    if (existing) {
-      addServedLane(existing, lane, groups);
-      return;
-    }
-    sites.set(id, {
-      id,
-      intersection,
-      place: loopType,
-      lane: segment.lane.id,
-      positionM,
-      ...(isZone && { lengthM: roundToCm(laneM - positionM - LANE_START_MARGIN_M) }),
-      distanceM: isZone ? distanceM : roundToCm(segment.endM + laneM - positionM),
-      lanes: [lane],
-      groups: [...groups],
-    });
-  };
   for (const approach of lanes) {
     const edgeLanes = lanes.filter(
       ({ intersection, street }) =>
         intersection === approach.intersection && street === approach.street,
     );
-    add(approach, 'stopLine', STOP_LINE_SETBACK_M);
-    add(approach, 'advance', Math.min(...edgeLanes.map(computeAdvanceSetbackM)));
+    const setbackM = Math.min(...edgeLanes.map(computeAdvanceSetbackM));
+    for (const site of [placeStopLineLoop(approach), placeAdvanceLoop(approach, setbackM)]) {
+      const existing = site && sites.get(site.id);
+      if (existing) addServedLane(existing, approach.id, approach.groups);
+      else if (site) sites.set(site.id, site);
+    }
   }
   return [...sites.values()];
 };
+
+/** Returns the distance from the end of a lane to its stop line. */
+const stopOffsetOf = ({ stretches: [first] }: ApproachLane): number =>
+  Math.min(first?.lane.stopOffsetM ?? 0, first?.lane.lengthM ?? 0);
+
+/**
+ * Places a loop under the first queued vehicle. If the lane is too short, that vehicle stands on
+ * one of the lanes that lead into it, so each of them gets a loop.
+ */
+const placeStopLineLoop = (approach: ApproachLane): LoopSite | undefined => {
+  const { intersection, id: served, groups, stretches, feeders = [] } = approach;
+  const [own] = stretches;
+  if (!own) return undefined;
+  const offsetM = stopOffsetOf(approach);
+  const isZone = own.lane.kind === 'bicycle' && own.lane.lengthM > offsetM + STOP_LINE_SETBACK_M;
+  // SUMO stops vehicles at a set-back stop line, but one metre before the end of any other lane.
+  const frontM = Math.max(offsetM, FIRST_VEHICLE_M.front);
+  const nearM = isZone
+    ? offsetM + LANE_START_MARGIN_M
+    : frontM + STOP_LINE_SETBACK_M - FIRST_VEHICLE_M.front;
+  const farM = isZone ? offsetM + BICYCLE_ZONE_M : nearM + STOP_LINE_LOOP_M;
+  const id = `greenwave~stopLine~${intersection}~${served}`;
+  const covering = [own, ...feeders].filter(
+    ({ lane, endM }) => endM <= nearM && nearM < endM + lane.lengthM,
+  );
+  const [first, ...parallel] = (covering.length > 0 ? covering : [own]).map(
+    ({ lane, endM }, k): LoopPart => {
+      const positionAt = (distanceM: number) =>
+        Math.min(lane.lengthM, Math.max(LANE_START_MARGIN_M, endM + lane.lengthM - distanceM));
+      const lengthM = roundToCm(positionAt(nearM) - positionAt(farM));
+      return {
+        id: k === 0 ? id : `${id}~${k}`,
+        lane: lane.id,
+        positionM: roundToCm(positionAt(farM)),
+        ...(lengthM > 0 && { lengthM }),
+      };
+    },
+  );
+  return (
+    first && {
+      ...first,
+      ...(parallel.length > 0 && { parallel }),
+      intersection,
+      place: 'stopLine',
+      distanceM: STOP_LINE_SETBACK_M,
+      lanes: [served],
+      groups: [...groups],
+    }
+  );
+};
+
+/** Returns undefined if a set-back stop line leaves no room for an advance loop. */
+const placeAdvanceLoop = (approach: ApproachLane, setbackM: number): LoopSite | undefined => {
+  const { intersection, id: served, groups, stretches } = approach;
+  const segment = findSegment(stretches, setbackM);
+  if (!segment) return undefined;
+  const { lane, endM } = segment;
+  const aheadM = Math.max(0, setbackM - endM);
+  const positionM = roundToCm(Math.max(LANE_START_MARGIN_M, lane.lengthM - aheadM));
+  const offsetM = stopOffsetOf(approach);
+  const distanceM = roundToCm(endM + lane.lengthM - positionM - offsetM);
+  if (offsetM > 0 && distanceM < FIRST_VEHICLE_M.rear) return undefined;
+  return {
+    id: `greenwave~advance~${intersection}~${lane.id}`,
+    intersection,
+    place: 'advance',
+    lane: lane.id,
+    positionM,
+    distanceM,
+    lanes: [served],
+    groups: [...groups],
+  };
+};
+
+/** Returns the SUMO loops of a site. */
+export const partsOf = (site: LoopSite): LoopPart[] => [site, ...(site.parallel ?? [])];
 
 /**
  * Returns the largest distance from the stop line at which an advance loop still detects every
  * vehicle on a lane. The loop must be downstream of the zone where SUMO inserts vehicles. It must
  * also be downstream of any merge, unless the merge is close to the stop line.
  */
-const computeAdvanceSetbackM = ({ speedMps, stretches, reachM }: ApproachLane): number => {
+const computeAdvanceSetbackM = (approach: ApproachLane): number => {
+  const { speedMps, stretches, reachM } = approach;
   const startOf = ({ endM, lane }: ApproachSegment) => endM + lane.lengthM;
   const merge = stretches.find(
     (one) => one.isJoined && startOf(one) > MERGE_TRAVEL_S_MIN * speedMps,
@@ -149,7 +215,7 @@ const computeAdvanceSetbackM = ({ speedMps, stretches, reachM }: ApproachLane): 
   if (!last) return 0;
   const isLong = last.lane.lengthM > 2 * INSERTION_ZONE_M;
   return Math.min(
-    ADVANCE_TRAVEL_S * speedMps,
+    stopOffsetOf(approach) + ADVANCE_TRAVEL_S * speedMps,
     reachM,
     startOf(last) - (isLong ? INSERTION_ZONE_M : LANE_START_MARGIN_M),
   );
@@ -197,10 +263,12 @@ export const formatDetectorsFile = (
   areas: readonly AreaSite[],
 ): string => {
   const lines = [
-    ...loops.map(
-      ({ id, lane, positionM, lengthM }) =>
-        `<inductionLoop id="${escapeXml(id)}" lane="${escapeXml(lane)}" pos="${positionM}" ${lengthM ? `length="${lengthM}" ` : ''}friendlyPos="true" ${OUTPUT_ATTRIBUTES}/>`,
-    ),
+    ...loops
+      .flatMap(partsOf)
+      .map(
+        ({ id, lane, positionM, lengthM }) =>
+          `<inductionLoop id="${escapeXml(id)}" lane="${escapeXml(lane)}" pos="${positionM}" ${lengthM ? `length="${lengthM}" ` : ''}friendlyPos="true" ${OUTPUT_ATTRIBUTES}/>`,
+      ),
     ...areas.map(
       ({ id, lane, lengthM }) =>
         `<laneAreaDetector id="${escapeXml(id)}" lane="${escapeXml(lane)}" endPos="-${LANE_END_MARGIN_M}" length="${roundToCm(lengthM - LANE_END_MARGIN_M)}" friendlyPos="true" ${OUTPUT_ATTRIBUTES}/>`,

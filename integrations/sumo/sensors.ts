@@ -19,6 +19,7 @@ import {
   computeLoopSites,
   formatDetectorsFile,
   type LoopSite,
+  partsOf,
 } from './detectors.ts';
 import type { MatchedLight } from './signal-heads.ts';
 import type { SumoNetwork } from './sumo-network.ts';
@@ -97,7 +98,7 @@ const createLoopSensors = (ids: readonly string[], lanes: readonly ApproachLane[
   ]);
   /** The vehicles on each loop after the last step. */
   const present = new Map(sites.map(({ id }) => [id, new Set<string>()]));
-  let last: ReadonlyMap<string, LoopValues> = new Map();
+  const last = new Map<string, LoopValues>();
   let previousStepS = Number.NEGATIVE_INFINITY;
   const detectEdges = ({ id: loop }: LoopSite, nowS: number): DetectorEdge[] => {
     const onLoop = present.get(loop) ?? new Set<string>();
@@ -125,15 +126,17 @@ const createLoopSensors = (ids: readonly string[], lanes: readonly ApproachLane[
       return lists;
     },
     file: formatDetectorsFile(sites, []),
-    begin: () => sites.map(({ id }) => loops.on(id)),
+    begin: () => sites.flatMap(partsOf).map(({ id }) => loops.on(id)),
     next: () => NO_COMMANDS,
     read: ({ observations }) => {
       const lists = createEmptyReadings(ids);
       const valuesById = loops.in(observations);
-      last = valuesById;
       for (const site of sites) {
-        const values = valuesById.get(site.id);
-        if (values) lists.get(site.intersection)?.push(toLoopReading(site, values));
+        const [first, ...others] = partsOf(site).flatMap(({ id }) => valuesById.get(id) ?? []);
+        if (!first) continue;
+        const values = others.reduce(combineLoops, first);
+        last.set(site.id, values);
+        lists.get(site.intersection)?.push(toLoopReading(site, values));
       }
       return lists;
     },
@@ -144,6 +147,13 @@ type LoopValues = Pick<
   ValuesOf<(typeof inductionLoop)['variables']>,
   'vehicleData' | 'occupancyPercent' | 'sinceDetectionS'
 >;
+
+/** Combines the values of two loops that are wired in parallel. */
+const combineLoops = (one: LoopValues, other: LoopValues): LoopValues => ({
+  vehicleData: [...one.vehicleData, ...other.vehicleData],
+  occupancyPercent: one.occupancyPercent + other.occupancyPercent,
+  sinceDetectionS: Math.min(one.sinceDetectionS, other.sinceDetectionS),
+});
 
 const toLoopReading = (site: LoopSite, values: LoopValues): LoopReading => ({
   kind: 'loop',

@@ -5,6 +5,7 @@ import {
   computeAreaSites,
   computeLoopSites,
   formatDetectorsFile,
+  partsOf,
 } from '../../../integrations/sumo/detectors.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { importText, twoLights } from './read-fixture.ts';
@@ -69,11 +70,11 @@ describe('loops', () => {
           distanceM,
         ]);
     expect(at('in_0')).toEqual([
-      ['stopLine', 'in_0', 188, 2],
+      ['stopLine', 'in_0', 187, 2],
       ['advance', 'in_0', 120.55, 69.45],
     ]);
     expect(at('we2_0')).toEqual([
-      ['stopLine', 'we2_0', 136, 2],
+      ['stopLine', 'we2_0', 135, 2],
       ['advance', 'we2_0', 96.35, 41.65],
     ]);
   });
@@ -167,12 +168,43 @@ describe('loops', () => {
   });
 });
 
+describe('the stop-line loop lies under the first vehicle', () => {
+  const LANE = /<lane id="south_0"[^>]*\/>/;
+  const EDGE = /<edge id="south"[^>]*>/;
+  const loopsOf = async (text: string, lane: string) => {
+    const { district } = await importText(text);
+    const all = findApproachLanes(district.intersections, await readSumoNetwork([text]));
+    return computeLoopSites(all).filter((site) => site.lanes.includes(lane));
+  };
+  const onEdge = (offset: string) => twoLights.replace(EDGE, `$&<stopOffset ${offset}/>`);
+  const onLane = (text: string, offset: string) =>
+    text.replace(LANE, (lane) => `${lane.slice(0, -2)}><stopOffset ${offset}/></lane>`);
+
+  test.each([
+    ['of an edge', onEdge('value="10"'), 178],
+    ['behind a bike box', onEdge('value="10" exceptions="bicycle"'), 178],
+    ['for lorries only', onEdge('value="10" vClasses="truck"'), 187],
+    ['of a lane, which overrides that of its edge', onLane(onEdge('value="10"'), 'value="5"'), 183],
+  ])('with a set-back stop line %s', async (_, text, positionM) => {
+    expect((await loopsOf(text, 'south_0'))[0]).toMatchObject({ positionM, distanceM: 2 });
+  });
+
+  test('on each connection into a lane that is shorter than a vehicle', async () => {
+    const text = twoLights.replace(/(<lane id="we2_0"[^>]*length=")[^"]*/, '$10.2');
+    const { connections } = await readSumoNetwork([text]);
+    const internal = connections.flatMap(({ to, via }) => (to === 'we2' && via) || []);
+    const [site] = await loopsOf(text, 'we2_0');
+    expect(internal.length).toBeGreaterThan(1);
+    expect((site ? partsOf(site) : []).map(({ lane }) => lane).sort()).toEqual(internal.sort());
+  });
+});
+
 test('the detector file lists each detector with its lane and position, and disables its output', () => {
   const sites = computeLoopSites(lanes.filter(({ id }) => id === 'south_0'));
   const text = formatDetectorsFile(sites, []);
   expect(text.split('\n')).toEqual([
     '<additional>',
-    '  <inductionLoop id="greenwave~stopLine~west~south_0" lane="south_0" pos="188" friendlyPos="true" period="1000000" file="NUL"/>',
+    '  <inductionLoop id="greenwave~stopLine~west~south_0" lane="south_0" pos="187" length="1" friendlyPos="true" period="1000000" file="NUL"/>',
     '  <inductionLoop id="greenwave~advance~west~south_0" lane="south_0" pos="120.55" friendlyPos="true" period="1000000" file="NUL"/>',
     '</additional>',
     '',
