@@ -8,6 +8,7 @@
 import type { Group } from '../../protocol/district/district.ts';
 import { type Element, readNumberAttribute, readTextAttribute, splitList } from './element.ts';
 import { programElements, type SumoProgram } from './signal-programs.ts';
+import { readStopOffsetM } from './stop-offset.ts';
 import { createXmlReader, type XmlHandler, type XmlReader } from './xml.ts';
 
 export type Point = readonly [x: number, y: number];
@@ -17,6 +18,8 @@ export interface SumoLane {
   readonly kind: Group['kind'];
   readonly lengthM: number;
   readonly speedMps: number;
+  /** Distance by which the stop line is set back from the end of the lane. */
+  readonly stopOffsetM?: number;
   /**
    * Lane geometry. It is only stored for the first lane of a street or crossing, because a city has
    * millions of shape points.
@@ -126,6 +129,7 @@ export const createNetworkReader = (
     programs: [],
     rows: new Map(),
     names: new Map(),
+    stopOffsets: new Map(),
   };
   let hasRoot = false;
   let root: Pick<SumoNetwork, 'version' | 'isLeftHand'> = {};
@@ -171,6 +175,8 @@ interface NetworkDraft {
   readonly programs: SumoProgram[];
   readonly rows: Map<string, ReadonlySet<number>>;
   readonly names: Map<string, string>;
+  /** The `<stopOffset>` of each edge. It precedes the lanes, which may have their own. */
+  readonly stopOffsets: Map<SumoEdge, Element>;
 }
 
 /** Handlers for the relevant XML elements. All other elements are skipped. */
@@ -188,17 +194,25 @@ const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: El
       lanes: [],
     });
   },
-  lane: ({ edges }, element) => {
+  lane: ({ edges, stopOffsets }, element) => {
     const edge = edges.at(-1) ?? element.fail('<lane> outside an <edge>');
     const { allow = '' } = element.attributes;
+    const [kind, offset] = [classifyLane(splitList(allow)), stopOffsets.get(edge)];
     edge.lanes.push({
       id: readTextAttribute(element, 'id'),
-      kind: classifyLane(splitList(allow)),
+      kind,
+      ...(offset && { stopOffsetM: readStopOffsetM(offset, kind) }),
       lengthM: readNumberAttribute(element, 'length'),
       speedMps: readNumberAttribute(element, 'speed'),
       shape:
         edge.lanes.length === 0 && !SHAPELESS_FUNCTIONS.has(edge.use) ? parseShape(element) : [],
     });
+  },
+  stopOffset: ({ edges, stopOffsets }, element) => {
+    const edge = edges.at(-1) ?? element.fail('<stopOffset> outside an <edge>');
+    const lane = edge.lanes.pop();
+    if (lane) edge.lanes.push({ ...lane, stopOffsetM: readStopOffsetM(element, lane.kind) });
+    else stopOffsets.set(edge, element);
   },
   junction: ({ junctions }, element) => {
     const { incLanes = '' } = element.attributes;

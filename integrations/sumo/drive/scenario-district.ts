@@ -90,7 +90,8 @@ const importWithSettings = (
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
     ...((control !== 'fixed' || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
-  const skipsRecall = control === 'fixed' || sensing === 'vehicles';
+  // Simulated loops also lie inside the junction before a very short lane, so they need no recall.
+  const skipsRecall = control === 'fixed' || sensing === 'vehicles' || sensing === 'loops';
   return importNetworkFile(scenario, { ...times, skipsRecall, lightsMax });
 };
 
