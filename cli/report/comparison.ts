@@ -67,9 +67,7 @@ const formatSigned = (value: number, digits: number): string => {
 };
 
 const formatMargin = ({ margin }: Estimate, digits: number): Markup | undefined =>
-  margin === undefined
-    ? undefined
-    : html` <span class="margin">± ${formatNumber(margin, digits)}</span>`;
+  !margin ? undefined : html` <span class="margin">± ${formatNumber(margin, digits)}</span>`;
 
 export const formatEstimate = (estimate: Estimate, digits = 1): Markup =>
   html`${formatNumber(estimate.mean, digits)}${formatMargin(estimate, digits)}`;

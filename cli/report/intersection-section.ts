@@ -11,7 +11,7 @@ import {
   levelOfServiceOf,
   type Pair,
 } from './comparison.ts';
-import { html, type Markup, row, table } from './html.ts';
+import { type Content, html, type Markup, row, table } from './html.ts';
 import { compareClasses, pedestrianDelayOf } from './results-section.ts';
 import type { ReportRun } from './study.ts';
 
@@ -21,7 +21,7 @@ const LOSS_S_MIN = 1;
 const LOSING_APPROACHES_MAX = 15;
 
 interface Place {
-  readonly name: string;
+  readonly name: Content;
   readonly vehicles: number;
   readonly delay: Comparison;
 }
@@ -29,7 +29,7 @@ interface Place {
 /** Returns no entry for a place that had no traffic. */
 const comparePlace = (
   pair: Pair,
-  name: string,
+  name: Content,
   find: (run: ReportRun) => { vehicles: number; meanDelayS: number } | undefined,
 ): Place[] => {
   const delay = compare(pair, (run) => (find(run)?.vehicles ? find(run)?.meanDelayS : undefined));
@@ -37,10 +37,18 @@ const comparePlace = (
   return delay ? [{ name, vehicles, delay }] : [];
 };
 
+/** SUMO names a cluster of junctions after all its members. */
+const ID_CHARACTERS_MAX = 40;
+
+const formatId = (id: string): Content =>
+  id.length > ID_CHARACTERS_MAX
+    ? html`<span title="${id}">${id.slice(0, 18)}…${id.slice(-8)}</span>`
+    : id;
+
 const compareIntersections = (pair: Pair) =>
   (pair.before.runs[0]?.intersections ?? []).flatMap(({ id, approaches }) => {
     const find = (run: ReportRun) => run.intersections.find((one) => one.id === id);
-    return comparePlace(pair, id, find).map((place) => ({
+    return comparePlace(pair, formatId(id), find).map((place) => ({
       ...place,
       approaches: approaches.flatMap(({ name, edge }) => {
         const findApproach = (run: ReportRun) =>
@@ -94,7 +102,7 @@ export const renderLosers = (pair: Pair): Markup => {
   const people = compare(pair, (run) => run.people)?.after.mean ?? 0;
   const classes = compareClasses(pair).map((one) => ({ ...one, name: `Class ${one.name}` }));
   const approaches = compareIntersections(pair).flatMap(({ name, approaches }) =>
-    approaches.map((one) => ({ ...one, name: `${name}, ${one.name}` })),
+    approaches.map((one) => ({ ...one, name: html`${name}, ${one.name}` })),
   );
   const findLosers = (places: readonly Place[]) =>
     places
@@ -119,10 +127,18 @@ export const renderLosers = (pair: Pair): Markup => {
     ]),
   );
   const significant = losingApproaches.filter(({ delay }) => isSignificant(delay.change)).length;
-  const pedestrianText = losingPeople.length > 0 ? 'Pedestrians lose.' : 'Pedestrians do not lose.';
+  const peopleLoss =
+    pedestrians && isSignificant(pedestrians.change)
+      ? 'Pedestrians lose.'
+      : 'Pedestrians may lose.';
+  const pedestrianText = losingPeople.length > 0 ? peopleLoss : 'Pedestrians do not lose.';
   const headings = ['Who', 'Number', 'Delay before (s)', 'Delay after (s)', 'Change (s)', 'Result'];
-  return html`<p>Delay rises by ${LOSS_S_MIN} s or more on ${losingApproaches.length} of ${approaches.length} approaches${losingApproaches.length > 0 && ` (significantly on ${significant})`},
-and for ${losingClasses.length} of ${classes.length} vehicle classes.
+  const approachText =
+    losingApproaches.length === 0
+      ? `None of the ${approaches.length} approaches loses.`
+      : `Approaches that lose: ${losingApproaches.length} of ${approaches.length}, of which ${significant} significantly.`;
+  return html`<p class="${rows.length > 0 && 'lead'}">A loss is a rise in mean delay of ${LOSS_S_MIN} s or more. ${approachText}
+${losingClasses.length === 0 ? 'No vehicle class loses.' : `Vehicle classes that lose: ${losingClasses.length} of ${classes.length}.`}
 ${pedestrians ? pedestrianText : 'The scenario has no pedestrians, so the effect on them is unknown.'}
 ${losingApproaches.length > LOSING_APPROACHES_MAX && `The table lists the ${LOSING_APPROACHES_MAX} approaches that lose most.`}</p>
 ${rows.length > 0 && table(headings, rows)}`;

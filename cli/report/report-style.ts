@@ -32,7 +32,10 @@ td { white-space: nowrap; }
 th:first-child { text-align: left; padding-left: 0; }
 thead th { vertical-align: bottom; border-bottom: 1.5px solid #17211e; font-weight: 600; }
 tbody th { font-weight: 400; min-width: 9rem; }
-tr, figure, tbody:has(.total), dl, pre { break-inside: avoid; }
+p, tr, figure, tbody:has(.total), dl, pre { break-inside: avoid; }
+.overview tbody { break-inside: auto; }
+.overview thead th:first-child { width: 36%; }
+.total { break-after: avoid; }
 .total > * { font-weight: 600; background: #f2f6f7; }
 .part th:first-child { padding-left: 1.2rem; }
 .level { display: inline-block; width: 1.5em; text-align: center; border-radius: 3px; font-weight: 600; }
@@ -47,6 +50,7 @@ figure { margin: 0.8rem 0; }
 figcaption { font-weight: 600; }
 figure svg { display: block; width: 100%; }
 pre { padding: 0.6rem 1rem; background: #f2f6f7; white-space: pre-wrap; overflow-wrap: anywhere; }
+pre span { display: inline-block; }
 @media screen and (max-width: 44rem) {
   table { display: block; overflow-x: auto; }
   dl { grid-template-columns: 8rem 1fr; }

@@ -9,7 +9,10 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatWriteError } from '../../runtime/files/system-errors.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { formatTimeOfDay } from '../../visualizer/diagrams/svg.ts';
-import { renderTimeSpaceElement } from '../../visualizer/diagrams/time-space-diagram.ts';
+import {
+  renderTimeSpaceElement,
+  type TimeSpaceDiagram,
+} from '../../visualizer/diagrams/time-space-diagram.ts';
 import { pluralise } from '../output/pluralise.ts';
 import {
   compare,
@@ -65,13 +68,13 @@ export const renderReport = ({ title, command, studies }: Report): string => {
 <body>
 <main>
 <h1>${title}</h1>
-<p class="byline">Simulation study, ${date}. Greenwave ${VERSION}. Figures are means over random seeds, ± their 95 % confidence interval.</p>
+<p class="byline">Simulation study, ${date}. Greenwave ${VERSION}. Figures are means over random seeds, ± their 95&nbsp;% confidence interval.</p>
 ${hasSeveral && renderOverview(chapters)}
 ${chapters.map((chapter) => renderChapter(chapter, hasSeveral))}
 ${METHOD}
 <h2>Repeat this study</h2>
 <p class="lead">Run this command in the same directory, with the same files and the same versions of Greenwave and SUMO.</p>
-<pre>${['greenwave', ...command].map(quoteForShell).join(' ')}</pre>
+<pre>${['greenwave', ...command].map((word, k) => html`${k > 0 && ' '}<span>${quoteForShell(word)}</span>`)}</pre>
 </main>
 </body>
 </html>
@@ -150,14 +153,19 @@ const listConditions = (chapter: Chapter): Condition[] => {
   ];
 };
 
+const countVehicles = (diagram: TimeSpaceDiagram | undefined): number =>
+  diagram?.ways.reduce((sum, { lines }) => sum + lines.length, 0) ?? 0;
+
 const renderDiagrams = (chapter: Chapter): Content => {
-  const diagram = chapter.after.timeSpace ?? chapter.before.timeSpace;
+  const diagram = chapter.before.timeSpace ?? chapter.after.timeSpace;
   if (!diagram) return html`<p>No street with through traffic was recorded.</p>`;
   const [from, to] = [diagram.span.fromMs, diagram.span.toMs].map((ms) =>
     formatTimeOfDay(diagram.beginS + ms / 1000),
   );
+  const showsCrossStreet = countVehicles(diagram.crossStreet) > countVehicles(diagram);
   const figures = (['before', 'after'] as const).map((side) => {
-    const { name, timeSpace } = chapter[side];
+    const { name, timeSpace: recorded } = chapter[side];
+    const timeSpace = showsCrossStreet ? recorded?.crossStreet : recorded;
     const caption = `${side === 'before' ? 'Before' : 'After'}: ${name}`;
     const options = { id: `${chapter.id}-${side}`, label: `Time-space diagram. ${caption}` };
     return (
@@ -165,7 +173,7 @@ const renderDiagrams = (chapter: Chapter): Content => {
       html`<figure><figcaption>${caption}</figcaption>${trusted(renderTimeSpaceElement(timeSpace, options))}</figure>\n`
     );
   });
-  return html`<p class="note lead">Seed ${chapter.study.seeds[0]}, ${from} to ${to}. Each line is a vehicle on its way to a signal; it is horizontal while the vehicle stands. The percentages are the arrivals on green in this period.</p>
+  return html`<p class="note lead">Seed ${chapter.study.seeds[0]}, ${from} to ${to}. Each line is a vehicle on its way to a signal, and is horizontal while the vehicle stands. It begins or ends where the vehicle turns into or off the street. The bars show the signals for through traffic. The counts are the through vehicles that would have reached the signal on green without delay.</p>
 ${figures}`;
 };
 

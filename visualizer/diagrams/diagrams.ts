@@ -6,6 +6,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
+  type ArrivalCounts,
   computePercentOnGreen,
   type Recording,
   type VehicleSnapshot,
@@ -118,6 +119,8 @@ const drawTimeSpace = (
 /** What a time-space diagram shows. Diagrams with the same view can be compared. */
 export interface TimeSpaceView extends Pick<District, 'links'> {
   readonly corridor: Corridor;
+  /** The other street of a corridor that has only one intersection. */
+  readonly crossStreet?: Corridor | undefined;
   readonly span: TimeRange;
   /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
@@ -126,13 +129,18 @@ export interface TimeSpaceView extends Pick<District, 'links'> {
 /** @param counted - The period for the arrivals on green. Default: the whole recording. */
 export const buildTimeSpace = (
   recording: Recording,
-  { corridor, links, span, beginS }: TimeSpaceView,
+  { corridor, crossStreet, links, span, beginS }: TimeSpaceView,
   counted?: TimeRange,
 ): TimeSpaceDiagram => {
+  // A short period has too few arrivals for a percentage.
+  const formatOnGreen = (counts: ArrivalCounts) =>
+    counted
+      ? `${counts.onGreen} of ${counts.arrivals}`
+      : `${computePercentOnGreen(counts).toFixed(0)} %`;
   const ways = corridor.ways.map((way, index): DirectionData => {
     const stops = way.stops.map(({ intersection, groups }) => ({
       shown: buildShownStrip(recording.changesOf(intersection.id), groups, span),
-      onGreenPercent: computePercentOnGreen(recording.onGreen(intersection.id, groups, counted)),
+      onGreen: formatOnGreen(recording.onGreen(intersection.id, groups, counted)),
     }));
     const passages = way.stops.map(({ travelMs }, k) => ({
       travelMs,
@@ -145,7 +153,14 @@ export const buildTimeSpace = (
       bands: passages.length > 1 ? computeBands(passages) : [],
     };
   });
-  return { corridor, span, beginS, ways };
+  const crossView = crossStreet && { corridor: crossStreet, links, span, beginS };
+  return {
+    corridor,
+    span,
+    beginS,
+    ways,
+    crossStreet: crossView && buildTimeSpace(recording, crossView, counted),
+  };
 };
 
 interface Street extends Pick<District, 'links'> {

@@ -29,21 +29,24 @@ export const selectReportView = (
   { beginS, endS, roads }: Pick<SumoScenario, 'beginS' | 'roads'> & { endS?: number | undefined },
   options: ViewOptions = {},
 ): TimeSpaceView | undefined => {
-  const corridor = selectCorridor(district, options.corridor) ?? findMainStreet(district, roads);
+  const longest = selectCorridor(district, options.corridor);
+  const [corridor, crossStreet] = longest ? [longest] : findMainStreets(district, roads);
   const durationS = endS === undefined ? SPAN_S : endS - beginS;
   const fromS = Math.min(START_S_MAX, Math.max(0, Math.floor((durationS - SPAN_S) / 2)));
   const span = { fromMs: fromS * 1000, toMs: Math.min(fromS + SPAN_S, durationS) * 1000 };
   if (options.span && endS !== undefined && options.span.toMs > durationS * 1000) {
     throw new OperatorError(`--span must end within the run, which lasts ${durationS} s`);
   }
-  return corridor && { corridor, links: district.links, span: options.span ?? span, beginS };
+  return (
+    corridor && { corridor, crossStreet, links: district.links, span: options.span ?? span, beginS }
+  );
 };
 
-/** Returns the street with the most through lanes at any intersection, as a corridor of one stop. */
-const findMainStreet = (
+/** Returns the street with the most through lanes and its cross street, as corridors of one stop. */
+const findMainStreets = (
   { intersections, links }: District,
   { edges }: SumoScenario['roads'],
-): Corridor | undefined => {
+): (Corridor | undefined)[] => {
   const speeds = new Map(
     [...edges.values()].flatMap(({ lanes }) => lanes.map(({ id, speedMps }) => [id, speedMps])),
   );
@@ -70,7 +73,9 @@ const findMainStreet = (
       return { id, stops: [{ intersection, distanceM: 0 }], ways, lanes };
     });
   });
-  return streets.sort((a, b) => b.lanes - a.lanes)[0];
+  const [main] = streets.sort((a, b) => b.lanes - a.lanes);
+  const isMainWay = ({ name }: CorridorDirection) => main?.ways.some((way) => way.name === name);
+  return [main, streets.find(({ id, ways }) => id === main?.id && !ways.some(isMainWay))];
 };
 
 const cosineOf = ({ towards: a }: Head, { towards: b }: Head): number => a.x * b.x + a.y * b.y;

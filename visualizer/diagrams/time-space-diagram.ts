@@ -29,8 +29,8 @@ export interface DirectionData {
   readonly way: CorridorDirection;
   readonly stops: readonly {
     readonly shown: readonly LampInterval[];
-    /** Arrivals on green, as a percentage of all arrivals in the run. */
-    readonly onGreenPercent: number;
+    /** The arrivals on green, such as `64 %` or `7 of 11`. */
+    readonly onGreen: string;
   }[];
   readonly lines: Polylines;
   /**
@@ -46,6 +46,8 @@ export interface TimeSpaceDiagram {
   /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
   readonly ways: readonly DirectionData[];
+  /** The other street of a single intersection, in case that street is the busier one. */
+  readonly crossStreet?: TimeSpaceDiagram | undefined;
 }
 
 interface Layout extends Omit<Plot, 'bottom'> {
@@ -66,8 +68,8 @@ const FILE_LAYOUT: Layout = {
 /** Two diagrams of this size fit on a printed page. */
 const PAGE_LAYOUT: Layout = {
   width: 860,
-  left: 160,
-  right: 765,
+  left: 172,
+  right: 735,
   top: 8,
   heightMin: 260,
   heightMax: 380,
@@ -79,6 +81,8 @@ const LEGEND_ROW_PX = 18;
  */
 const PX_PER_M = 0.6;
 const PX_PER_STOP = 60;
+/** The height of an intersection's labels, which have one line for each direction. */
+const LABEL_PX = 28;
 const BAR_PX = 6;
 /** Maximum length of an intersection name that fits to the left of the axis. */
 const NAME_CHARACTERS = 13;
@@ -112,6 +116,17 @@ export const renderTimeSpaceElement = (
   return element('svg', { viewBox, role: 'img', 'aria-label': label }, children);
 };
 
+/** Returns a label's position for each stop, moved upwards where it would overlap the one below. */
+const placeLabels = ({ stops }: Corridor, y: Scale, { top }: Plot): Map<string, number> => {
+  let previous = Number.POSITIVE_INFINITY;
+  const placed = stops.map(({ intersection, distanceM }, k) => {
+    const highest = top + (stops.length - k - 0.5) * LABEL_PX;
+    previous = Math.min(Math.max(y(distanceM), highest), previous - LABEL_PX);
+    return [intersection.id, previous] as const;
+  });
+  return new Map(placed);
+};
+
 const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
   const { corridor, span, beginS, ways } = diagram;
   const lengthM = corridor.stops.at(-1)?.distanceM ?? 0;
@@ -120,7 +135,8 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
     corridor.stops.length * PX_PER_STOP,
     layout.heightMin,
   );
-  const plot = { ...layout, bottom: layout.top + Math.min(layout.heightMax, desiredHeight) };
+  const heightMax = Math.max(layout.heightMax, (corridor.stops.length + 1) * LABEL_PX);
+  const plot = { ...layout, bottom: layout.top + Math.min(heightMax, desiredHeight) };
   const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
   const y = createScale([-MARGIN_M, lengthM + MARGIN_M], [plot.bottom, plot.top]);
   const times = [beginS + span.fromMs / 1000, beginS + span.toMs / 1000] as const;
@@ -128,10 +144,20 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
   const clip = element('clipPath', { id: clipId }, [
     box([plot.left, plot.top], [plot.right, plot.bottom], ''),
   ]);
+  const labels = placeLabels(corridor, y, plot);
+  const labelY = (id: string) => labels.get(id) ?? 0;
   const legend = renderLegend(ways, plot);
   const children = [
     clip,
-    ...verticalAxis({ values: [0, lengthM], y, title: 'distance (m)', minSpacingPx: 45 }, plot),
+    ...verticalAxis(
+      {
+        values: lengthM > 0 ? [0, lengthM] : [-MARGIN_M, MARGIN_M],
+        y,
+        title: 'distance (m)',
+        minSpacingPx: 45,
+      },
+      plot,
+    ),
     ...timeAxis(times, timeOfDayScale, plot),
     timeAxisTitle(plot),
     group({ 'clip-path': `url(#${clipId})` }, [
@@ -150,14 +176,14 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
         renderSignalBars(way, { x, y, kind: directionClassOf(index) }),
       ),
     ]),
-    ...corridor.stops.map(({ intersection: { id }, distanceM }) =>
-      truncatedLabel(id, NAME_CHARACTERS, { x: 14, y: y(distanceM) + 4, class: 'strong' }),
+    ...corridor.stops.map(({ intersection: { id } }) =>
+      truncatedLabel(id, NAME_CHARACTERS, { x: 14, y: labelY(id) + 4, class: 'strong' }),
     ),
     ...ways.flatMap(({ way, stops }, index) =>
-      way.stops.map(({ distanceM }, k) =>
-        textElement(`${stops[k]?.onGreenPercent.toFixed(0)} % on green`, {
+      way.stops.map(({ intersection }, k) =>
+        textElement(`${stops[k]?.onGreen} on green`, {
           x: plot.right + 8,
-          y: y(distanceM) + (index === 0 ? -3 : 11),
+          y: labelY(intersection.id) + (index === 0 ? -3 : 11),
           class: `${directionClassOf(index)} small`,
         }),
       ),

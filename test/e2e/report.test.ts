@@ -1,0 +1,79 @@
+/** `drive` and `bench-traffic` write reports from real SUMO runs, which a browser shows offline. */
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { launchBrowser } from '../../tools/bench/browser.ts';
+import { canRun, FROM_WEST, makeCrossroads } from '../integrations/sumo/summary/crossroads.ts';
+import { warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
+import { ROOT } from '../source-text.ts';
+
+warnIfSumoMissing('reports of traffic studies');
+
+const prepare = () => {
+  const routes = `<flow id="w" ${FROM_WEST} begin="0" end="100" period="8"/>`;
+  const cwd = dirname(makeCrossroads({ routes, options: { end: 100 } }));
+  const run = (line: string) =>
+    promisify(execFile)(
+      process.execPath,
+      [join(ROOT, 'dist/bin/greenwave.js'), ...line.split(' ')],
+      { cwd },
+    );
+  return { run, report: join(cwd, 'r.html') };
+};
+
+describe.skipIf(!canRun)('--report', () => {
+  test('of drive shows the measured delay and both diagrams, without loading anything', async () => {
+    const { run, report } = prepare();
+    const line =
+      'drive town.sumocfg --control fixed --seeds 101..102 --jobs 1 --json --report r.html';
+    const { means } = JSON.parse((await run(line)).stdout.trim().split('\n').at(-1) ?? '');
+    const browser = await launchBrowser();
+    onTestFinished(() => browser.close());
+    const page = await browser.newPage();
+    const requests: string[] = [];
+    page.on('request', (request) => requests.push(request.url()));
+    await page.goto(pathToFileURL(report).href);
+    expect(requests).toHaveLength(1);
+    expect(await page.locator('script').count()).toBe(0);
+    expect(await page.locator('pre').textContent()).toBe(`greenwave ${line}`);
+    const cell = await page.locator('tr:has-text("Delay per vehicle") td').first().textContent();
+    expect(Math.abs(Number.parseFloat(cell ?? '') - means[0].meanDelayS)).toBeLessThan(0.06);
+    // Fixed control runs the filed program, so both recordings must show the same traffic.
+    const listTrajectories = (k: number) =>
+      page
+        .locator('figure')
+        .nth(k)
+        .locator('path')
+        .evaluateAll((paths) => paths.map((path) => path.getAttribute('d')));
+    const before = await listTrajectories(0);
+    expect(before.length).toBeGreaterThan(10);
+    expect(await listTrajectories(1)).toEqual(before);
+  });
+
+  test('of bench-traffic adds the filed program, and has a section for each control', async () => {
+    const { run, report } = prepare();
+    await run(
+      'bench-traffic . --controls sumo-actuated,adaptive --seeds 101..101 --jobs 1 --report r.html',
+    );
+    const page = readFileSync(report, 'utf8');
+    expect(page).toContain('town, compared with: Filed program');
+    expect(page.match(/<section /g)).toHaveLength(2);
+    expect(page.match(/<figure>/g)).toHaveLength(4);
+  });
+
+  test.each([
+    ['drive town.sumocfg --report none/r.html', /none\/r\.html/],
+    ['drive town.sumocfg --report r.html --span 0..900', /--span must end within the run/],
+    ['bench-traffic . --controls filed --report r.html', /add one to --controls/],
+  ])('is refused before any run: %s', async (line, message) => {
+    const { code, stderr } = await prepare()
+      .run(line)
+      .catch((error) => error);
+    expect(code).toBe(2);
+    expect(stderr).toMatch(message);
+    expect(stderr).not.toContain('[1/');
+  });
+});
