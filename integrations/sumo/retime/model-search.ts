@@ -40,7 +40,7 @@ const CYCLE_RATIO = 1.17;
 /** The number of changes that one step tries at each light. */
 const TRIALS = 5;
 /** The number of steps in which each light takes part during a full refinement. */
-const SWEEPS = 12;
+const SWEEPS = 8;
 /** Leaving the cycle of the neighbours must save this fraction of a light's delay. */
 const CYCLE_GAIN_MIN = 0.03;
 const GREEN_STEPS_S = [1, 1, 2, 2, 3, 5, 8];
@@ -76,7 +76,7 @@ export class ModelSearch {
     let best = starts;
     for (const [count, sweeps] of [
       [4, SWEEPS / 4],
-      [2, SWEEPS],
+      [2, SWEEPS / 2],
     ] as const) {
       const selected = sortByDelay(best).slice(0, count);
       best = [];

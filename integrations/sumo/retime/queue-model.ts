@@ -251,15 +251,17 @@ export class QueueModel {
 
   /** Returns the exit whose lane holds the fewest vehicles. */
   #chooseExit({ exits }: Leg): Exit | undefined {
-    let best: Exit | undefined;
-    let fewest = Number.POSITIVE_INFINITY;
-    for (const exit of exits) {
-      const { entered, left } = this.#laneOf(exit.queue);
-      if (entered - left >= fewest) continue;
-      best = exit;
-      fewest = entered - left;
+    let best = exits[0];
+    for (let k = 1; best && k < exits.length; k += 1) {
+      const exit = exits[k] as Exit;
+      if (this.#countVehicles(exit) < this.#countVehicles(best)) best = exit;
     }
     return best;
+  }
+
+  #countVehicles({ queue }: Exit): number {
+    const { entered, left } = this.#laneOf(queue);
+    return entered - left;
   }
 
   /** Returns `nowS` if no foe is near, and otherwise a time at which there may be a gap. */

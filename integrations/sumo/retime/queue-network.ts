@@ -110,17 +110,20 @@ export const buildQueueNetwork = (
     return queues.at(-1) as Queue;
   };
   const addExit = (queue: Queue, fields: Partial<Exit> = {}): Exit => {
-    const free = { signal: undefined, isMinor: false, crossingS: 0, speedMps: DISCHARGE_MPS };
+    const { signal, isMinor = false, crossingS = 0, speedMps = DISCHARGE_MPS, departure } = fields;
+    const index = exits.length;
     exits.push({
-      index: exits.length,
+      index,
       queue,
-      ...free,
+      signal,
+      isMinor,
+      crossingS,
+      speedMps,
       foes: [],
       pocket: undefined,
-      departure: undefined,
-      ...fields,
+      departure,
     });
-    return exits.at(-1) as Exit;
+    return exits[index] as Exit;
   };
   const laneQueues = new Cache((lane: SumoLane) =>
     addQueue(Math.ceil(lane.lengthM / spacingM) + 1, travelTimeS([lane])),

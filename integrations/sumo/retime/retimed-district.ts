@@ -21,7 +21,10 @@ import { isRetimed, RETIMED_ID } from './retimed-programs.ts';
 import { sumOf, type Timing } from './timing.ts';
 
 /** Imports the district of the filed programs, whose intersections are in the order of the lights. */
-export const importFiledDistrict = ({ file, roads }: SumoScenario): DistrictFile => {
+export const importFiledDistrict = ({
+  file,
+  roads,
+}: Pick<SumoScenario, 'file' | 'roads'>): DistrictFile => {
   const imported = importNetwork(roads, {
     name: defaultDistrictName(file),
     isNumbered: true,
@@ -41,7 +44,14 @@ export const buildRetimedDistrict = (
     const [light, one] = [lights[k], timing[k]];
     assert(light !== undefined, 'every imported intersection has a traffic light');
     if (!isRetimed(light, one)) return { ...intersection, control: 'fixed' };
-    const converted = light.convert(one);
+    const isWithinLimits = one.durationsS.every((durationS, phase) =>
+      light.adjustable.includes(phase)
+        ? durationS >= (light.minimumsS[phase] ?? 0)
+        : durationS === light.filed.durationsS[phase],
+    );
+    const converted = isWithinLimits
+      ? light.convert(one)
+      : { problem: 'it changes a fixed phase or goes below a minimum' };
     if ('problem' in converted) {
       throw new OperatorError(
         `the timing for ${light.id} breaks a signal timing rule, so nothing was written: ${converted.problem}`,

@@ -2,17 +2,22 @@
 import { computeMean, estimateDifference } from '../study/statistics.ts';
 import type { RunFigures } from '../summary/run-figures.ts';
 
+export type JudgedRun = Pick<
+  RunFigures,
+  'vehicles' | 'meanDelayS' | 'people' | 'meanPeopleDelayS' | 'teleports' | 'collisions'
+>;
+
 /** The number of teleports that a run may have even if the filed programs have fewer. */
 const TELEPORTS_TOLERATED = 2;
 /** The fraction by which each further teleport or collision raises the score of a run. */
 const INCIDENT_PENALTY = 0.02;
 
 /** The mean delay of vehicles and pedestrians together. */
-const computeOverallDelayS = ({ vehicles, meanDelayS, people, meanPeopleDelayS }: RunFigures) =>
+const computeOverallDelayS = ({ vehicles, meanDelayS, people, meanPeopleDelayS }: JudgedRun) =>
   (vehicles * meanDelayS + people * meanPeopleDelayS) / (vehicles + people || 1);
 
 /** Returns what the search minimises: the overall delay, with a penalty for more incidents. */
-export const scoreRun = (run: RunFigures, filed: RunFigures): number => {
+export const scoreRun = (run: JudgedRun, filed: JudgedRun): number => {
   const incidents =
     Math.max(0, run.teleports - Math.max(TELEPORTS_TOLERATED, filed.teleports)) +
     Math.max(0, run.collisions - filed.collisions);
@@ -25,10 +30,10 @@ export const scoreRun = (run: RunFigures, filed: RunFigures): number => {
  * the same index have the same seed.
  */
 export const findObjection = (
-  filed: readonly RunFigures[],
-  retimed: readonly RunFigures[],
+  filed: readonly JudgedRun[],
+  retimed: readonly JudgedRun[],
 ): string | undefined => {
-  const findChange = (select: (run: RunFigures) => number) => {
+  const findChange = (select: (run: JudgedRun) => number) => {
     const { mean, margin = Number.POSITIVE_INFINITY } = estimateDifference(
       filed.map(select),
       retimed.map(select),
@@ -39,8 +44,7 @@ export const findObjection = (
     return 'the best candidate does not clearly lower the delay';
   if (!findChange(computeOverallDelayS).isLower)
     return 'the best candidate costs pedestrians about as much time as it saves vehicles, or more';
-  const teleportsOf = (runs: readonly RunFigures[]) =>
-    computeMean(runs.map((run) => run.teleports));
+  const teleportsOf = (runs: readonly JudgedRun[]) => computeMean(runs.map((run) => run.teleports));
   if (teleportsOf(retimed) > Math.max(TELEPORTS_TOLERATED, teleportsOf(filed)))
     return 'more vehicles get stuck and are teleported under the best candidate';
   if (findChange(({ collisions }) => collisions).isHigher)
