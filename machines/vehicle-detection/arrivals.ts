@@ -47,6 +47,7 @@ import {
   type LoopDemand,
   updateLoopDemand,
 } from './loop-demand.ts';
+import { removeParkedVehicles, type Standstill } from './parked-vehicles.ts';
 import { findNewPedestrianCalls, pedestrianLanes } from './pedestrian-demand.ts';
 import {
   advancePlatoons,
@@ -65,6 +66,7 @@ import {
   findInternallyBlockedGroups,
 } from './spillback.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
+import { estimateUnseenDemand, initialUnseenDemand, type UnseenDemand } from './unseen-demand.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
 const SENSOR_TIMEOUT_MS = 3_500;
@@ -90,6 +92,9 @@ export interface Context extends ArrivalsInput {
   readonly estimator: EstimatorState;
   readonly loopDemand: LoopDemand;
   readonly greenUtilisation: GreenUtilisation;
+  /** The stopped vehicles that have left green unused, and may be parked. */
+  readonly standstills: readonly Standstill[];
+  readonly unseen: UnseenDemand;
   readonly leader: string | null;
   /**
    * Time of the last flow report to the leader, or of the first readings if no report has been sent
@@ -154,7 +159,11 @@ export const arrivalsMachine = setup({
         forcedAmong: selectForcedSensors(intersection, forced),
       });
       const { sensors, changed } = diagnosis;
-      const read = withForcedPedestrians(diagnosis.read, intersection, forced);
+      const { standstills, read } = removeParkedVehicles(
+        context.standstills,
+        withForcedPedestrians(diagnosis.read, intersection, forced),
+        { lamps, groups: context.estimator.groups },
+      );
       const called = findForcedCalls(intersection, sensors, forced);
       const { estimator, expected } = estimateTraffic(intersection, context.estimator, {
         read,
@@ -178,6 +187,7 @@ export const arrivalsMachine = setup({
         recallCalls,
         estimator,
         loopDemand,
+        standstills,
         sensors,
         greenUtilisation,
         platoons,
@@ -202,13 +212,24 @@ export const arrivalsMachine = setup({
           enqueue.emit({ type: 'arrivals.lost', reason: 'all vehicle sensors have failed' });
         return;
       }
-      const lanes = [
-        ...addUnseenVehicles(expected.lanes, loopDemand, estimator.lanes),
-        ...pedestrianLanes(read, estimator.groups),
-        ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
-      ];
       const neighbourhood = { intersection, links };
       const coming = expectedFromNeighbours(platoons, neighbourhood, { expected, read, at });
+      const crossings = pedestrianLanes(read, estimator.groups);
+      const { unseen, lanes: vehicleLanes } = estimateUnseenDemand(intersection, context.unseen, {
+        read,
+        lamps,
+        estimator,
+        utilisation: greenUtilisation,
+        detected: addUnseenVehicles(expected.lanes, loopDemand, estimator.lanes),
+        recalled: diagnosis.recalled,
+        isIdle: expected.lanes.length + crossings.length + coming.length === 0,
+      });
+      enqueue.assign({ unseen });
+      const lanes = [
+        ...vehicleLanes,
+        ...crossings,
+        ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
+      ];
       const blocked = [
         ...findBlockedGroups(context.fullStreets, neighbourhood, at),
         ...findInternallyBlockedGroups(intersection, expected, lamps),
@@ -219,6 +240,7 @@ export const arrivalsMachine = setup({
         lanes,
         stuck: [...new Set([...expected.stuck, ...blocked])],
         ...(coming.length > 0 && { coming }),
+        ...(unseen.detection.level === 'poor' && { isUnreliable: true }),
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
@@ -294,6 +316,8 @@ export const arrivalsMachine = setup({
   context: ({ input }) => ({
     ...input,
     lamps: {},
+    standstills: [],
+    unseen: initialUnseenDemand,
     sensors: [],
     forced: [],
     recallCalls: [],

@@ -65,14 +65,14 @@ export const FREE_SPEED_SHARE = 0.95;
 /** Acceleration of a car from rest in m/s² (SUMO's default). */
 const ACCELERATION_MPS2 = 2.6;
 /** Speed below which a vehicle counts as stopped. */
-const STOPPED_MPS = 0.5;
+export const STOPPED_MPS = 0.5;
 /** Distance within which a vehicle counts as being at the stop line. */
 const AT_LINE_M = 2;
 /**
  * If the first vehicle is stopped within this distance of the stop line, it is assumed to be
  * waiting for the signal.
  */
-const NEAR_LINE_M = 12;
+export const NEAR_LINE_M = 12;
 /**
  * A vehicle inside the intersection that is slower than this is considered to block the traffic of
  * the next stage.

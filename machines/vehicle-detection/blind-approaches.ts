@@ -1,0 +1,78 @@
+/**
+ * Finds the approaches whose camera or tracker is suspect, and presumes their demand. A blind
+ * sensor reports an empty road, so the diagnostics cannot tell that it has failed if it has never
+ * worked. Pure helper functions for `arrivals.ts`.
+ *
+ * A program gives its critical signal groups about the same degree of saturation. A suspect
+ * approach is therefore presumed to use as much of its filed green as the busiest working one. The
+ * presumption is lower if the approaches that share its green are quiet too, because an empty street
+ * is more likely than two failures.
+ */
+import type { Intersection } from '../../protocol/district/district.ts';
+import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
+import { type GreenUtilisation, greenUtilisationOf } from './green-utilisation.ts';
+import type { TrafficEstimate } from './traffic-estimate.ts';
+
+export interface ApproachActivity {
+  readonly elapsedS: number;
+  /** The approaches on which a moving vehicle has been detected. */
+  readonly active: readonly string[];
+}
+
+export const initialApproachActivity: ApproachActivity = { elapsedS: 0, active: [] };
+
+/** An approach is suspect if it has reported no moving vehicle this long after the start. */
+const SUSPECT_AFTER_S = 60;
+/** A suspect approach is presumed at most this many times as saturated as a concurrent one. */
+const CONCURRENT_FACTOR = 4;
+
+export const updateApproachActivity = (
+  intersection: Intersection,
+  { elapsedS, active }: ApproachActivity,
+  { lanes, stepS }: Pick<TrafficEstimate, 'lanes' | 'stepS'>,
+): ApproachActivity => {
+  const hasMovingVehicle = (own: readonly string[]) =>
+    lanes.some(
+      ({ lane, vehicles }) => own.includes(lane) && vehicles.some(({ waitedS }) => waitedS === 0),
+    );
+  const added = filedCapacitiesOf(intersection)
+    .filter((one) => !active.includes(one.approach) && hasMovingVehicle(one.lanes))
+    .map(({ approach }) => approach);
+  return {
+    elapsedS: elapsedS + stepS,
+    active: added.length === 0 ? active : [...new Set([...active, ...added])],
+  };
+};
+
+/**
+ * Returns the presumed vehicles per second of each signal group on a suspect approach. `recalled`
+ * lists the groups whose sensors are known to have failed or to be missing.
+ */
+export const presumeBlindFlows = (
+  intersection: Intersection,
+  { elapsedS, active }: ApproachActivity,
+  { utilisation, recalled }: { utilisation: GreenUtilisation; recalled: readonly string[] },
+): Map<string, number> => {
+  const all = filedCapacitiesOf(intersection);
+  const groupsOf = (approach: string) => all.filter((one) => one.approach === approach);
+  const isBlind = ({ approach }: FiledCapacity) =>
+    (elapsedS >= SUSPECT_AFTER_S && !active.includes(approach)) ||
+    groupsOf(approach).every(({ group }) => recalled.includes(group));
+  const blind = all.filter(isBlind);
+  if (blind.length === 0) return new Map();
+  const mainOf = ({ approach }: FiledCapacity) =>
+    groupsOf(approach).reduce((best, one) => (one.perS > best.perS ? one : best));
+  const saturationOf = (one: FiledCapacity) =>
+    greenUtilisationOf(utilisation, one.group) / one.greenShare;
+  const highest = Math.min(1, Math.max(...all.map(mainOf).map(saturationOf)));
+  return new Map(
+    blind.map((one) => {
+      const { concurrent } = mainOf(one);
+      const others = all.filter(
+        ({ group, approach }) => approach !== one.approach && concurrent.includes(group),
+      );
+      const limit = CONCURRENT_FACTOR * Math.max(...others.map(saturationOf));
+      return [one.group, one.perS * (others.length > 0 ? Math.min(highest, limit) : highest)];
+    }),
+  );
+};

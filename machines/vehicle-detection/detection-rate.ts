@@ -1,0 +1,132 @@
+/**
+ * Estimates the share of vehicles that a vehicle tracker detects, such as the share of connected
+ * vehicles. Pure helper functions for `arrivals.ts`.
+ *
+ * A vehicle that stops behind the head of a queue has another vehicle directly ahead of it. Whether
+ * that one is detected is a sample of the detection rate (compare Wong et al. 2019, *On the
+ * estimation of connected vehicle penetration rate based on single-source connected vehicle data*).
+ * Vehicles also stop for other reasons, such as a side road or a bus stop, so doubtful samples are
+ * skipped and a few undetected vehicles do not count against the tracker.
+ */
+import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { type Pairs, valueAt, withPair } from '../collections/immutable-map.ts';
+import { STOPPED_MPS } from './traffic-estimate.ts';
+
+/**
+ * - `unproven`: too few queues have been observed.
+ * - `complete`: nearly all vehicles are detected.
+ * - `partial`: many are not, but enough to estimate the rest.
+ * - `poor`: too few are detected for adaptive control.
+ */
+export type DetectionLevel = 'unproven' | 'complete' | 'partial' | 'poor';
+
+export interface DetectionRate {
+  readonly level: DetectionLevel;
+  /** Recent samples in which the vehicle ahead was detected, and those in which it was not. */
+  readonly seen: number;
+  readonly unseen: number;
+  /** For how long each stopped vehicle has been standing, in seconds. */
+  readonly stopsS: Pairs<number>;
+  /** The shortest distance from the stop line at which a vehicle has stopped on each lane. */
+  readonly frontsM: Pairs<number>;
+}
+
+export const initialDetectionRate: DetectionRate = {
+  level: 'unproven',
+  seen: 0,
+  unseen: 0,
+  stopsS: [],
+  frontsM: [],
+};
+
+/** A vehicle is sampled once it has been standing for this long. */
+const SAMPLE_AFTER_S = 2;
+/** Farther upstream, vehicles too often stop for other reasons than the signal. */
+const SAMPLE_RANGE_M = 100;
+/** Maximum distance between the fronts of two queued vehicles, if the first is a car or a bus. */
+const CAR_SPACING_M_MAX = 11;
+const BUS_SPACING_M_MAX = 22;
+/** A vehicle that is ahead by less than this is alongside, or is the head of its queue. */
+const SPACING_M_MIN = 5;
+/** Assumed position of the head of a queue until one is observed. Stop lines may be set back. */
+const FRONT_M_MAX = 20;
+/** Number of samples after which an old sample has about one third of its weight. */
+const SAMPLES_MAX = 50;
+/** Number of samples of one kind that ends the level `unproven`. */
+const PROOF_SAMPLES = 1.5;
+/** About half of the undetected vehicles are in samples that are skipped as doubtful. */
+const UNSEEN_WEIGHT = 2;
+/** The detection rate that is assumed without samples, and its weight in samples. */
+const PRIOR = { rate: 0.1, samples: 2 };
+/** The detection rate from which the tracker counts as complete. */
+const COMPLETE_RATE = 0.6;
+/** The evidence that the level `partial` needs, and the detection rate at which it ends again. */
+const PARTIAL = { seen: 2.5, rate: 0.14, untilRate: 0.1 };
+
+/** Returns the estimated share of vehicles that are detected. */
+export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>
+  (seen + PRIOR.rate * PRIOR.samples) / (seen + UNSEEN_WEIGHT * unseen + PRIOR.samples);
+
+/** Returns the estimate after one sensor update. Other sensors than trackers count as complete. */
+export const updateDetectionRate = (
+  { lanes = [] }: Pick<Intersection, 'lanes'>,
+  previous: DetectionRate,
+  { sensing, readings, stepS }: SensorFrame,
+): DetectionRate => {
+  if (sensing !== 'vehicles') return { ...initialDetectionRate, level: 'complete' };
+  const vehicles = readings
+    .filter((one) => one.kind === 'vehicle')
+    .filter(({ place, distanceM }) => place === 'approach' && distanceM <= SAMPLE_RANGE_M);
+  const approachOf = (lane: string) => lanes.find(({ id }) => id === lane)?.approach ?? lane;
+  const stoppedS = new Map(previous.stopsS);
+  const stopsS: [string, number][] = [];
+  let { seen, unseen, frontsM } = previous;
+  for (const one of vehicles.filter(({ speedMps }) => speedMps < STOPPED_MPS)) {
+    const beforeS = stoppedS.get(one.vehicle) ?? 0;
+    stopsS.push([one.vehicle, beforeS + stepS]);
+    if (beforeS >= SAMPLE_AFTER_S || beforeS + stepS < SAMPLE_AFTER_S) continue;
+    const frontM = valueAt(frontsM, one.lane);
+    if (lanes.some(({ id }) => id === one.lane) && one.distanceM < (frontM ?? Infinity))
+      frontsM = withPair(frontsM, one.lane, one.distanceM);
+    const beside = vehicles.filter(({ lane }) => approachOf(lane) === approachOf(one.lane));
+    const sample = classifyStop(one, beside, frontM ?? FRONT_M_MAX);
+    if (!sample) continue;
+    const decay = 1 - 1 / SAMPLES_MAX;
+    seen = seen * decay + (sample === 'seen' ? 1 : 0);
+    unseen = unseen * decay + (sample === 'unseen' ? 1 : 0);
+  }
+  return { level: classifyLevel(previous.level, { seen, unseen }), seen, unseen, stopsS, frontsM };
+};
+
+/** Returns whether the vehicle ahead of a stopped one is detected, or undefined if in doubt. */
+const classifyStop = (
+  { lane, distanceM }: VehicleReading,
+  approach: readonly VehicleReading[],
+  frontM: number,
+): 'seen' | 'unseen' | undefined => {
+  const hasAhead = (vehicles: readonly VehicleReading[], withinM: number) =>
+    vehicles.some((other) => {
+      const spacingM = distanceM - other.distanceM;
+      return spacingM >= SPACING_M_MIN && spacingM <= withinM;
+    });
+  const own = approach.filter((other) => other.lane === lane);
+  if (hasAhead(own, CAR_SPACING_M_MAX)) return 'seen';
+  // Upstream, a vehicle is reported on the lane that it will use, which need not be its own.
+  const isDoubtful = hasAhead(own, BUS_SPACING_M_MAX) || hasAhead(approach, CAR_SPACING_M_MAX);
+  return isDoubtful || distanceM < frontM + SPACING_M_MIN ? undefined : 'unseen';
+};
+
+const classifyLevel = (
+  previous: DetectionLevel,
+  samples: Pick<DetectionRate, 'seen' | 'unseen'>,
+): DetectionLevel => {
+  const { seen, unseen } = samples;
+  if (seen >= PROOF_SAMPLES && seen >= COMPLETE_RATE * (seen + UNSEEN_WEIGHT * unseen))
+    return 'complete';
+  if (unseen < PROOF_SAMPLES) return previous;
+  const rate = detectionRateOf(samples);
+  const isPartial =
+    previous === 'partial' ? rate >= PARTIAL.untilRate : seen >= PARTIAL.seen && rate >= PARTIAL.rate;
+  return isPartial ? 'partial' : 'poor';
+};

@@ -1,0 +1,58 @@
+/**
+ * Computes the capacity that an intersection's program gives each vehicle signal group. It is the
+ * engineer's statement of the expected demand, and stands in for measurements that are missing.
+ */
+import type { Intersection } from '../../protocol/district/district.ts';
+import { computeGreenWeights, HEADWAY_S } from '../intersection-model/lane-groups.ts';
+
+export interface FiledCapacity {
+  readonly group: string;
+  readonly approach: string;
+  readonly lanes: readonly string[];
+  /** Effective green as a share of the cycle. */
+  readonly greenShare: number;
+  /** Vehicles per second that the program can serve. */
+  readonly perS: number;
+  /** Capacity of a permissive green relative to a protected one. */
+  readonly permissiveWeight: number;
+  /** The other signal groups that are green whenever this one is. */
+  readonly concurrent: readonly string[];
+}
+
+const cache = new WeakMap<Intersection, readonly FiledCapacity[]>();
+
+/**
+ * Returns the capacities of the vehicle groups that are served without a call. Without a program,
+ * all stages get the same time.
+ */
+export const filedCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] => {
+  const capacities = cache.get(intersection) ?? computeCapacities(intersection);
+  cache.set(intersection, capacities);
+  return capacities;
+};
+
+const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): FiledCapacity[] => {
+  const steps =
+    programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
+  const cycleS = steps.reduce((sum, { greenS, splitS = greenS }) => sum + splitS, 0);
+  const weights = new Map(groups.map(({ id }) => [id, computeGreenWeights([id], stages)]));
+  return groups.flatMap(({ id: group, kind, onCall, skipWhenEmpty, movements = [] }) => {
+    const own = [...new Set(movements.map(({ from }) => from))];
+    const served = weights.get(group) ?? new Map<string, number>();
+    const greenS = steps.reduce((sum, one) => sum + one.greenS * (served.get(one.stage) ?? 0), 0);
+    const [lane] = own;
+    if (kind !== 'vehicle' || onCall || skipWhenEmpty || lane === undefined || greenS === 0)
+      return [];
+    return {
+      group,
+      approach: lanes?.find(({ id }) => id === lane)?.approach ?? lane,
+      lanes: own,
+      greenShare: greenS / cycleS,
+      perS: (own.length * greenS) / cycleS / HEADWAY_S,
+      permissiveWeight: Math.min(...served.values()),
+      concurrent: [...weights]
+        .filter(([id, other]) => id !== group && [...served.keys()].every((one) => other.has(one)))
+        .map(([id]) => id),
+    };
+  });
+};

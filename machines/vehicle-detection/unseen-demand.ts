@@ -1,0 +1,115 @@
+/**
+ * Decides how far adaptive control trusts its cameras and vehicle trackers, and completes the
+ * traffic estimate accordingly. Pure helper functions for `arrivals.ts`.
+ *
+ * Until a tracker has proved that it detects nearly all vehicles, undetected ones are assumed, but
+ * served only while no detected road user needs the signals. The intersection then keeps cycling in
+ * the proportions of its program instead of resting. Rejected alternative: running the program until
+ * the proof. In light traffic, the queues that provide the proof are too rare.
+ */
+import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import {
+  type ApproachActivity,
+  initialApproachActivity,
+  presumeBlindFlows,
+  updateApproachActivity,
+} from './blind-approaches.ts';
+import {
+  type DetectionRate,
+  detectionRateOf,
+  initialDetectionRate,
+  updateDetectionRate,
+} from './detection-rate.ts';
+import { filedCapacitiesOf } from './filed-capacity.ts';
+import type { GreenUtilisation } from './green-utilisation.ts';
+import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
+import {
+  addUnseenVehicles,
+  estimateUnseenFlows,
+  fillQueueGaps,
+  type UnseenQueues,
+} from './unseen-vehicles.ts';
+
+export interface UnseenDemand {
+  readonly detection: DetectionRate;
+  readonly activity: ApproachActivity;
+  /** The queues of vehicles that the tracker misses, and those on suspect approaches. */
+  readonly missed: UnseenQueues;
+  readonly blind: UnseenQueues;
+}
+
+export const initialUnseenDemand: UnseenDemand = {
+  detection: initialDetectionRate,
+  activity: initialApproachActivity,
+  missed: [],
+  blind: [],
+};
+
+/** A detected flow is high at this share of the program's capacity, given this many vehicles. */
+const HIGH_FLOW = { saturation: 0.3, vehicles: 10 };
+const NO_FLOWS: ReadonlyMap<string, number> = new Map();
+
+interface Observation {
+  readonly read: SensorFrame;
+  readonly lamps: Lamps;
+  readonly estimator: EstimatorState;
+  readonly utilisation: GreenUtilisation;
+  readonly detected: TrafficEstimate['lanes'];
+  /** Signal groups that have a lane without a working sensor. */
+  readonly recalled: readonly string[];
+  /** True if no vehicle or pedestrian is detected or announced. */
+  readonly isIdle: boolean;
+}
+
+/** Returns the state after one sensor update, and the detected and estimated vehicles. */
+export const estimateUnseenDemand = (
+  intersection: Intersection,
+  previous: UnseenDemand,
+  observation: Observation,
+): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes'] } => {
+  const { read, lamps, estimator, detected, isIdle } = observation;
+  const { stepS, sensing } = read;
+  const { control = 'adaptive' } = intersection;
+  if (control !== 'adaptive' || sensing === 'loops')
+    return { unseen: initialUnseenDemand, lanes: detected };
+  const detection = updateDetectionRate(intersection, previous.detection, read);
+  const activity = updateApproachActivity(intersection, previous.activity, {
+    lanes: detected,
+    stepS,
+  });
+  const { level } = detection;
+  const isPartial = level === 'partial' || level === 'poor';
+  const step = { lamps, estimator, stepS };
+  const rate = detectionRateOf(detection);
+  const isComplete = level === 'complete' || (!isPartial && hasHighFlow(intersection, estimator, stepS));
+  const missed = addUnseenVehicles(intersection, previous.missed, {
+    ...step,
+    flows:
+      isComplete ? NO_FLOWS : estimateUnseenFlows(intersection, estimator, { rate, stepS }),
+    detected,
+    filled: isPartial ? fillQueueGaps(detected, read) : detected,
+  });
+  const lanes = isPartial || isIdle ? missed.lanes : detected;
+  const blind = addUnseenVehicles(intersection, previous.blind, {
+    ...step,
+    flows: isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation),
+    detected: lanes,
+    filled: lanes,
+  });
+  return {
+    unseen: { detection, activity, missed: missed.queues, blind: blind.queues },
+    lanes: blind.lanes,
+  };
+};
+
+/**
+ * True if a signal group has more detected traffic than a low detection rate could explain. This
+ * covers a busy street that rests in green, on which no queues form.
+ */
+const hasHighFlow = (intersection: Intersection, { groups, steps }: EstimatorState, stepS: number) =>
+  filedCapacitiesOf(intersection).some(({ group, perS }) => {
+    const flow = groups.find((one) => one.group === group)?.flow ?? 0;
+    return flow >= HIGH_FLOW.saturation * perS && flow * steps * stepS >= HIGH_FLOW.vehicles;
+  });
