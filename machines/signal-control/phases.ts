@@ -218,7 +218,8 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   const isDoubted = isUnreliable && !findRequestedStage(state);
   const runsOwnProgram = intersection.control === 'fixed' || isDoubted || isUnplanned;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
-  return { ...state, program, ...(isFixed && { expected: null }) };
+  const ignoresSensors = isFixed || (isDoubted && !program);
+  return { ...state, program, ...(ignoresSensors && { expected: null }) };
 };
 
 /** Stores a call for each of the signal groups that is neither green nor already called. */
