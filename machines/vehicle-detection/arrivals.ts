@@ -11,6 +11,9 @@
  * its signal groups are put on recall. A group that is served only on call gets a call at every red
  * while its sensor has failed or is silent. An operator can override a sensor (`forced-sensors.ts`).
  *
+ * For adaptive control, the estimate also has the vehicles that the sensors probably miss
+ * (`unseen-demand.ts`, `loop-demand.ts`). Parked vehicles are left out.
+ *
  * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
  * each neighbour and the links with spillback. It uses the same messages from its neighbours to
  * add vehicles that are beyond the range of its own sensors, and to discount greens that lead into
@@ -28,6 +31,8 @@ import {
   type InboundMessageOf,
 } from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
+import { listSilenceEvents } from './blind-approaches.ts';
+import { missesVehicles } from './detection-rate.ts';
 import {
   extractForcedSensors,
   type ForcedSensor,
@@ -225,6 +230,8 @@ export const arrivalsMachine = setup({
         isIdle: expected.lanes.length + crossings.length + coming.length === 0,
       });
       enqueue.assign({ unseen });
+      for (const one of listSilenceEvents(intersection, context.unseen.activity, unseen.activity))
+        enqueue.emit(one);
       const lanes = [
         ...vehicleLanes,
         ...crossings,
@@ -273,6 +280,8 @@ export const arrivalsMachine = setup({
     reportFlows: enqueueActions(({ context, event, enqueue }) => {
       const { id, intersection, leader, flowsReportedMs, estimator, greenUtilisation } = context;
       if (!intersection || flowsReportedMs === null || leader === null) return;
+      // A plan for a fraction of the traffic would have too little green.
+      if (missesVehicles(context.unseen.detection)) return;
       if (event.at - flowsReportedMs < FLOW_REPORT_INTERVAL_MS) return;
       const flows = estimator.groups.map(({ group, flow }) => ({
         group,

@@ -8,6 +8,7 @@
  * presumption is lower if the approaches that share its green are quiet too, because an empty street
  * is more likely than two failures.
  */
+import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
 import { type GreenUtilisation, greenUtilisationOf } from './green-utilisation.ts';
@@ -17,18 +18,22 @@ export interface ApproachActivity {
   readonly elapsedS: number;
   /** The approaches on which a moving vehicle has been detected. */
   readonly active: readonly string[];
+  /** The approaches that have been reported to operators as silent. */
+  readonly reported: readonly string[];
 }
 
-export const initialApproachActivity: ApproachActivity = { elapsedS: 0, active: [] };
+export const initialApproachActivity: ApproachActivity = { elapsedS: 0, active: [], reported: [] };
 
 /** An approach is suspect if it has reported no moving vehicle this long after the start. */
 const SUSPECT_AFTER_S = 60;
 /** A suspect approach is presumed at most this many times as saturated as a concurrent one. */
 const CONCURRENT_FACTOR = 4;
+/** Operators are notified after this much silence, if this many vehicles were presumed in it. */
+const REPORT_AFTER = { silentS: 900, vehicles: 30 };
 
 export const updateApproachActivity = (
   intersection: Intersection,
-  { elapsedS, active }: ApproachActivity,
+  { elapsedS, active, reported }: ApproachActivity,
   { lanes, stepS }: Pick<TrafficEstimate, 'lanes' | 'stepS'>,
 ): ApproachActivity => {
   const hasMovingVehicle = (own: readonly string[]) =>
@@ -41,6 +46,7 @@ export const updateApproachActivity = (
   return {
     elapsedS: elapsedS + stepS,
     active: added.length === 0 ? active : [...new Set([...active, ...added])],
+    reported: reported.filter((approach) => !added.includes(approach)),
   };
 };
 
@@ -76,3 +82,39 @@ export const presumeBlindFlows = (
     }),
   );
 };
+
+/** Adds the suspect approaches whose silence has become an alarm. Known failures have their own. */
+export const reportSilentApproaches = (
+  intersection: Intersection,
+  activity: ApproachActivity,
+  { flows, recalled }: { flows: ReadonlyMap<string, number>; recalled: readonly string[] },
+): ApproachActivity => {
+  if (activity.elapsedS < REPORT_AFTER.silentS) return activity;
+  const silent = filedCapacitiesOf(intersection)
+    .filter(({ group }) => (flows.get(group) ?? 0) * REPORT_AFTER.silentS >= REPORT_AFTER.vehicles)
+    .filter(({ group }) => !recalled.includes(group))
+    .map(({ approach }) => approach);
+  return { ...activity, reported: [...new Set([...activity.reported, ...silent])] };
+};
+
+/** Returns the events that raise and end the alarms of silent approaches. */
+export const listSilenceEvents = (
+  intersection: Intersection,
+  before: ApproachActivity,
+  now: ApproachActivity,
+): Emitted[] => [
+  ...now.reported
+    .filter((sensor) => !before.reported.includes(sensor))
+    .map((sensor) => ({
+      type: 'sensors.failed' as const,
+      sensor,
+      fault: 'noActivity' as const,
+      reason: 'no vehicle has been detected on this approach, although others are busy',
+      groups: filedCapacitiesOf(intersection)
+        .filter(({ approach }) => approach === sensor)
+        .map(({ group }) => group),
+    })),
+  ...before.reported
+    .filter((sensor) => !now.reported.includes(sensor))
+    .map((sensor) => ({ type: 'sensors.restored' as const, sensor })),
+];

@@ -68,6 +68,10 @@ const PARTIAL = { seen: 2.5, rate: 0.14, untilRate: 0.1 };
 export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>
   (seen + PRIOR.rate * PRIOR.samples) / (seen + UNSEEN_WEIGHT * unseen + PRIOR.samples);
 
+/** True if the tracker is known to miss many vehicles. */
+export const missesVehicles = ({ level }: DetectionRate): boolean =>
+  level === 'partial' || level === 'poor';
+
 /** Returns the estimate after one sensor update. Other sensors than trackers count as complete. */
 export const updateDetectionRate = (
   { lanes = [] }: Pick<Intersection, 'lanes'>,
@@ -127,6 +131,8 @@ const classifyLevel = (
   if (unseen < PROOF_SAMPLES) return previous;
   const rate = detectionRateOf(samples);
   const isPartial =
-    previous === 'partial' ? rate >= PARTIAL.untilRate : seen >= PARTIAL.seen && rate >= PARTIAL.rate;
+    previous === 'partial'
+      ? rate >= PARTIAL.untilRate
+      : seen >= PARTIAL.seen && rate >= PARTIAL.rate;
   return isPartial ? 'partial' : 'poor';
 };

@@ -14,19 +14,21 @@ import {
   type ApproachActivity,
   initialApproachActivity,
   presumeBlindFlows,
+  reportSilentApproaches,
   updateApproachActivity,
 } from './blind-approaches.ts';
 import {
   type DetectionRate,
   detectionRateOf,
   initialDetectionRate,
+  missesVehicles,
   updateDetectionRate,
 } from './detection-rate.ts';
 import { filedCapacitiesOf } from './filed-capacity.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
 import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
 import {
-  addUnseenVehicles,
+  advanceUnseenQueues,
   estimateUnseenFlows,
   fillQueueGaps,
   type UnseenQueues,
@@ -69,7 +71,7 @@ export const estimateUnseenDemand = (
   previous: UnseenDemand,
   observation: Observation,
 ): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes'] } => {
-  const { read, lamps, estimator, detected, isIdle } = observation;
+  const { read, lamps, estimator, detected, recalled, isIdle } = observation;
   const { stepS, sensing } = read;
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive' || sensing === 'loops')
@@ -80,26 +82,32 @@ export const estimateUnseenDemand = (
     stepS,
   });
   const { level } = detection;
-  const isPartial = level === 'partial' || level === 'poor';
+  const isPartial = missesVehicles(detection);
   const step = { lamps, estimator, stepS };
   const rate = detectionRateOf(detection);
-  const isComplete = level === 'complete' || (!isPartial && hasHighFlow(intersection, estimator, stepS));
-  const missed = addUnseenVehicles(intersection, previous.missed, {
+  const isComplete =
+    level === 'complete' || (!isPartial && hasHighFlow(intersection, estimator, stepS));
+  const missed = advanceUnseenQueues(intersection, previous.missed, {
     ...step,
-    flows:
-      isComplete ? NO_FLOWS : estimateUnseenFlows(intersection, estimator, { rate, stepS }),
+    flows: isComplete ? NO_FLOWS : estimateUnseenFlows(intersection, estimator, { rate, stepS }),
     detected,
     filled: isPartial ? fillQueueGaps(detected, read) : detected,
   });
   const lanes = isPartial || isIdle ? missed.lanes : detected;
-  const blind = addUnseenVehicles(intersection, previous.blind, {
+  const flows = isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation);
+  const blind = advanceUnseenQueues(intersection, previous.blind, {
     ...step,
-    flows: isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation),
+    flows,
     detected: lanes,
     filled: lanes,
   });
   return {
-    unseen: { detection, activity, missed: missed.queues, blind: blind.queues },
+    unseen: {
+      detection,
+      activity: reportSilentApproaches(intersection, activity, { flows, recalled }),
+      missed: missed.queues,
+      blind: blind.queues,
+    },
     lanes: blind.lanes,
   };
 };
@@ -108,7 +116,11 @@ export const estimateUnseenDemand = (
  * True if a signal group has more detected traffic than a low detection rate could explain. This
  * covers a busy street that rests in green, on which no queues form.
  */
-const hasHighFlow = (intersection: Intersection, { groups, steps }: EstimatorState, stepS: number) =>
+const hasHighFlow = (
+  intersection: Intersection,
+  { groups, steps }: EstimatorState,
+  stepS: number,
+) =>
   filedCapacitiesOf(intersection).some(({ group, perS }) => {
     const flow = groups.find((one) => one.group === group)?.flow ?? 0;
     return flow >= HIGH_FLOW.saturation * perS && flow * steps * stepS >= HIGH_FLOW.vehicles;

@@ -86,7 +86,8 @@ export const fillQueueGaps = (lanes: Lanes, { readings }: SensorFrame): Lanes =>
 const countGap = (rear?: VehicleReading, front?: VehicleReading): number => {
   if (!rear) return 0;
   const speedMps = Math.max(rear.speedMps, front?.speedMps ?? 0);
-  const spaces = (rear.distanceM - (front?.distanceM ?? 0)) / (VEHICLE_SPACE_M + TIME_GAP_S * speedMps);
+  const spaces =
+    (rear.distanceM - (front?.distanceM ?? 0)) / (VEHICLE_SPACE_M + TIME_GAP_S * speedMps);
   return Math.max(0, Math.round(spaces) - (front ? 1 : 0));
 };
 
@@ -101,7 +102,7 @@ interface UnseenStep {
 }
 
 /** Returns the queues after one sensor update, and the lanes including undetected vehicles. */
-export const addUnseenVehicles = (
+export const advanceUnseenQueues = (
   intersection: Intersection,
   previous: UnseenQueues,
   step: UnseenStep,
