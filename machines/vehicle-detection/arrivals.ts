@@ -220,7 +220,7 @@ export const arrivalsMachine = setup({
       const neighbourhood = { intersection, links };
       const coming = expectedFromNeighbours(platoons, neighbourhood, { expected, read, at });
       const crossings = pedestrianLanes(read, estimator.groups);
-      const { unseen, lanes: vehicleLanes } = estimateUnseenDemand(intersection, context.unseen, {
+      const completed = estimateUnseenDemand(intersection, context.unseen, {
         read,
         lamps,
         estimator,
@@ -229,11 +229,12 @@ export const arrivalsMachine = setup({
         recalled: diagnosis.recalled,
         isIdle: expected.lanes.length + crossings.length + coming.length === 0,
       });
+      const { unseen } = completed;
       enqueue.assign({ unseen });
       for (const one of listSilenceEvents(intersection, context.unseen.activity, unseen.activity))
         enqueue.emit(one);
       const lanes = [
-        ...vehicleLanes,
+        ...completed.lanes,
         ...crossings,
         ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
       ];
@@ -245,6 +246,7 @@ export const arrivalsMachine = setup({
         type: 'arrivals.expected',
         ...expected,
         lanes,
+        inside: expected.inside + completed.inside,
         stuck: [...new Set([...expected.stuck, ...blocked])],
         ...(coming.length > 0 && { coming }),
         ...(unseen.detection.level === 'poor' && { isUnreliable: true }),

@@ -26,7 +26,7 @@ export interface DetectionRate {
   /** Recent samples in which the vehicle ahead was detected, and those in which it was not. */
   readonly seen: number;
   readonly unseen: number;
-  /** For how long each stopped vehicle has been standing, in seconds. */
+  /** Total stopped time of each vehicle in range that has stopped, in seconds. */
   readonly stopsS: Pairs<number>;
   /** The shortest distance from the stop line at which a vehicle has stopped on each lane. */
   readonly frontsM: Pairs<number>;
@@ -40,7 +40,7 @@ export const initialDetectionRate: DetectionRate = {
   frontsM: [],
 };
 
-/** A vehicle is sampled once it has been standing for this long. */
+/** Each vehicle is sampled once, when it has stood for this long. */
 const SAMPLE_AFTER_S = 2;
 /** Farther upstream, vehicles too often stop for other reasons than the signal. */
 const SAMPLE_RANGE_M = 100;
@@ -86,10 +86,11 @@ export const updateDetectionRate = (
   const stoppedS = new Map(previous.stopsS);
   const stopsS: [string, number][] = [];
   let { seen, unseen, frontsM } = previous;
-  for (const one of vehicles.filter(({ speedMps }) => speedMps < STOPPED_MPS)) {
+  for (const one of vehicles) {
     const beforeS = stoppedS.get(one.vehicle) ?? 0;
-    stopsS.push([one.vehicle, beforeS + stepS]);
-    if (beforeS >= SAMPLE_AFTER_S || beforeS + stepS < SAMPLE_AFTER_S) continue;
+    const totalS = beforeS + (one.speedMps < STOPPED_MPS ? stepS : 0);
+    if (totalS > 0) stopsS.push([one.vehicle, totalS]);
+    if (beforeS >= SAMPLE_AFTER_S || totalS < SAMPLE_AFTER_S) continue;
     const frontM = valueAt(frontsM, one.lane);
     if (lanes.some(({ id }) => id === one.lane) && one.distanceM < (frontM ?? Infinity))
       frontsM = withPair(frontsM, one.lane, one.distanceM);

@@ -27,6 +27,7 @@ import {
 import { filedCapacitiesOf } from './filed-capacity.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
 import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
+import { advanceUnseenTurns, type UnseenTurns } from './unseen-turns.ts';
 import {
   advanceUnseenQueues,
   estimateUnseenFlows,
@@ -40,6 +41,7 @@ export interface UnseenDemand {
   /** The queues of vehicles that the tracker misses, and those on suspect approaches. */
   readonly missed: UnseenQueues;
   readonly blind: UnseenQueues;
+  readonly turns: UnseenTurns;
 }
 
 export const initialUnseenDemand: UnseenDemand = {
@@ -47,6 +49,7 @@ export const initialUnseenDemand: UnseenDemand = {
   activity: initialApproachActivity,
   missed: [],
   blind: [],
+  turns: [],
 };
 
 /** A detected flow is high at this share of the program's capacity, given this many vehicles. */
@@ -65,51 +68,58 @@ interface Observation {
   readonly isIdle: boolean;
 }
 
-/** Returns the state after one sensor update, and the detected and estimated vehicles. */
+/**
+ * Returns the state after one sensor update, the detected and estimated vehicles on the lanes, and
+ * the estimated vehicles inside the intersection.
+ */
 export const estimateUnseenDemand = (
   intersection: Intersection,
   previous: UnseenDemand,
   observation: Observation,
-): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes'] } => {
+): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes']; inside: number } => {
   const { read, lamps, estimator, detected, recalled, isIdle } = observation;
   const { stepS, sensing } = read;
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive' || sensing === 'loops')
-    return { unseen: initialUnseenDemand, lanes: detected };
+    return { unseen: initialUnseenDemand, lanes: detected, inside: 0 };
   const detection = updateDetectionRate(intersection, previous.detection, read);
   const activity = updateApproachActivity(intersection, previous.activity, {
     lanes: detected,
     stepS,
   });
-  const { level } = detection;
   const isPartial = missesVehicles(detection);
   const step = { lamps, estimator, stepS };
-  const rate = detectionRateOf(detection);
   const isComplete =
-    level === 'complete' || (!isPartial && hasHighFlow(intersection, estimator, stepS));
+    detection.level === 'complete' || (!isPartial && hasHighFlow(intersection, estimator, stepS));
+  const missedFlows = isComplete
+    ? NO_FLOWS
+    : estimateUnseenFlows(intersection, estimator, { rate: detectionRateOf(detection), stepS });
   const missed = advanceUnseenQueues(intersection, previous.missed, {
     ...step,
-    flows: isComplete ? NO_FLOWS : estimateUnseenFlows(intersection, estimator, { rate, stepS }),
+    flows: missedFlows,
     detected,
     filled: isPartial ? fillQueueGaps(detected, read) : detected,
   });
   const lanes = isPartial || isIdle ? missed.lanes : detected;
-  const flows = isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation);
+  const blindFlows = isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation);
   const blind = advanceUnseenQueues(intersection, previous.blind, {
     ...step,
-    flows,
+    flows: blindFlows,
     detected: lanes,
     filled: lanes,
   });
-  return {
-    unseen: {
-      detection,
-      activity: reportSilentApproaches(intersection, activity, { flows, recalled }),
-      missed: missed.queues,
-      blind: blind.queues,
-    },
-    lanes: blind.lanes,
+  const { turns, inside } = advanceUnseenTurns(intersection, previous.turns, {
+    ...step,
+    flows: isPartial ? missedFlows : blindFlows,
+  });
+  const unseen = {
+    detection,
+    activity: reportSilentApproaches(intersection, activity, { flows: blindFlows, recalled }),
+    missed: missed.queues,
+    blind: blind.queues,
+    turns,
   };
+  return { unseen, lanes: blind.lanes, inside };
 };
 
 /**
