@@ -71,7 +71,12 @@ import {
   findInternallyBlockedGroups,
 } from './spillback.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
-import { estimateUnseenDemand, initialUnseenDemand, type UnseenDemand } from './unseen-demand.ts';
+import {
+  estimateUnseenDemand,
+  initialUnseenDemand,
+  isUnreliable,
+  type UnseenDemand,
+} from './unseen-demand.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
 const SENSOR_TIMEOUT_MS = 3_500;
@@ -249,7 +254,7 @@ export const arrivalsMachine = setup({
         inside: expected.inside + completed.inside,
         stuck: [...new Set([...expected.stuck, ...blocked])],
         ...(coming.length > 0 && { coming }),
-        ...(unseen.detection.level === 'poor' && { isUnreliable: true }),
+        ...(isUnreliable(intersection, unseen) && { isUnreliable: true }),
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;

@@ -50,6 +50,10 @@ export const updateApproachActivity = (
   };
 };
 
+/** True if every approach is suspect, so that there is nothing to presume from. */
+export const isAllSilent = ({ elapsedS, active }: ApproachActivity): boolean =>
+  elapsedS >= SUSPECT_AFTER_S && active.length === 0;
+
 /**
  * Returns the presumed vehicles per second of each signal group on a suspect approach. `recalled`
  * lists the groups whose sensors are known to have failed or to be missing.

@@ -59,6 +59,8 @@ const PROOF_SAMPLES = 1.5;
 const UNSEEN_WEIGHT = 2;
 /** The detection rate that is assumed without samples, and its weight in samples. */
 const PRIOR = { rate: 0.1, samples: 2 };
+/** The samples cannot resolve a lower detection rate. */
+const RATE_MIN = 0.05;
 /** The detection rate from which the tracker counts as complete. */
 const COMPLETE_RATE = 0.6;
 /** The evidence that the level `partial` needs, and the detection rate at which it ends again. */
@@ -66,7 +68,10 @@ const PARTIAL = { seen: 2.5, rate: 0.14, untilRate: 0.1 };
 
 /** Returns the estimated share of vehicles that are detected. */
 export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>
-  (seen + PRIOR.rate * PRIOR.samples) / (seen + UNSEEN_WEIGHT * unseen + PRIOR.samples);
+  Math.max(
+    RATE_MIN,
+    (seen + PRIOR.rate * PRIOR.samples) / (seen + UNSEEN_WEIGHT * unseen + PRIOR.samples),
+  );
 
 /** True if the tracker is known to miss many vehicles. */
 export const missesVehicles = ({ level }: DetectionRate): boolean =>

@@ -13,6 +13,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import {
   type ApproachActivity,
   initialApproachActivity,
+  isAllSilent,
   presumeBlindFlows,
   reportSilentApproaches,
   updateApproachActivity,
@@ -89,9 +90,10 @@ export const estimateUnseenDemand = (
   });
   const isPartial = missesVehicles(detection);
   const step = { lamps, estimator, stepS };
-  const isComplete =
-    detection.level === 'complete' || (!isPartial && hasHighFlow(intersection, estimator, stepS));
-  const missedFlows = isComplete
+  const isTrusted =
+    detection.level === 'complete' ||
+    (!isPartial && (!hasProgram(intersection) || hasHighFlow(intersection, estimator, stepS)));
+  const missedFlows = isTrusted
     ? NO_FLOWS
     : estimateUnseenFlows(intersection, estimator, { rate: detectionRateOf(detection), stepS });
   const missed = advanceUnseenQueues(intersection, previous.missed, {
@@ -121,6 +123,14 @@ export const estimateUnseenDemand = (
   };
   return { unseen, lanes: blind.lanes, inside };
 };
+
+/** True if the sensors detect too little for adaptive control, so that the program should run. */
+export const isUnreliable = (intersection: Intersection, { detection, activity }: UnseenDemand) =>
+  detection.level === 'poor' || (isAllSilent(activity) && hasProgram(intersection));
+
+/** Without a program, nothing says how much traffic to expect, so silence is no cause for doubt. */
+const hasProgram = (intersection: Intersection): boolean =>
+  intersection.programs?.[0] !== undefined && filedCapacitiesOf(intersection).length > 0;
 
 /**
  * True if a signal group has more detected traffic than a low detection rate could explain. This

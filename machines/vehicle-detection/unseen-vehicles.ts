@@ -27,6 +27,8 @@ type Vehicle = Lanes[number]['vehicles'][number];
 
 /** The degree of saturation of the program that is assumed before any vehicle is detected. */
 const PRIOR_SATURATION = 0.5;
+/** The lowest one that is assumed later. A needless green costs little in light traffic. */
+const SATURATION_MIN = 0.2;
 /** The weight of an assumed flow, in detected vehicles. */
 const PRIOR_VEHICLES = 2;
 /** Undetected vehicles are expected as far ahead as a sensor would detect them. */
@@ -51,12 +53,10 @@ export const estimateUnseenFlows = (
   const blend = (seenPerS: number, priorPerS: number) =>
     (seenPerS * observedS + PRIOR_VEHICLES) / (rate * observedS + PRIOR_VEHICLES / priorPerS);
   const capacity = sum(capacities.map(({ perS }) => perS));
-  const saturation = blend(sum(capacities.map(flowOf)), PRIOR_SATURATION * capacity) / capacity;
+  const total = blend(sum(capacities.map(flowOf)), PRIOR_SATURATION * capacity);
+  const saturation = Math.min(1, Math.max(SATURATION_MIN, total / capacity));
   return new Map(
-    capacities.map((one) => [
-      one.group,
-      (1 - rate) * blend(flowOf(one), Math.min(1, saturation) * one.perS),
-    ]),
+    capacities.map((one) => [one.group, (1 - rate) * blend(flowOf(one), saturation * one.perS)]),
   );
 };
 

@@ -125,6 +125,19 @@ describe('when traffic waits longer than predicted', () => {
     expect(findViolations(site)).toEqual([]);
   });
 
+  test.each([
+    ['its own program', { ...junction, programs: [own] }, 'fixed'],
+    ['free operation, if it has no program or plan,', junction, 'free'],
+  ])('the controller runs %s while the estimate is unreliable', (_, intersection, mode) => {
+    const site = new SensedIntersection('adaptive', intersection);
+    site.runner.send(time(0));
+    site.drive(120, () => traffic([0], [], { isUnreliable: true }));
+    expect(site.modes.slice(-3)).toEqual([mode, mode, mode]);
+    site.drive(60, (k) => (k < 30 ? traffic([0], []) : traffic([], [0])));
+    expect(site.modes.at(-1)).toBe('adaptive');
+    expect(findViolations(site)).toEqual([]);
+  });
+
   test('adaptive control continues if long waits are predicted or actual waits are short', () => {
     const full = () => {
       const vehicles = queue(60).map((etaS) => ({ groups: ['a'], etaS, waitedS: 90 }));
