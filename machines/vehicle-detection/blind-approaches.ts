@@ -12,7 +12,7 @@ import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
 import { type GreenUtilisation, greenUtilisationOf } from './green-utilisation.ts';
-import type { TrafficEstimate } from './traffic-estimate.ts';
+import { type EstimatorState, flowOf, type TrafficEstimate } from './traffic-estimate.ts';
 
 export interface ApproachActivity {
   readonly elapsedS: number;
@@ -54,14 +54,18 @@ export const updateApproachActivity = (
 export const isAllSilent = ({ elapsedS, active }: ApproachActivity): boolean =>
   elapsedS >= SUSPECT_AFTER_S && active.length === 0;
 
-/**
- * Returns the presumed vehicles per second of each signal group on a suspect approach. `recalled`
- * lists the groups whose sensors are known to have failed or to be missing.
- */
+interface Measurements {
+  readonly estimator: EstimatorState;
+  readonly utilisation: GreenUtilisation;
+  /** The signal groups whose sensors are known to have failed or to be missing. */
+  readonly recalled: readonly string[];
+}
+
+/** Returns the presumed vehicles per second of each signal group on a suspect approach. */
 export const presumeBlindFlows = (
   intersection: Intersection,
   { elapsedS, active }: ApproachActivity,
-  { utilisation, recalled }: { utilisation: GreenUtilisation; recalled: readonly string[] },
+  { estimator, utilisation, recalled }: Measurements,
 ): Map<string, number> => {
   const all = filedCapacitiesOf(intersection);
   const groupsOf = (approach: string) => all.filter((one) => one.approach === approach);
@@ -81,7 +85,9 @@ export const presumeBlindFlows = (
       const others = all.filter(
         ({ group, approach }) => approach !== one.approach && concurrent.includes(group),
       );
-      const limit = CONCURRENT_FACTOR * Math.max(...others.map(saturationOf));
+      // Counted vehicles, because one that stands at green has a high utilisation.
+      const loads = others.map(({ group, perS }) => flowOf(estimator, group) / perS);
+      const limit = CONCURRENT_FACTOR * Math.max(...loads);
       return [one.group, one.perS * (others.length > 0 ? Math.min(highest, limit) : highest)];
     }),
   );

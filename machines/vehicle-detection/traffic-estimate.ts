@@ -133,6 +133,10 @@ export const initialEstimatorState = ({
   steps: 0,
 });
 
+/** Returns the detected arrivals per second of a signal group. */
+export const flowOf = ({ groups }: EstimatorState, id: string): number =>
+  groups.find(({ group }) => group === id)?.flow ?? 0;
+
 /** Returns the next estimator state and the traffic estimate for this sensor update. */
 export const estimateTraffic = (
   intersection: Intersection,

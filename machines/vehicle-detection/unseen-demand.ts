@@ -27,7 +27,7 @@ import {
 } from './detection-rate.ts';
 import { filedCapacitiesOf } from './filed-capacity.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
-import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
+import { type EstimatorState, flowOf, type TrafficEstimate } from './traffic-estimate.ts';
 import { advanceUnseenTurns, type UnseenTurns } from './unseen-turns.ts';
 import {
   advanceUnseenQueues,
@@ -136,12 +136,10 @@ const hasProgram = (intersection: Intersection): boolean =>
  * True if a signal group has more detected traffic than a low detection rate could explain. This
  * covers a busy street that rests in green, on which no queues form.
  */
-const hasHighFlow = (
-  intersection: Intersection,
-  { groups, steps }: EstimatorState,
-  stepS: number,
-) =>
+const hasHighFlow = (intersection: Intersection, estimator: EstimatorState, stepS: number) =>
   filedCapacitiesOf(intersection).some(({ group, perS }) => {
-    const flow = groups.find((one) => one.group === group)?.flow ?? 0;
-    return flow >= HIGH_FLOW.saturation * perS && flow * steps * stepS >= HIGH_FLOW.vehicles;
+    const flow = flowOf(estimator, group);
+    return (
+      flow >= HIGH_FLOW.saturation * perS && flow * estimator.steps * stepS >= HIGH_FLOW.vehicles
+    );
   });

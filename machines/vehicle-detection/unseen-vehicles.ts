@@ -15,6 +15,7 @@ import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
 import { VEHICLE_SPACE_M } from './lane-track.ts';
 import {
   type EstimatorState,
+  flowOf,
   MAX_WAIT_AT_RED_S,
   type TrafficEstimate,
 } from './traffic-estimate.ts';
@@ -44,19 +45,24 @@ const TIME_GAP_S = 1.3;
  */
 export const estimateUnseenFlows = (
   intersection: Intersection,
-  { groups, steps }: EstimatorState,
+  estimator: EstimatorState,
   { rate, stepS }: { rate: number; stepS: number },
 ): Map<string, number> => {
   const capacities = filedCapacitiesOf(intersection);
-  const observedS = steps * stepS;
-  const flowOf = ({ group }: FiledCapacity) => groups.find((one) => one.group === group)?.flow ?? 0;
+  const observedS = estimator.steps * stepS;
   const blend = (seenPerS: number, priorPerS: number) =>
     (seenPerS * observedS + PRIOR_VEHICLES) / (rate * observedS + PRIOR_VEHICLES / priorPerS);
   const capacity = sum(capacities.map(({ perS }) => perS));
-  const total = blend(sum(capacities.map(flowOf)), PRIOR_SATURATION * capacity);
+  const total = blend(
+    sum(capacities.map(({ group }) => flowOf(estimator, group))),
+    PRIOR_SATURATION * capacity,
+  );
   const saturation = Math.min(1, Math.max(SATURATION_MIN, total / capacity));
   return new Map(
-    capacities.map((one) => [one.group, (1 - rate) * blend(flowOf(one), saturation * one.perS)]),
+    capacities.map((one) => [
+      one.group,
+      (1 - rate) * blend(flowOf(estimator, one.group), saturation * one.perS),
+    ]),
   );
 };
 
