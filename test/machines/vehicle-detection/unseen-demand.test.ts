@@ -20,7 +20,7 @@ const createJunction = (...stages: string[][]): Intersection => ({
     maxGreenS: 50,
     amberS: 3,
     redClearanceS: 0,
-    movements: [{ from: id, to: 'exit' }],
+    movements: [{ link: 0, from: id, to: 'exit' }],
   })),
   conflicts: [],
   lanes: stages.flat().map((id) => ({ id, speedMps: 13.9, approach: id })),
