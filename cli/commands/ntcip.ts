@@ -254,7 +254,7 @@ const writeTiming = (path: string, configuration: Configuration, options: Option
 const openPage = async (district: District, port: number) => {
   const { PageStream } = await import('../../visualizer/server/page-stream.ts');
   const { servePage } = await import('../../visualizer/server/page-server.ts');
-  const stream = new PageStream(district, 'greenwave ntcip is read-only');
+  const stream = new PageStream(district, 'greenwave ntcip takes no actions from the web UI');
   return { stream, server: await servePage(stream, { port }) };
 };
 

@@ -58,7 +58,7 @@ const NodePanel = ({ model, node, streets }: NodePanelProps) => {
     ['Role', node.standing === 'stalled' ? 'suspended' : roleOf(node)],
     ['Leader', node.leader],
     ['Term', isRunning ? node.term : undefined],
-    ['Commit index', isRunning ? node.commit : undefined],
+    ['Commit', isRunning ? node.commit : undefined],
     ['Plan', node.plan],
     ['Stage', node.stage && `${node.stage} (${node.mode})`],
     [

@@ -73,16 +73,26 @@ const Summary = ({ model }: { model: ViewModel }) => {
   const overridden = [
     ...new Set(listActiveOrders(district).map((order) => order.intersection)),
   ].sort();
+  // `greenwave ntcip` monitors a controller without being a member of a cluster.
+  const isMonitoring = [...district.nodes.values()].every(
+    ({ mode, standing }) => mode === 'monitoring' && standing === 'unknown',
+  );
   const upCount = [...district.nodes.values()].filter(({ standing }) => standing === 'up').length;
   return (
     <p class="summary">
       <strong>{district.name}</strong>
-      <span class="fact">
-        {upCount} of {district.nodes.size} nodes
-      </span>
-      <span class={leader ? 'fact leader' : 'fact warn'} data-leader={leader?.node ?? ''}>
-        {leader ? `★ leader ${leader.node}, term ${leader.term}` : '… no leader'}
-      </span>
+      {isMonitoring ? (
+        <span class="fact">monitored controller</span>
+      ) : (
+        <>
+          <span class="fact">
+            {upCount} of {district.nodes.size} nodes
+          </span>
+          <span class={leader ? 'fact leader' : 'fact warn'} data-leader={leader?.node ?? ''}>
+            {leader ? `★ leader ${leader.node}, term ${leader.term}` : '… no leader'}
+          </span>
+        </>
+      )}
       {alarms.size > 0 && <span class="fact warn">alarms: {alarms.size}</span>}
       {overridden.length > 0 && (
         <span class="fact warn">

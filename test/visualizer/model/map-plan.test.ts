@@ -58,6 +58,21 @@ test.each([
   expect(describeArms(site)['W']).toBe(lanes);
 });
 
+test('a controller with only phase numbers is drawn in the NEMA layout', () => {
+  const groups = [
+    ...[1, 2, 3, 4, 5, 6, 7, 8].map((number) => createSignalGroup(`phase${number}`)),
+    ...[2, 4, 6, 8].map((number) => createSignalGroup(`ped${number}`, 'pedestrian')),
+    createSignalGroup('overlapA'),
+  ];
+  const intersections = [{ ...arterial.intersections[0]!, groups, conflicts: [] }];
+  expect(describeArms(buildMapScene({ intersections, links: [] }).layouts[0]!)).toEqual({
+    W: 'phase5>N phase2>E ped4',
+    E: 'phase1>S phase6>W ped8',
+    N: 'phase7>E phase4>S ped6',
+    S: 'phase3>W phase8>N ped2',
+  });
+});
+
 test('without any geometry, conflicting groups cross and intersections are spread out', () => {
   const create = (id: string): Intersection => ({
     id,

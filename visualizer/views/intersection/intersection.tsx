@@ -15,7 +15,7 @@ import { readAddressedIntersection, useIntersectionAddress } from './address.ts'
 import { GreenList } from './green-list.tsx';
 import { GroupTable } from './group-table.tsx';
 import { IntergreenMatrix } from './intergreen-matrix.tsx';
-import { listMissingData } from './missing-data.ts';
+import { explainLayout, listMissingData } from './missing-data.ts';
 import { listAlarms, Notices } from './notices.tsx';
 import { createTimelineReader } from './timeline.ts';
 import { TimingDiagram, TimingLegend } from './timing-diagram.tsx';
@@ -169,6 +169,7 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
   const crossings = intersection.groups.flatMap(({ id, kind }) =>
     kind === 'pedestrian' ? id : [],
   );
+  const layoutNote = explainLayout(district, intersection);
   return (
     <div class="intersection-cards">
       <section class="drawing-card" aria-label="Drawing">
@@ -180,11 +181,7 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
             onSelectGroup={onSelectGroup}
           />
         </div>
-        {intersection.groups.every(({ movements }) => !movements?.length) && (
-          <p class="faint">
-            The source has no lanes for this intersection, so the layout is assumed.
-          </p>
-        )}
+        {layoutNote && <p class="faint">{layoutNote}</p>}
         <h2>Overrides and alarms</h2>
         <Notices district={district} intersection={intersection} alarms={alarms} />
       </section>

@@ -2,6 +2,7 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { DistrictView } from '../../model/district-view.ts';
+import { hasOnlyPhaseNumbers } from '../map/nema-layout.ts';
 import type { SignalState } from './signal-state.ts';
 
 interface Subject {
@@ -33,6 +34,18 @@ export const listMissingData = (subject: Subject): string[] => {
     return [note, ...forecastNotes];
   }
   return [...lampNotes, ...explainDetection(subject), ...forecastNotes];
+};
+
+/** Says what the drawing assumes, if the source has no lanes for the intersection. */
+export const explainLayout = (
+  { streets: { links } }: DistrictView,
+  intersection: Intersection,
+): string | undefined => {
+  if (hasOnlyPhaseNumbers({ intersection, links }))
+    return 'The source has no lanes, so phases 1 to 8 are drawn in the usual NEMA layout, with phase 2 eastbound.';
+  return intersection.groups.every(({ movements }) => !movements?.length)
+    ? 'The source has no lanes for this intersection, so the layout is assumed.'
+    : undefined;
 };
 
 const isEventLog = ({ stages }: Intersection): boolean => stages.length === 0;

@@ -9,18 +9,23 @@ import type { GroupForecast } from '../../../protocol/signal-forecast.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { readForecasts } from './signal-state.ts';
 
+/** A paused simulation finishes its step, so it stops slightly after the displayed time. */
+const OVERRUN_MS_MAX = 500;
+
 export const useForecasts = (
   model: ViewModel,
-  { district, t, isLive }: PlaybackFrame,
+  { district, history, t, isLive }: PlaybackFrame,
   intersection: Intersection,
 ): ReadonlyMap<string, GroupForecast> => {
   const [queried, setQueried] = useState<{ id: string; groups: readonly GroupForecast[] }>();
   const { id } = intersection;
   const nodes = nodesOf(intersection);
   const isJournalled = nodes.some((node) => district.nodes.get(node)?.activity?.forecast);
-  // A simulation that was opened from a link stops one millisecond after the displayed time.
-  const isQueried = !isJournalled && (isLive || t + 1 >= model.endMs);
   const lamps = district.intersections.get(id)?.lamps;
+  const isCurrent = () =>
+    model.endMs - t <= OVERRUN_MS_MAX &&
+    history.at(model.endMs).intersections.get(id)?.lamps === lamps;
+  const isQueried = !isJournalled && (isLive || isCurrent());
   useEffect(() => {
     if (!isQueried || !model.source.forecastOf) return;
     void Promise.all(nodes.map((node) => model.source.forecastOf?.(node))).then((all) =>

@@ -52,6 +52,8 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
   context.fillRect(0, 0, size.width, size.height);
   context.save();
   context.translate(-view.x, -view.y);
+  const selected = [...projection.sites.values()].filter(isSelected);
+  for (const placed of selected) if (placed.isDetailed) shadeSelection(context, placed, paint);
   const { sites, streets } = drawLayers(context, projection, layers, () => {
     drawMessages(context, state);
     drawNetworkFaults(
@@ -59,9 +61,8 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
       { ...state, camera },
       clamp(scene.blockM * camera.scale * 0.2, 5, 60),
     );
-    for (const placed of projection.sites.values()) {
-      if (isSelected(placed)) drawSelectionRing(context, placed, paint);
-    }
+    for (const placed of selected)
+      if (!placed.isDetailed) drawSelectionRing(context, placed, paint);
   });
   const space = new LabelSpace(projection.box, sites);
   for (const box of [...panels, ...closeUps.map((closeUp) => toProjected(closeUp.box))])
@@ -133,15 +134,29 @@ const fitText = (context: CanvasRenderingContext2D, text: string, widthPx: numbe
   return fitted;
 };
 
+/** Tints the ground around a detailed intersection, where a ring would cross lanes and labels. */
+const shadeSelection = (
+  context: CanvasRenderingContext2D,
+  { centre, radius }: PlacedSite,
+  paint: Paint,
+): void => {
+  context.fillStyle = paint.accent;
+  context.globalAlpha = 0.12;
+  context.beginPath();
+  context.arc(centre.x, centre.y, radius * 1.15, 0, 2 * Math.PI);
+  context.fill();
+  context.globalAlpha = 1;
+};
+
 const drawSelectionRing = (
   context: CanvasRenderingContext2D,
-  { centre, radius, isDetailed }: PlacedSite,
+  { centre, radius }: PlacedSite,
   paint: Paint,
 ): void => {
   context.strokeStyle = paint.accent;
   context.lineWidth = 2.5;
   context.beginPath();
-  context.arc(centre.x, centre.y, isDetailed ? radius * 1.15 : radius + 3, 0, 2 * Math.PI);
+  context.arc(centre.x, centre.y, radius + 3, 0, 2 * Math.PI);
   context.stroke();
 };
 

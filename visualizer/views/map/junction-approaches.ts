@@ -12,6 +12,7 @@ import type { TurnDraft } from '../../../simulation/traffic/lane-geometry.ts';
 import type { TurnDirection } from '../../../simulation/traffic/roads.ts';
 import type { Vector } from '../../model/geometry.ts';
 import { findBest, toScreen } from './curve.ts';
+import { hasOnlyPhaseNumbers, placePhase } from './nema-layout.ts';
 
 export interface Movement extends TurnDraft {
   readonly from: string | undefined;
@@ -51,10 +52,12 @@ export const listApproaches = (surroundings: Surroundings): Approach[] => {
   const { intersection } = surroundings;
   const geometry = recoverGeometry(intersection);
   const groups = intersection.groups.filter(({ kind }) => kind !== 'pedestrian');
-  const drafts = [
-    ...draftByStreet(groups, geometry, surroundings),
-    ...groups.flatMap((group) => draftWithoutMovements(group, surroundings)),
-  ].sort((a, b) => Number(a.out === undefined) - Number(b.out === undefined));
+  const drafts = hasOnlyPhaseNumbers(surroundings)
+    ? groups.flatMap(draftByPhaseNumber)
+    : [
+        ...draftByStreet(groups, geometry, surroundings),
+        ...groups.flatMap((group) => draftWithoutMovements(group, surroundings)),
+      ].sort((a, b) => Number(a.out === undefined) - Number(b.out === undefined));
   const junctions = mergeJunctions(drafts);
   const approaches: Approach[] = [];
   for (const draft of drafts) {
@@ -66,6 +69,20 @@ export const listApproaches = (surroundings: Surroundings): Approach[] => {
     else approaches.push({ junction, out, movements: [...draft.movements] });
   }
   return approaches;
+};
+
+const draftByPhaseNumber = (group: Group): Draft[] => {
+  const placement = placePhase(group);
+  if (!placement) return [];
+  const { armDeg, direction } = placement;
+  const movement = {
+    group: group.id,
+    direction,
+    isGuessed: true,
+    from: undefined,
+    exit: undefined,
+  };
+  return [{ out: fromBearing(armDeg), movements: [movement] }];
 };
 
 const draftByStreet = (

@@ -8,11 +8,18 @@ import { dot, findApproaches, type Surroundings } from '../../../simulation/traf
 import { type Arm, listSignals } from './arm.ts';
 import { findBest, toScreen } from './curve.ts';
 import { areInConflict, fromBearing } from './junction-approaches.ts';
+import { hasOnlyPhaseNumbers, placePhase } from './nema-layout.ts';
 
 export const assignCrossings = (arms: readonly Arm[], surroundings: Surroundings): void => {
   const { intersection } = surroundings;
   const { crossings } = recoverGeometry(intersection);
   for (const group of intersection.groups.filter(({ kind }) => kind === 'pedestrian')) {
+    if (hasOnlyPhaseNumbers(surroundings)) {
+      const placement = placePhase(group);
+      const arm = placement && findBest(arms, ({ out }) => dot(out, fromBearing(placement.armDeg)));
+      arm?.crossings.push(group.id);
+      continue;
+    }
     const placed = crossings.filter((crossing) => crossing.group === group);
     const hints =
       placed.length > 0

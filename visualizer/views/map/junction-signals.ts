@@ -50,6 +50,10 @@ const ARROW_LINES = {
 /** A turn arrow is longer if it does not share its place with a straight arrow. */
 const LONE_TURN_EXTENSION = 0.45;
 
+/** True for a turn that crosses the oncoming lanes. On a circular green, it yields to them. */
+const isAcrossTraffic = ({ side }: Arm, { direction: turn, exit }: Turn): boolean =>
+  turn !== 's' && dot(exit.out, side) < 0;
+
 /** Draws the paths of the movements that may go. Vehicles are drawn over them. */
 export const drawPaths = (
   context: CanvasRenderingContext2D,
@@ -57,7 +61,13 @@ export const drawPaths = (
   style: SignalStyle,
 ): void => {
   const { lanePx } = placed;
-  for (const arm of placed.site.arms) {
+  const { arms } = placed.site;
+  const throughExits = arms
+    .flatMap(listSignals)
+    .filter(({ group }) => isFlowing(style.lamps?.[group]))
+    .flatMap(({ turns }) => turns.filter((turn) => turn.direction === 's').map(({ exit }) => exit));
+  for (const arm of arms) {
+    const isOpposed = throughExits.includes(arm);
     for (const signal of listSignals(arm)) {
       const lamp = style.lamps?.[signal.group];
       const isHighlighted = signal.group === style.highlight;
@@ -65,10 +75,12 @@ export const drawPaths = (
       context.strokeStyle = style.paint[colourOf(lamp)];
       context.fillStyle = context.strokeStyle;
       context.lineWidth = Math.max(1.3, lanePx * (isHighlighted ? 0.24 : 0.11));
-      context.setLineDash(lamp === 'greenPermissive' ? [lanePx * 0.35, lanePx * 0.25] : []);
       for (const turn of signal.turns) {
         // U-turns would clutter the junction, and their arrows say enough.
-        if (turn.direction !== 't') drawPath(context, placed, { arm, signal, turn });
+        if (turn.direction === 't') continue;
+        const mustYield = lamp === 'greenPermissive' || (isOpposed && isAcrossTraffic(arm, turn));
+        context.setLineDash(mustYield ? [lanePx * 0.35, lanePx * 0.25] : []);
+        drawPath(context, placed, { arm, signal, turn });
       }
     }
   }

@@ -21,11 +21,11 @@ export const drawNetworkFaults = (
   radius: number,
 ): void => {
   const { network } = playback.district;
-  const crossSize = Math.max(4, radius * 0.22);
-  context.strokeStyle = paint.bad;
+  const crossSize = Math.max(4, radius * 0.3);
   for (const { from, to } of findDisconnectedPairs(scene, playback)) {
     const [a, b] = [toPane(camera, size, from.at), toPane(camera, size, to.at)];
     const heading = direction(a, b);
+    context.strokeStyle = paint.red;
     context.lineWidth = 2;
     context.setLineDash([5, 4]);
     context.beginPath();
@@ -34,6 +34,12 @@ export const drawNetworkFaults = (
     context.stroke();
     context.setLineDash([]);
     const middle = { x: (a.x + b.x) / 2, y: (a.y + b.y) / 2 };
+    // A disc behind the cross sets it off from the asphalt.
+    context.fillStyle = paint.panel;
+    context.beginPath();
+    context.arc(middle.x, middle.y, crossSize * 1.9, 0, 2 * Math.PI);
+    context.fill();
+    context.strokeStyle = paint.bad;
     context.lineWidth = 3;
     context.beginPath();
     context.moveTo(middle.x - crossSize, middle.y - crossSize);

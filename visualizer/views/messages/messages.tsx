@@ -134,8 +134,8 @@ const DiagramArea = (props: DiagramAreaProps) => {
           <NodeHeaders model={model} scene={scene} playback={playback} />
           {exchanges.length === 0 ? (
             <p class="empty">
-              No messages of the selected types in the minute before {formatTimestamp(playback.t)}.
-              Select more types above, or kill the leader to see an election.
+              No messages of the selected types shortly before {formatTimestamp(playback.t)}. Select
+              more types above, or kill the leader to see an election.
             </p>
           ) : (
             <div class="sequence-rows" style={{ width: `${frame.width}px` }}>
