@@ -46,7 +46,7 @@ export const requireNatsServer = (env = natsEnvironment()): void => {
 
 export class CityProcesses {
   readonly folder = mkdtempSync(join(tmpdir(), 'greenwave-city-'));
-  readonly #cleaner = spawn('sh', ['-c', REMOVE_AT_END_OF_INPUT, 'sh', this.folder], {
+  readonly #cleaner = spawn('/bin/sh', ['-c', REMOVE_AT_END_OF_INPUT, 'sh', this.folder], {
     stdio: ['pipe', 'ignore', 'ignore'],
     detached: true,
   });
@@ -59,7 +59,7 @@ export class CityProcesses {
   }
 
   startServer(name: string, config: string): ChildProcess {
-    const child = spawn('sh', ['-c', SERVE_UNTIL_END_OF_INPUT, 'sh', config], {
+    const child = spawn('/bin/sh', ['-c', SERVE_UNTIL_END_OF_INPUT, 'sh', config], {
       stdio: ['pipe', 'ignore', 'pipe', this.#cleaner.stdin],
       env: natsEnvironment(),
       detached: true,
