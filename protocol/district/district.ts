@@ -330,6 +330,12 @@ export const programSchema = Type.Object(
       },
     ),
     timetable: Type.Optional(timetableSchema),
+    actuated: Type.Optional(
+      Type.Boolean({
+        description:
+          'True if detectors varied the greens of this program, so that its times are only nominal. Adaptive control does not fall back to it because few vehicles are detected.',
+      }),
+    ),
   },
   {
     additionalProperties: false,

@@ -59,8 +59,10 @@ export const buildStages = (
       ),
       cycleS,
     );
+    const actuated =
+      program.type !== 'static' && program.phases.some(({ minS, maxS }) => minS !== maxS);
     return isWhole && steps.length > 0
-      ? [{ id: program.id, offsetS: program.offsetS + leadS, steps }]
+      ? [{ id: program.id, offsetS: program.offsetS + leadS, steps, ...(actuated && { actuated }) }]
       : [];
   });
   const generated = generateMissingStages(groupedLight, stages);
