@@ -124,9 +124,18 @@ export const estimateUnseenDemand = (
   return { unseen, lanes: blind.lanes, inside };
 };
 
-/** True if the sensors detect too little for adaptive control, so that the program should run. */
-export const isUnreliable = (intersection: Intersection, { detection, activity }: UnseenDemand) =>
-  detection.level === 'poor' || (isAllSilent(activity) && hasProgram(intersection));
+/**
+ * True if the sensors detect too little for adaptive control, so that the program should run. The
+ * nominal times of an actuated program do worse than even a poor estimate.
+ */
+export const isUnreliable = (
+  intersection: Intersection,
+  { detection, activity }: UnseenDemand,
+): boolean => {
+  const prefersEstimate = intersection.programs?.[0]?.actuated && detection.level !== 'complete';
+  if (!hasProgram(intersection) || prefersEstimate) return false;
+  return detection.level === 'poor' || isAllSilent(activity);
+};
 
 /** Without a program, nothing says how much traffic to expect, so silence is no cause for doubt. */
 const hasProgram = (intersection: Intersection): boolean =>

@@ -114,21 +114,27 @@ export const advanceUnseenQueues = (
   step: UnseenStep,
 ): { queues: UnseenQueues; lanes: Lanes } => {
   const { flows, detected, filled, stepS } = step;
+  if (flows.size === 0) return { queues: [], lanes: filled };
   const lanes = new Map(filled.map(({ lane, vehicles }) => [lane, [...vehicles]]));
   const queues: [string, number][] = [];
   for (const capacity of filedCapacitiesOf(intersection)) {
     const { group, lanes: own } = capacity;
     const perS = flows.get(group) ?? 0;
     if (perS <= 0) continue;
-    const inGaps = countVehicles(filled, group) - countVehicles(detected, group);
+    const gaps = own.map(
+      (lane) => countVehicles(filled, lane, group) - countVehicles(detected, lane, group),
+    );
+    // Drivers join the shortest queue, so a lane without a detected vehicle has a similar one.
+    const revealed = (sum(gaps) * own.length) / Math.max(1, gaps.filter((gap) => gap > 0).length);
     const netPerS = perS - computeDischargePerS(capacity, step);
     const fluid = (valueAt(previous, group) ?? 0) + netPerS * stepS;
-    const queue = Math.min(Math.max(fluid, inGaps), LANE_QUEUE_MAX * own.length);
+    const queue = Math.min(Math.max(fluid, revealed), LANE_QUEUE_MAX * own.length);
     queues.push([group, queue]);
-    listArrivals(group, queue - inGaps, perS).forEach((vehicle, k) => {
-      const lane = own[k % own.length] as string;
+    const lengthOf = (lane: string) => lanes.get(lane)?.length ?? 0;
+    for (const vehicle of listArrivals(group, queue - sum(gaps), perS)) {
+      const lane = own.reduce((best, one) => (lengthOf(one) < lengthOf(best) ? one : best));
       lanes.set(lane, insertByArrival(lanes.get(lane) ?? [], vehicle));
-    });
+    }
   }
   return {
     queues: queues.sort(([a], [b]) => (a < b ? -1 : 1)),
@@ -136,8 +142,9 @@ export const advanceUnseenQueues = (
   };
 };
 
-const countVehicles = (lanes: Lanes, group: string): number =>
-  sum(lanes.map(({ vehicles }) => vehicles.filter(({ groups }) => groups.includes(group)).length));
+const countVehicles = (lanes: Lanes, id: string, group: string): number =>
+  lanes.find(({ lane }) => lane === id)?.vehicles.filter(({ groups }) => groups.includes(group))
+    .length ?? 0;
 
 const computeDischargePerS = (
   { group, lanes, permissiveWeight }: FiledCapacity,

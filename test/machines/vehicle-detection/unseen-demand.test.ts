@@ -130,6 +130,13 @@ describe('a vehicle tracker', () => {
     expect(site.queue(3, [1, 8.5, 16, 23.5]).expected?.isUnreliable).toBeUndefined();
   });
 
+  test('that sees little still controls the signals if the program is actuated', () => {
+    const programs = (tee.programs ?? []).map((program) => ({ ...program, actuated: true }));
+    const site = new Site({ ...tee, programs }).queue(1, [1]).queue(2, [61]);
+    expect(site.expected?.isUnreliable).toBeUndefined();
+    expect(site.waiting('W')).toBeGreaterThanOrEqual(9);
+  });
+
   test('that sees part of each queue gets the vehicles in the gaps', () => {
     const site = new Site(tee).queue(4, [1, 8.5, 46]).queue(1, [61]);
     expect(site.expected?.isUnreliable).toBeUndefined();
