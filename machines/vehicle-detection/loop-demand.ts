@@ -94,10 +94,11 @@ export const updateLoopDemand = (previous: LoopDemand, update: LoopUpdate): Loop
   const decay = Math.exp(-frame.stepS / COUNT_DECAY_S);
   const before = new Map(previous.counts.map(({ loop, count }) => [loop, count]));
   const faulty = new Set(update.diagnosis.sensors.flatMap((one) => (one.fault ? one.sensor : [])));
-  const counts = loops.map(({ loop, passed }) => ({
-    loop,
-    count: faulty.has(loop) ? 0 : (before.get(loop) ?? 0) * decay + passed,
-  }));
+  const counts = loops.map(({ loop, passed, occupancy }) => {
+    // A vehicle that is still on the loop shows that the loop works.
+    const count = Math.max((before.get(loop) ?? 0) * decay + passed, occupancy > 0 ? 1 : 0);
+    return { loop, count: faulty.has(loop) ? 0 : count };
+  });
   const observedS = previous.observedS * decay + frame.stepS;
   const lanes = listLanes(update, loops, new Map(counts.map(({ loop, count }) => [loop, count])));
   const periodS = Math.max(observedS, OBSERVED_S_MIN);
