@@ -68,6 +68,11 @@ const MIN_IDLE_S = 300;
 const IDLE_FACTOR = 5;
 const PAUSES_MIN = 20;
 /**
+ * A loop that has never detected anything has no history to compare with. It fails after the longest
+ * no-activity time of NTCIP 1202. Control allows for it much earlier (`loop-demand.ts`).
+ */
+const NEVER_ACTIVE_S_MAX = 255 * 60;
+/**
  * After each new gap between detections, the stored longest gap is multiplied by this factor, so
  * that an old maximum decays over time.
  */
@@ -111,6 +116,7 @@ interface SensorReport {
   readonly isActive: boolean;
   readonly isCovered: boolean;
   readonly isImplausible: boolean;
+  readonly isLoop?: true;
 }
 
 /** The state of all sensors, and the readings of the sensors that are neither faulty nor forced. */
@@ -229,6 +235,7 @@ const loopReport = (reading: LoopReading, stepS: number): SensorReport => {
   const { loop, place, lanes, groups, passed, occupancy } = reading;
   return {
     sensor: loop,
+    isLoop: true,
     lanes: place === 'stopLine' ? lanes : [],
     groups,
     isActive: passed > 0 || occupancy > 0,
@@ -312,7 +319,8 @@ const nextSensorState = (
       Math.max(0, previous.implausible + (isImplausible ? 1 : -stepS / IMPLAUSIBLE_DECAY_S)),
     ),
   };
-  const fault = classifyFault(previous.fault, state);
+  const isUnused = report.isLoop && state.pauses === 0 && state.idleS > NEVER_ACTIVE_S_MAX;
+  const fault = isUnused ? 'noActivity' : classifyFault(previous.fault, state);
   return fault === null ? state : { ...state, fault };
 };
 

@@ -1,0 +1,148 @@
+/** Tests the estimate of the vehicles that loop detectors do not see. */
+import { describe, expect, test } from 'vitest';
+import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { MachineRunner } from '../machine-runner.ts';
+import { junction, traffic } from '../signal-control/traffic-estimates.ts';
+
+type Values = Pick<LoopReading, 'passed' | 'occupancy' | 'gapS'>;
+const EMPTY: Values = { passed: 0, occupancy: 0, gapS: 100 };
+const OCCUPIED: Values = { passed: 0, occupancy: 1, gapS: 0 };
+/** Returns the values of a loop that a vehicle passes every `headwayS` seconds. */
+const stream = (second: number, headwayS: number): Values => {
+  const passed = second % headwayS === 0 ? 1 : 0;
+  return { passed, occupancy: passed / 2, gapS: 0.2 + (second % headwayS) };
+};
+
+const loop = (group: string, values: Values, place: LoopReading['place'] = 'stopLine') => ({
+  kind: 'loop' as const,
+  loop: `${place} ${group}`,
+  place,
+  distanceM: place === 'stopLine' ? 2 : 60,
+  lanes: [group],
+  groups: [group],
+  ...values,
+});
+
+const A: Lamps = { a: 'green', b: 'red' };
+const B: Lamps = { a: 'red', b: 'green' };
+
+class Street {
+  readonly runner;
+
+  constructor(intersection: Intersection = junction) {
+    this.runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  }
+
+  run(
+    seconds: number,
+    lamps: Lamps,
+    readingsAt: (second: number) => LoopReading[],
+    more: Partial<SensorFrame> = {},
+  ): this {
+    this.runner.send({ type: 'lamps.shown', lamps });
+    for (let second = 0; second < seconds; second += 1) {
+      this.runner.pass(1000);
+      const frame = { sensing: 'loops', stepS: 1, readings: readingsAt(second), ...more } as const;
+      this.runner.send({ type: 'sensors.read', ...frame });
+    }
+    return this;
+  }
+
+  get expected() {
+    const events = this.runner.emitted.map(({ event }) => event);
+    return events.findLast((event) => event.type === 'arrivals.expected') ?? traffic([], []);
+  }
+
+  queueOn(lane: string): number {
+    return this.expected.lanes.find((one) => one.lane === lane)?.vehicles.length ?? 0;
+  }
+}
+
+describe('with only a stop-line loop', () => {
+  const queued = (intersection?: Intersection) =>
+    new Street(intersection)
+      .run(120, A, (second) => [loop('a', stream(second, 4))])
+      .run(30, B, () => [loop('a', OCCUPIED)]);
+
+  test('the queue grows at the measured flow during red', () => {
+    expect(queued().queueOn('a')).toBeGreaterThanOrEqual(6);
+    expect(queued().queueOn('a')).toBeLessThanOrEqual(9);
+  });
+
+  test('the green continues until there is a gap, although another vehicle waits', () => {
+    const street = new Street().run(10, A, (second) => [
+      loop('a', stream(second, 2)),
+      loop('b', OCCUPIED),
+    ]);
+    const [stage = { id: 'A', green: ['a'] }] = junction.stages;
+    const plan = () =>
+      planNextStage({ intersection: junction, stage, expected: street.expected, walks: [] });
+    expect(plan()).toBeNull();
+    street.run(1, A, () => [loop('a', { ...EMPTY, gapS: 2.2 }), loop('b', OCCUPIED)]);
+    expect(plan()?.id).toBe('B');
+  });
+
+  test('actuated control gets no estimated vehicles', () => {
+    expect(queued({ ...junction, control: 'actuated' }).queueOn('a')).toBe(1);
+  });
+});
+
+test('a lane whose advance loop is silent is treated as if it had none', () => {
+  const silent = loop('a', EMPTY, 'advance');
+  const street = new Street()
+    .run(120, A, (second) => [loop('a', stream(second, 4)), silent])
+    .run(30, B, () => [loop('a', OCCUPIED), silent]);
+  expect(street.queueOn('a')).toBeGreaterThanOrEqual(6);
+});
+
+describe('a stop-line loop that never reports', () => {
+  const busy = (second: number) => [loop('a', stream(second, 5)), loop('b', EMPTY)];
+
+  test('is assumed to have a queue like that of the busiest lane, which green discharges', () => {
+    const street = new Street().run(60, A, busy);
+    expect(street.queueOn('b')).toBeGreaterThanOrEqual(5);
+    expect(street.run(40, B, busy).queueOn('b')).toBe(0);
+  });
+
+  test('is not suspect while the other loops count nothing either', () => {
+    const street = new Street().run(120, A, () => [loop('a', EMPTY), loop('b', EMPTY)]);
+    expect(street.expected.lanes).toEqual([]);
+  });
+
+  test('gets the flow that its advance loop counts', () => {
+    const street = new Street().run(99, A, (second) => [
+      loop('b', EMPTY),
+      loop('b', stream(second, 10), 'advance'),
+    ]);
+    expect(street.queueOn('b')).toBeGreaterThanOrEqual(7);
+  });
+
+  test('gets no estimate while an operator forces it empty', () => {
+    const street = new Street();
+    const order = { intersection: 'x', order: 'sensor', of: 'b', on: false, untilMs: 1 } as const;
+    street.runner.send({ type: 'orders.changed', orders: [order] });
+    expect(street.run(60, A, busy).queueOn('b')).toBe(0);
+  });
+
+  test('raises an alarm after 255 minutes', () => {
+    const street = new Street();
+    const hasAlarm = () =>
+      street.runner.emitted.some(({ event }) => event.type === 'sensors.failed');
+    street.run(255, A, () => [loop('b', EMPTY)], { stepS: 60 });
+    expect(hasAlarm()).toBe(false);
+    street.run(1, A, () => [loop('b', EMPTY)], { stepS: 60 });
+    expect(hasAlarm()).toBe(true);
+  });
+});
+
+test('a loop that its source reports as failed gets an estimate too', () => {
+  const failed = [
+    { sensor: 'stopLine b', fault: 'noActivity' as const, lanes: ['b'], groups: ['b'] },
+  ];
+  const street = new Street().run(60, A, (second) => [loop('a', stream(second, 5))], { failed });
+  expect(street.queueOn('b')).toBeGreaterThanOrEqual(5);
+});
