@@ -63,6 +63,8 @@ interface Options {
 }
 
 const BUDGET_S = 600;
+/** The number of runs in the printed command if the search had time for none. */
+const SUGGESTED_RUNS = 10;
 const SEEDS_MIN = 5;
 const CYCLE_S_MIN = 10;
 /** The part of the budget that is kept for stopping SUMO and writing the files. */
@@ -192,7 +194,7 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
       }));
     },
   }).finally(() => stopProgress());
-  const command = listArguments(file, { ...options, runs: retiming.searchRuns });
+  const command = listArguments(file, { ...options, runs: retiming.searchRuns || SUGGESTED_RUNS });
   const hasReport = report !== undefined && retiming.filedRuns.length > 0;
   if (hasReport) {
     const timeout =
@@ -263,7 +265,7 @@ const computeFraction = (
 const listArguments = (file: string, options: Options): string[] => {
   const { runs, seeds, cycle, minGreen, until, teleport, reach, output, report } = options;
   const values = {
-    runs: Math.max(1, runs ?? 0),
+    runs,
     seeds: `${seeds[0]}..${seeds.at(-1)}`,
     cycle: cycle === DEFAULT_CYCLES ? undefined : `${cycle.minS}..${cycle.maxS}`,
     'min-green': minGreen,

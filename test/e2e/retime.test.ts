@@ -65,7 +65,8 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     const sheet = read('town-retimed/timing-sheet.csv');
     expect(sheet).toContain(`A0,program,cycle,90,${summary.intersections[0]?.after.cycleS},`);
     expect(sheet).toMatch(/^B0,program,WARNING,,,"the network has no pedestrian times/m);
-    expect(read('report.html')).toMatch(/<svg[\s\S]*greenwave retime town.sumocfg --runs 3/);
+    expect(read('report.html')).toContain('on green</text>');
+    expect(read('report.html').replaceAll(/<.*?>/g, '')).toContain(summary.command);
     expect(existsSync(sandbox.path('loop.xml'))).toBe(false);
     expect(readdirSync(sandbox.path('tmp'))).toEqual([]);
 

@@ -5,8 +5,8 @@
 import type { Intersection, Program } from '../../../protocol/district/district.ts';
 import { checkTimetable } from '../../../protocol/district/timetable.ts';
 import { convertLight, indexLanes } from '../import/convert-light.ts';
-import { extractLights, type Light } from '../import/lights.ts';
-import { selectSafePhases } from '../import/phases.ts';
+import { extractLights, type Light, turnOf } from '../import/lights.ts';
+import { type CheckedPhase, selectSafePhases } from '../import/phases.ts';
 import { flattenRings } from '../nema.ts';
 import { orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
@@ -20,6 +20,8 @@ export interface FiledLight extends PhaseLimits {
   readonly filed: LightTiming;
   /** The signal groups and timing rules of the filed program. */
   readonly rules: Omit<Intersection, 'id' | 'node' | 'nodes'>;
+  /** The import's warnings about the filed program, such as a yellow trap. */
+  readonly faults: readonly string[];
   /** Why the program must stay as it is. Undefined if it may be retimed. */
   readonly keptBecause: string | undefined;
   /** Converts a timing to a program for a district, and checks it against the filed rules. */
@@ -29,21 +31,28 @@ export interface FiledLight extends PhaseLimits {
 /** Returns the lights that Greenwave can import, in the order of the imported intersections. */
 export const listFiledLights = (network: SumoNetwork, minGreenS?: number): FiledLight[] => {
   const roads = { edges: network.edges, lanes: indexLanes(network) };
-  const describe = (light: Light) => convertLight(light, roads, { asFiled: true }).description;
+  const describe = (light: Light) => convertLight(light, roads, { asFiled: true });
   return extractLights(network).lights.map((light) => {
     const source = network.programs.findLast((one) => one.light === light.id) as SumoProgram;
     const program = flattenRings(orderPhases(source));
-    const rules = describe(light);
+    const { description: rules, warnings } = describe(light);
     const filed = timingOf(program);
     const convert: FiledLight['convert'] = (timing) => {
       const programs = [applyTiming(program, timing)];
-      const [converted] = describe({ ...light, programs }).programs ?? [];
+      const [converted] = describe({ ...light, programs }).description.programs ?? [];
       if (!converted?.timetable)
         return { problem: 'its greens are too short for its safety times' };
       const [problem] = checkTimetable(rules, converted.timetable);
       return problem ? { problem: problem.message } : { program: converted };
     };
-    const base = { id: light.id, program, filed, rules, convert };
+    const base = {
+      id: light.id,
+      program,
+      filed,
+      rules,
+      convert,
+      faults: warnings.map(({ message }) => message),
+    };
     const keep = (keptBecause: string) => ({
       ...base,
       keptBecause,
@@ -81,10 +90,22 @@ const findReasonToKeep = (
     return 'it serves some movements only on demand';
   if (phases.every(({ state }) => state === phases[0]?.state)) return 'its signals never change';
   const checked = selectSafePhases({ ...light, programs: light.programs.slice(-1) });
-  const isShownAsFiled = checked.phases.every(({ phase, lit }) =>
-    light.signals.every(({ link }) => !isGreen(phase.state, link) || lit.has(link)),
-  );
-  if (checked.phases.length === 0 || !isShownAsFiled)
+  if (checked.phases.length === 0 || checked.phases.some((phase) => hasConflict(light, phase)))
     return 'it is invalid or shows conflicting greens; greenwave import lists them';
   return undefined;
+};
+
+/** True if the import had to remove a green, or the protection of a turn across through traffic. */
+const hasConflict = (light: Light, { phase: { state }, lit }: CheckedPhase): boolean => {
+  const listLinks = (turn: string) =>
+    light.signals
+      .filter(
+        ({ link, movements }) =>
+          state[link] === 'G' && movements.every((one) => turnOf(light, one) === turn),
+      )
+      .map(({ link }) => link);
+  return (
+    light.signals.some(({ link }) => isGreen(state, link) && !lit.has(link)) ||
+    listLinks('farSide').some((a) => listLinks('straight').some((b) => light.relation(a, b).isFoe))
+  );
 };

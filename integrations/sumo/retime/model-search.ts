@@ -214,17 +214,21 @@ export class ModelSearch {
   #drawGreens(light: number, timing: LightTiming): LightTiming {
     const { random, lights } = this.#options;
     const limits = lights[light] as FiledLight;
+    const isIsolated = this.#neighbours[light]?.length === 0;
     const byS = random.pick(GREEN_STEPS_S);
     const [to = 0, ...others] = random.shuffle(limits.adjustable);
     for (const from of others) {
       const moved = moveGreen(limits, timing, { from, to, byS });
       // The phases between the two move. Half of the time, the other phases move instead.
-      if (moved) return random.chance(0.5) ? moved : shiftOffset(moved, from < to ? byS : -byS);
+      if (moved)
+        return isIsolated || random.chance(0.5)
+          ? moved
+          : shiftOffset(moved, from < to ? byS : -byS);
     }
-    // Only one phase has time to spare.
-    const [other = to] = others;
+    // No other phase has time to spare.
+    const [other] = others;
     return (
-      moveGreen(limits, timing, { from: to, to: other, byS: other === to ? 0 : byS }) ?? timing
+      (other !== undefined && moveGreen(limits, timing, { from: to, to: other, byS })) || timing
     );
   }
 

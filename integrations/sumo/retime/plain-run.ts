@@ -2,7 +2,7 @@
  * Runs a scenario in SUMO alone, optionally with other signal programs. Runs are concurrent, so the
  * output files that the scenario specifies are discarded.
  */
-import { spawn } from 'node:child_process';
+import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -81,6 +81,12 @@ interface Launch extends PlainRunOptions {
 const measure = async (scenario: SumoScenario, launch: Launch): Promise<RunFigures> =>
   (await runSumo(scenario, launch)).read();
 
+/** The SUMO processes to kill if this process exits early. */
+const running = new Set<ChildProcess>();
+const killAll = () => {
+  for (const child of running) child.kill('SIGKILL');
+};
+
 const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results> => {
   const { folder, args, seed, teleportS, programs, byIntersection, signal } = launch;
   const results = await Results.in(folder, scenario, { byIntersection, discardsOutputs: true });
@@ -112,13 +118,15 @@ const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results>
   });
   const kill = () => void child.kill('SIGKILL');
   signal?.addEventListener('abort', kill);
-  process.prependListener('exit', kill);
+  if (running.size === 0) process.prependListener('exit', killAll);
+  running.add(child);
   const status = await new Promise<number | string | null>((resolve) => {
     child.once('close', (code, name) => resolve(code ?? name));
     child.once('error', ({ message }) => resolve(message));
   });
   signal?.removeEventListener('abort', kill);
-  process.off('exit', kill);
+  running.delete(child);
+  if (running.size === 0) process.off('exit', killAll);
   signal?.throwIfAborted();
   if (status !== 0) throw new SumoError(`SUMO failed on ${file} (${status}):\n${errors.trim()}`);
   return results;

@@ -153,9 +153,9 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       progress = { ...progress, step: 'judging' };
       filedRuns = await Promise.all(judging);
       if (!isRetimable) return conclude('nothing-better', 'no program may be changed');
-      if (!best && budget.hasSearchEnded) throw new BudgetExhausted();
+      if (budget.searchRuns === 0 && budget.hasSearchEnded) throw new BudgetExhausted();
       if (!best || !lights.some((light, k) => isRetimed(light, best[k])))
-        return conclude('nothing-better', 'no change to a program with traffic looked promising');
+        return conclude('nothing-better', 'no candidate of the search had less delay');
       const improved = conclude('improved', undefined, best);
       candidateRuns = await Promise.all(judge(improved.programs));
       const objection = findObjection(filedRuns, candidateRuns);

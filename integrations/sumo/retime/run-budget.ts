@@ -5,6 +5,7 @@
  * sequence ends. The number of completed runs therefore repeats a search exactly, on any computer
  * and with any number of jobs.
  */
+import { setMaxListeners } from 'node:events';
 import { setImmediate as yieldToEvents } from 'node:timers/promises';
 
 export interface BudgetLimits {
@@ -27,8 +28,6 @@ export type Run<T> = (signal: AbortSignal) => Promise<T>;
 /** Runs may take this much longer than the recent ones without breaking the deadline. */
 const RUN_TIME_MARGIN = 1.25;
 const RECENT_RUNS = 6;
-/** The longest time for which the search on the model keeps timers and signals waiting. */
-const BUSY_MS_MAX = 50;
 
 export class RunBudget {
   /** The number of completed runs that count towards `searchRunsMax`. */
@@ -42,11 +41,11 @@ export class RunBudget {
   readonly #timer: NodeJS.Timeout | undefined;
   #running = 0;
   #recentMs: number[] = [];
-  #yieldedMs = 0;
 
   constructor(limits: BudgetLimits) {
     const { deadlineMs, signal } = limits;
     this.#limits = limits;
+    setMaxListeners(0, this.#all.signal);
     signal?.throwIfAborted();
     signal?.addEventListener('abort', () => this.#all.abort(signal.reason));
     if (deadlineMs === undefined) return;
@@ -54,9 +53,9 @@ export class RunBudget {
     this.#timer = setTimeout(abort, Math.max(0, deadlineMs - performance.now()));
   }
 
-  /** The duration of a run, judging by the recent ones. Zero before the first has ended. */
+  /** The duration of the longest recent run. Zero before the first has ended. */
   get runMs(): number {
-    return this.#recentMs.reduce((sum, ms) => sum + ms, 0) / (this.#recentMs.length || 1);
+    return Math.max(0, ...this.#recentMs);
   }
 
   /** Starts a run as soon as a job is free. Rejects with `BudgetExhausted` at the deadline. */
@@ -101,10 +100,7 @@ export class RunBudget {
 
   /** Lets timers and signals run. Rejects with `BudgetExhausted` if no further run would fit. */
   readonly checkpoint = async (): Promise<void> => {
-    if (performance.now() - this.#yieldedMs > BUSY_MS_MAX) {
-      await yieldToEvents();
-      this.#yieldedMs = performance.now();
-    }
+    await yieldToEvents();
     this.#all.signal.throwIfAborted();
     if (this.#fits(1)) return;
     this.hasSearchEnded = true;

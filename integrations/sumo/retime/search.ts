@@ -59,7 +59,7 @@ const CALIBRATION_RUNS = 3;
 /** Time for the last vehicles to arrive, in a scenario without an end. */
 const RUN_OUT_S = 300;
 
-/** Returns the best timing that the search found, or undefined if it could try none. */
+/** Returns the best timing that the search found, unless the filed timing is clearly better. */
 export const searchTiming = async (options: SearchOptions): Promise<Timing | undefined> => {
   let search: Search | undefined;
   try {
@@ -121,7 +121,10 @@ class Search {
   }
 
   get best(): Timing | undefined {
-    return this.#leader && this.#resolve(this.#leader);
+    const leader = this.#leader;
+    return leader && compareScores(leader, this.#filed) < CLEAR_LOSS
+      ? this.#resolve(leader)
+      : undefined;
   }
 
   async run(): Promise<void> {
@@ -139,7 +142,13 @@ class Search {
 
   async #proposeStarts(): Promise<Proposal[]> {
     const starts = await this.#proposer.findStarts();
-    return starts.map((timing) => ({ timing, actuated: [] }));
+    const proposals = starts.map((timing): Proposal => ({ timing, actuated: [] }));
+    const { actuated } = this.#filed;
+    const kinds = new Set(this.#proposer.movable.map((light) => actuated.includes(light)));
+    // Fixed times often lose against actuated control, so one candidate changes only the others.
+    return kinds.size > 1
+      ? proposals.slice(0, 1).flatMap((one) => [one, { ...one, actuated }])
+      : proposals;
   }
 
   /** Returns a refinement of the leader, and a larger change whose kind depends on the round. */
@@ -156,26 +165,28 @@ class Search {
       async () => proposer.perturb(timing),
     ];
     const mixed = this.#selectActuated(leader);
-    if (mixed && !this.#wasTried(mixed)) return [mixed, refined];
+    if (round % 2 === 1 && !this.#wasTried(mixed)) return [mixed, refined];
     const change = changes[(round - 1) % changes.length] as (typeof changes)[number];
     return [refined, { timing: await change(), actuated }];
   }
 
-  /**
-   * Proposes to keep the actuated programs that had less delay than the leader's fixed times. If
-   * the filed programs are still better as a whole, and that has been tried, keeps them all.
-   */
-  #selectActuated(leader: Candidate): Proposal | undefined {
+  /** Proposes fixed times for those actuated lights that had less delay with them in some run. */
+  #selectActuated({ timing }: Candidate): Proposal {
     const { movements } = this.#model.network;
     const delayAt = (light: number, { measuredS }: Candidate) =>
       sumOf(movements.map((m) => (m.light === light ? m.vehicles * (measuredS[m.index] ?? 0) : 0)));
-    const all = this.#filed.actuated;
-    const better = all.filter(
-      (k) => leader.actuated.includes(k) || delayAt(k, this.#filed) < delayAt(k, leader),
-    );
-    const mixed = { timing: leader.timing, actuated: better };
-    const isBehind = (leader.scores[0] ?? 0) > (this.#filed.scores[0] ?? 0);
-    return isBehind && this.#wasTried(mixed) ? { ...mixed, actuated: all } : mixed;
+    const findBest = (light: number) =>
+      [this.#filed, ...this.#tried].reduce((a, b) =>
+        delayAt(light, b) < delayAt(light, a) ? b : a,
+      );
+    const { actuated } = this.#filed;
+    return {
+      timing: timing.map((one, k) => {
+        const best = actuated.includes(k) ? findBest(k) : undefined;
+        return best && !best.actuated.includes(k) ? (best.timing[k] ?? one) : one;
+      }),
+      actuated: actuated.filter((k) => findBest(k).actuated.includes(k)),
+    };
   }
 
   async #race(proposals: readonly Proposal[]): Promise<void> {
@@ -238,7 +249,7 @@ class Search {
 
   #wasTried(proposal: Proposal): boolean {
     const programs = this.#format(proposal);
-    return this.#tried.some((other) => this.#format(other) === programs);
+    return [this.#filed, ...this.#tried].some((other) => this.#format(other) === programs);
   }
 
   #format(proposal: Proposal): string {

@@ -36,7 +36,7 @@ type Row = [
   note?: string,
 ];
 
-export const NO_PEDESTRIAN_TIMES =
+const NO_PEDESTRIAN_TIMES =
   'the network has no pedestrian times here; if people cross, check walk and clearance ' +
   'against the new greens before use';
 
@@ -50,6 +50,9 @@ export const listSheetWarnings = ({ light, timing, after }: RetimedLight): Warni
     after.intergreensS ||
     after.groups.some((group) => group.kind !== 'pedestrian' && group.redClearanceS > 0);
   const messages = [
+    light.keptBecause === undefined &&
+      light.faults.length > 0 &&
+      'the filed program has faults that new times do not correct; the timing sheet lists them',
     crossings.length === 0 && NO_PEDESTRIAN_TIMES,
     short.length > 0 &&
       `the filed pedestrian clearance of ${short.map(({ id }) => id).join(', ')} is too short to cross at ${WALK_MPS} m/s`,
@@ -72,6 +75,7 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
       ...listSheetWarnings(retimed).map(
         ({ message }): Row => ['program', 'WARNING', undefined, undefined, message],
       ),
+      ...light.faults.map((fault): Row => ['program', 'fault', undefined, undefined, fault]),
       ['program', 'cycle', cycleOf(light.filed), cycleOf(timing)],
       [
         'program',

@@ -92,6 +92,18 @@ test.each([
   expect(light).toMatchObject({ adjustable: [], keptBecause: expect.stringContaining(reason) });
 });
 
+test.each([
+  ['protected', 'G', expect.stringContaining('conflicting greens')],
+  ['permissive', 'g', undefined],
+])('a program is kept only if a turn across traffic is protected: %s', async (_, turn, reason) => {
+  const network = buildNetwork({
+    links: ['W>N l', 'E>W s', 'N>S s'],
+    foes: ['0>1', '0-2', '1-2'],
+    program: `30 ${turn}Gr, 3 yyr, 20 rrG, 3 rry`,
+  });
+  expect(listFiledLights(await readSumoNetwork([network]))[0]?.keptBecause).toEqual(reason);
+});
+
 describe('outputs', () => {
   const build = async (durationsS: number[]) => {
     const { roads, light } = await read(PLAIN);
