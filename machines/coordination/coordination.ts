@@ -8,7 +8,7 @@
  * - The active plan is never proposed again.
  * - An intersection that is absent for a few minutes does not change the plan of the others
  *   (`short-absence.ts`).
- * - A plan computed from measured traffic must reduce the expected delay by 10 %, and the previous
+ * - A plan computed from measured traffic must clearly reduce the expected delay, and the previous
  *   plan must have been active for five minutes.
  *
  * A corridor plan, which is shared with other districts, must be renewed. Half an hour after the
@@ -28,6 +28,7 @@ import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withPair } from '../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
+import { addReport } from './flow-history.ts';
 import {
   coversDistrict,
   findBetterPlan,
@@ -72,6 +73,7 @@ export type Events =
       | 'contract.changed'
       | 'enrolment.replanned'
       | 'clock.told'
+      | 'timekeeper.synced'
       | 'arrivals.counted'
     >
   | InboundMessageOf<'arrivals.tell'>;
@@ -205,7 +207,9 @@ export const coordinationMachine = setup({
       const { intersection, flows, at: atMs } = event;
       const node = event.type === 'arrivals.tell' ? event.from : context.id;
       if (!servesIntersection(context.state, node, intersection)) return {};
-      return { reports: withPair(context.reports, intersection, { flows, atMs }) };
+      const previous = context.reports.find(([id]) => id === intersection)?.[1];
+      const report = addReport(previous, { flows, atMs });
+      return { reports: withPair(context.reports, intersection, report) };
     }),
     requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
       if (context.filed.some(({ hours }) => hours)) enqueue.emit({ type: 'clock.ask' });
@@ -255,6 +259,7 @@ export const coordinationMachine = setup({
   initial: 'following',
   on: {
     'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'timekeeper.synced': { actions: assign({ clockOffsetMs: ({ event }) => event.offsetMs }) },
     'replica.committed': { actions: 'applyEntry' },
     'replica.restored': { actions: 'applyEntry' },
     'enrolment.replanned': { actions: 'replacePlans' },

@@ -1,50 +1,136 @@
 /**
- * Estimates the vehicle delay under a plan, so that plans can be compared. Pure helper functions
- * for `plan-builder.ts` and `plan-selection.ts`. The estimate only ranks plans; safety does not
- * depend on it.
+ * Estimates the vehicle delay under a plan, so that plans can be compared. The estimate only ranks
+ * plans; safety does not depend on it.
  *
- * Sources: Webster (1958) for uniform delay without a residual queue. Highway Capacity Manual 2000,
- * chapter 16, for the incremental delay of residual queues over 15 minutes (equation 16-12) and for
- * the progression factor (equation 16-10).
+ * As in TRANSYT (Robertson 1969), the departures at each stop line travel along a link, disperse,
+ * and meet the greens of the next intersection (`lane-service.ts`). Unlike there, a platoon is
+ * followed over one link only, so that a change at one intersection affects only its neighbours.
+ * Intersections whose cycles do not fit each other get evenly spread arrivals.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import type { Intersection, Link } from '../../protocol/district/district.ts';
-import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
-import {
-  computeLaneGroups,
-  type Flows,
-  type LaneGroup,
-  SATURATION_VPH,
-  START_UP_LOSS_S,
-} from '../intersection-model/lane-groups.ts';
+import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
+import { streetOf } from '../../protocol/district/queries.ts';
+import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
-import type { GreenWindow } from './bandwidth.ts';
+import { mod } from '../signal-control/splits.ts';
+import { listTimings, type SignalTiming } from './filed-timing.ts';
 import {
-  computeGreenWindows,
-  computeStageGreenS,
-  computeStageWindows,
-  type StageWindow,
-} from './green-windows.ts';
+  computeGreenShare,
+  computeOverflowDelayS,
+  type Discharge,
+  dischargeQueue,
+  findFiledShare,
+  type ServedLanes,
+  serveLanes,
+} from './lane-service.ts';
 import { findCommonCycleS } from './own-cycle.ts';
 
 /** Measured flows, keyed by intersection and then by signal group. */
 export type MeasuredFlows = ReadonlyMap<string, Flows>;
+/** The timing of each intersection. */
+export type Timings = ReadonlyMap<string, SignalTiming>;
 
-/** The analysis period, in hours: the time for which the flows are assumed to last. */
-const PERIOD_H = 0.25;
-/** Cap on the degree of saturation. The delay formulas are not meaningful above this value. */
-const DEGREE_MAX = 3;
+/** Robertson's factors for the dispersion of a platoon, and for the travel time of its front. */
+const DISPERSION = 0.35;
+const FRONT_TRAVEL_FACTOR = 0.8;
+/** The time that a platoon loses by starting from rest. */
+const ACCELERATION_LOSS_S = 3;
+/** At most this share of a flow counts as a platoon, because turning shares are only guessed. */
+const PLATOON_SHARE_MAX = 0.8;
+/** The assumed flow of a signal group's movements relative to each other, by SUMO's direction. */
+const MOVEMENT_WEIGHTS: Readonly<Record<string, number>> = { s: 3, t: 0.1 };
 
-interface PlannedIntersection {
+/** An intersection with measured flows, and the links to it from other such intersections. */
+export interface Site {
   readonly intersection: Intersection;
-  readonly plan: IntersectionPlan;
-  readonly cycleS: number;
-  readonly windows: readonly StageWindow[];
   readonly flows: Flows;
+  readonly feeders: Feeder[];
+  /** The intersections to which it sends platoons. */
+  readonly downstream: Set<string>;
 }
 
+interface Feeder {
+  readonly link: Link;
+  /** The flow into the link from each upstream signal group, in vehicles per hour. */
+  readonly inflows: ReadonlyMap<string, number>;
+}
+
+interface Service {
+  readonly laneGroup: ServedLanes;
+  readonly overflowS: number;
+  /** The discharge with evenly spread arrivals. */
+  readonly isolated: Discharge;
+}
+
+export interface DelayModel {
+  readonly sites: ReadonlyMap<string, Site>;
+  /** Returns the delay at one intersection, in vehicle-seconds per hour. */
+  delayAt(id: string, timings: Timings): number;
+}
+
+const sumOf = (values: Iterable<number>) => [...values].reduce((sum, value) => sum + value, 0);
+
 /**
- * Estimates the mean delay per vehicle per intersection, in seconds. Returns null if no flows are
+ * Creates the model of a district's measured traffic. `stopS` is the time that a vehicle loses by
+ * braking and accelerating, in addition to its wait. The model caches by the identity of `splits`, so
+ * timings may share that array only if they run the same greens.
+ */
+export const createDelayModel = (
+  state: State,
+  measured: MeasuredFlows,
+  { filed, stopS }: { readonly filed: Timings; readonly stopS: number },
+): DelayModel => {
+  const sites = findSites(state, measured);
+  const services = new Map<SignalTiming['splits'], Service[]>();
+  const serve = (site: Site, timing: SignalTiming): Service[] => {
+    const cached = services.get(timing.splits);
+    if (cached) return cached;
+    const { intersection, flows } = site;
+    const reference = filed.get(intersection.id) ?? timing;
+    const filedLanes =
+      reference.splits === timing.splits ? [] : serve(site, reference).map((one) => one.laneGroup);
+    const found = serveLanes(intersection, timing, flows).map((laneGroup) => {
+      const { capacity } = laneGroup;
+      const overflowS = computeOverflowDelayS(laneGroup, {
+        share: computeGreenShare(capacity),
+        filedShare: findFiledShare(laneGroup, filedLanes),
+      });
+      return { laneGroup, overflowS, isolated: dischargeQueue(capacity, laneGroup.ratio) };
+    });
+    services.set(timing.splits, found);
+    return found;
+  };
+  const delayAt = (id: string, timings: Timings): number => {
+    const [site, timing] = [sites.get(id), timings.get(id)];
+    if (!site || !timing) return 0;
+    const platoons = site.feeders.flatMap((feeder) => {
+      const [source, from] = [sites.get(feeder.link.from), timings.get(feeder.link.from)];
+      if (!source || !from || findCommonCycleS(from.cycleS, timing.cycleS) === undefined) return [];
+      const profile = propagate(feeder, serve(source, from), { from, to: timing });
+      return [{ ...feeder, profile }];
+    });
+    return sumOf(
+      serve(site, timing).map(({ laneGroup, overflowS, isolated }) => {
+        const arrivals = mixArrivals(site, laneGroup, platoons);
+        const { waitS, stopped } = arrivals
+          ? dischargeQueue(laneGroup.capacity, laneGroup.ratio, arrivals)
+          : isolated;
+        return laneGroup.perHour * (waitS + stopped * stopS + overflowS);
+      }),
+    );
+  };
+  return { sites, delayAt };
+};
+
+/** Returns the timings of a plan, each with its own array of splits. */
+export const indexTimings = (plan: Plan): Timings =>
+  new Map(
+    listTimings(plan).map((timing) => [timing.id, { ...timing, splits: [...timing.splits] }]),
+  );
+
+/**
+ * Estimates the mean wait per vehicle per intersection, in seconds. Returns null if no flows are
  * measured.
  */
 export const estimateDelayS = (
@@ -52,140 +138,103 @@ export const estimateDelayS = (
   plan: Plan,
   measured: MeasuredFlows,
 ): number | null => {
-  const intersectionsById = new Map(intersectionsOf(state).map((one) => [one.id, one]));
-  const planned = new Map<string, PlannedIntersection>();
-  for (const one of plan.intersections) {
-    const [intersection, flows] = [intersectionsById.get(one.id), measured.get(one.id)];
-    if (!intersection || !flows) continue;
-    planned.set(one.id, {
-      intersection,
-      flows,
-      plan: one,
-      cycleS: one.cycleS ?? plan.cycleS,
-      windows: computeStageWindows(intersection, one.splits),
-    });
+  const timings = indexTimings(plan);
+  const { sites, delayAt } = createDelayModel(state, measured, { filed: timings, stopS: 0 });
+  const planned = [...sites].filter(([id]) => timings.has(id));
+  const vehicles = sumOf(planned.map(([, site]) => countVehicles(site)));
+  return vehicles > 0 ? sumOf(planned.map(([id]) => delayAt(id, timings))) / vehicles : null;
+};
+
+/** Returns the flow through an intersection, in vehicles per hour. */
+export const countVehicles = ({ flows }: Site): number =>
+  sumOf([...flows.values()].map(({ perHour }) => perHour));
+
+const findSites = (state: State, measured: MeasuredFlows): Map<string, Site> => {
+  const sites = new Map<string, Site>();
+  for (const intersection of [...intersectionsOf(state)].sort((a, b) => (a.id < b.id ? -1 : 1))) {
+    const flows = measured.get(intersection.id);
+    if (flows)
+      sites.set(intersection.id, { intersection, flows, feeders: [], downstream: new Set() });
   }
-  const incomingLinks = new Map<string, Link[]>();
   for (const link of state.members.flatMap(({ links }) => links)) {
-    const others = incomingLinks.get(link.to);
-    if (others) others.push(link);
-    else incomingLinks.set(link.to, [link]);
+    const [source, target] = [sites.get(link.from), sites.get(link.to)];
+    // The nodes at both ends register a link.
+    if (!source || !target || source.downstream.has(link.to)) continue;
+    source.downstream.add(link.to);
+    target.feeders.push({ link, inflows: estimateInflows(source, link) });
   }
-  let [totalDelayS, vehicles] = [0, 0];
-  for (const target of planned.values()) {
-    const { intersection, windows, flows, cycleS } = target;
-    const stages = windows.map(({ stage }) => stage);
-    for (const laneGroup of computeLaneGroups(intersection, stages, flows)) {
-      if (laneGroup.perHour <= 0) continue;
-      const feeders = (incomingLinks.get(intersection.id) ?? []).filter((link) =>
-        feeds(link, laneGroup),
-      );
-      const onGreen = estimateArrivalsOnGreen(laneGroup, {
-        target,
-        feeders,
-        planned,
-      });
-      totalDelayS +=
-        laneGroup.perHour * estimateLaneGroupDelayS(laneGroup, { windows, cycleS, onGreen });
-      vehicles += laneGroup.perHour;
+  return sites;
+};
+
+/** Estimates how much of each signal group's flow enters a link. */
+const estimateInflows = ({ intersection, flows }: Site, { fromGroups = [] }: Link) => {
+  const groups = intersection.groups.filter(({ id }) => fromGroups.includes(id));
+  const weigh = ({ movements = [] }: Group, street?: string) =>
+    sumOf(
+      movements
+        .filter(({ to }) => street === undefined || streetOf(to) === street)
+        .map(({ direction = '' }) => MOVEMENT_WEIGHTS[direction] ?? 1),
+    );
+  // A link does not name its street, but all of its signal groups lead there.
+  const [street] = (groups[0]?.movements ?? [])
+    .map(({ to }) => streetOf(to))
+    .filter((one) => groups.every((group) => weigh(group, one) > 0))
+    .sort((a, b) => sumOf(groups.map((group) => weigh(group, b) - weigh(group, a))));
+  return new Map(
+    groups.map((group) => {
+      const share = street === undefined ? 1 : weigh(group, street) / weigh(group);
+      return [group.id, share * (flows.get(group.id)?.perHour ?? 0)];
+    }),
+  );
+};
+
+/** Returns the flow at the end of a link in each second of the downstream cycle, in veh/h. */
+const propagate = (
+  { link, inflows }: Feeder,
+  services: readonly Service[],
+  { from, to }: { readonly from: SignalTiming; readonly to: SignalTiming },
+): Float64Array => {
+  const leaving = new Float64Array(Math.round(from.cycleS));
+  for (const { laneGroup, isolated } of services) {
+    const perHour = sumOf(laneGroup.groups.map((group) => inflows.get(group) ?? 0));
+    for (let k = 0; perHour > 0 && k < leaving.length; k += 1) {
+      leaving[k] = (leaving[k] ?? 0) + perHour * (isolated.departures[k] ?? 0);
     }
   }
-  return vehicles > 0 ? totalDelayS / vehicles : null;
+  const frontS = FRONT_TRAVEL_FACTOR * (link.lengthM / link.speedMps);
+  const smoothing = 1 / (1 + DISPERSION * frontS);
+  const arriving = new Float64Array(Math.round(to.cycleS));
+  const period = Math.max(leaving.length, arriving.length);
+  const shift = Math.round(mod(from.offsetS - to.offsetS + frontS + ACCELERATION_LOSS_S, period));
+  let flow = 0;
+  // The first period only finds the flow with which the second begins.
+  for (let k = 0; k < 2 * period; k += 1) {
+    flow += smoothing * ((leaving[k % leaving.length] ?? 0) - flow);
+    if (k < period) continue;
+    const index = (k + shift) % arriving.length;
+    arriving[index] = (arriving[index] ?? 0) + (flow * arriving.length) / period;
+  }
+  return arriving;
 };
 
-const feeds = ({ toGroups }: Link, { groups }: LaneGroup) =>
-  toGroups?.some((group) => groups.includes(group)) === true;
-
-const estimateLaneGroupDelayS = (
-  { groups: [group = ''], perHour, ratio, greenWeights }: LaneGroup,
-  {
-    windows,
-    cycleS,
-    onGreen,
-  }: { windows: readonly StageWindow[]; cycleS: number; onGreen: number | null },
-): number => {
-  const greenS = windows.reduce(
-    (sum, window) =>
-      sum + (greenWeights.get(window.stage.id) ?? 0) * computeStageGreenS(window, group),
-    -START_UP_LOSS_S,
-  );
-  const share = Math.min(1, Math.max(greenS / cycleS, 1e-3));
-  if (share === 1) return 0;
-  const degree = Math.min(DEGREE_MAX, ratio / share);
-  const progression = onGreen === null ? 1 : Math.min(2, (1 - onGreen) / (1 - share));
-  const uniformDelayS = (0.5 * cycleS * (1 - share) ** 2) / (1 - Math.min(1, degree) * share);
-  const capacityVph = (perHour / ratio || SATURATION_VPH) * share;
-  const excess = degree - 1;
-  const incrementalDelayS =
-    900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + (4 * degree) / (capacityVph * PERIOD_H)));
-  return uniformDelayS * progression + incrementalDelayS;
-};
-
-/**
- * Estimates the proportion of a lane group's platoons that arrives on green. Returns null if no
- * upstream link has measured flows.
- */
-const estimateArrivalsOnGreen = (
+/** Returns a lane group's arrivals relative to their mean, or undefined if it gets no platoon. */
+const mixArrivals = (
+  { flows }: Site,
   { groups }: LaneGroup,
-  {
-    target,
-    feeders,
-    planned,
-  }: {
-    target: PlannedIntersection;
-    feeders: readonly Link[];
-    planned: ReadonlyMap<string, PlannedIntersection>;
-  },
-): number | null => {
-  let [onGreen, totalWeight] = [0, 0];
-  for (const { from, fromGroups = [], lengthM, speedMps } of feeders) {
-    const source = planned.get(from);
-    const cycleS = source && findCommonCycleS(source.cycleS, target.cycleS);
-    if (!source || cycleS === undefined) continue;
-    const targetGreens = findLongestGreens(target, groups, cycleS);
-    for (const group of fromGroups) {
-      const weight = source.flows.get(group)?.perHour ?? 0;
-      if (weight <= 0) continue;
-      for (const green of findLongestGreens(source, [group], cycleS)) {
-        const platoon = { ...green, fromS: green.fromS + lengthM / speedMps };
-        const onGreenS = targetGreens.reduce(
-          (sum, one) => sum + computeOverlapS(platoon, one, cycleS),
-          0,
-        );
-        onGreen += weight * Math.min(1, onGreenS / Math.max(green.lengthS, 1e-3));
-        totalWeight += weight;
-      }
+  platoons: readonly (Feeder & { readonly profile: Float64Array })[],
+): Float64Array | undefined => {
+  const own = platoons.filter(({ link }) => link.toGroups?.some((id) => groups.includes(id)));
+  const inflow = sumOf(own.map(({ inflows }) => sumOf(inflows.values())));
+  const [first] = own;
+  if (!first || inflow === 0) return undefined;
+  const approach = new Set(own.flatMap(({ link }) => link.toGroups ?? []));
+  const arriving = sumOf([...approach].map((group) => flows.get(group)?.perHour ?? 0));
+  const share = PLATOON_SHARE_MAX * Math.min(1, inflow / arriving);
+  const arrivals = new Float64Array(first.profile.length).fill(1 - share);
+  for (const { profile } of own) {
+    for (let k = 0; k < arrivals.length; k += 1) {
+      arrivals[k] = (arrivals[k] ?? 0) + (share * (profile[k] ?? 0)) / inflow;
     }
   }
-  return totalWeight > 0 ? onGreen / totalWeight : null;
-};
-
-/**
- * Returns the green windows of the signal group with the most green time, during `periodS`, which
- * is a multiple of the intersection's cycle.
- */
-const findLongestGreens = (
-  { windows, plan, cycleS }: PlannedIntersection,
-  groups: readonly string[],
-  periodS: number,
-): GreenWindow[] => {
-  const lengthOf = (greens: readonly GreenWindow[]) =>
-    greens.reduce((sum, one) => sum + one.lengthS, 0);
-  const all = groups.map((group) => computeGreenWindows(windows, group, cycleS));
-  const longest = all.reduce((a, b) => (lengthOf(b) > lengthOf(a) ? b : a), []);
-  const startsS = Array.from(
-    { length: Math.round(periodS / cycleS) },
-    (_, k) => plan.offsetS + k * cycleS,
-  );
-  return startsS.flatMap((startS) =>
-    longest.map(({ fromS, lengthS }) => ({ fromS: fromS + startS, lengthS })),
-  );
-};
-
-/** Returns the number of seconds per cycle in which two green windows overlap. */
-const computeOverlapS = (a: GreenWindow, b: GreenWindow, cycleS: number): number => {
-  const startS = (((b.fromS - a.fromS) % cycleS) + cycleS) % cycleS;
-  const within = Math.min(a.lengthS, startS + b.lengthS) - startS;
-  const wrapped = Math.min(a.lengthS, startS + b.lengthS - cycleS);
-  return Math.max(0, within) + Math.max(0, wrapped);
+  return arrivals;
 };

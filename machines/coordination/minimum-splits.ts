@@ -1,6 +1,6 @@
 /**
- * Computes the shortest split of each stage of a computed plan. Pure helper functions for
- * `plan-builder.ts` and `cycle-and-splits.ts`.
+ * Computes the shortest split of each stage of a computed plan, and fits splits into a cycle.
+ * Pure helper functions for the modules that compute plans.
  *
  * Minimums count per signal group, so consecutive stages share the minimum of a group that they all
  * serve. Nodes of earlier releases accept only plans in which each stage has its whole minimum.
@@ -11,6 +11,10 @@ import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { listGreenWindows } from '../../protocol/district/plan-windows.ts';
 import { plannedChangeOf } from '../signal-control/splits.ts';
+import type { TargetSplit } from './cycle-and-splits.ts';
+
+/** The range of cycle lengths that a plan can state. */
+export const PLAN_CYCLE_S = { min: 5, max: 600 };
 
 /** Shortest split of a computed plan. */
 const SPLIT_MIN_S = 1;
@@ -41,4 +45,27 @@ export const computeMinSplitsS = (
     minSplitsS[longest] = splitAt(longest) + Math.max(0, missingS);
   }
   return minSplitsS;
+};
+
+/**
+ * Scales splits to fill the cycle, keeping each at or above its minimum. Splits are rounded down to
+ * tenths of a second, so that the rounding remainder can only lengthen a split.
+ */
+export const fitToCycle = (targets: readonly TargetSplit[], cycleS: number) => {
+  const targetSlack = targets.reduce((sum, { splitS, minS }) => sum + splitS - minS, 0);
+  const slack = cycleS - targets.reduce((sum, { minS }) => sum + minS, 0);
+  const splits = targets.map(({ stage, splitS, minS }) => {
+    const share = targetSlack > 0 ? (splitS - minS) / targetSlack : 1 / targets.length;
+    return {
+      stage,
+      splitS: Math.max(minS, Math.floor((minS + slack * share) * 10 + 1e-9) / 10),
+    };
+  });
+  const remainder = cycleS - splits.reduce((sum, { splitS }) => sum + splitS, 0);
+  const longest = splits.reduce((a, b) => (b.splitS > a.splitS ? b : a));
+  return splits.map((split) =>
+    split === longest
+      ? { ...split, splitS: Math.round((split.splitS + remainder) * 1e6) / 1e6 }
+      : split,
+  );
 };

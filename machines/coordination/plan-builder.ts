@@ -31,7 +31,7 @@ import {
 } from './cycle-and-splits.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
-import { computeChangesS, computeMinSplitsS } from './minimum-splits.ts';
+import { computeChangesS, computeMinSplitsS, fitToCycle, PLAN_CYCLE_S } from './minimum-splits.ts';
 import { computePlanOffsets } from './offsets.ts';
 import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 
@@ -39,9 +39,6 @@ import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 const GREEN_DEFAULT_S = 20;
 /** Maximum cycle length that is accepted from imported programs. */
 const PROGRAM_CYCLE_MAX_S = 180;
-
-/** The range of cycle lengths that a plan can state. */
-const PLAN_CYCLE_S = { min: 5, max: 600 };
 
 const NO_FLOWS: MeasuredFlows = new Map();
 
@@ -225,29 +222,6 @@ const litGroupsOf = (intersection: Intersection, stage: Stage) => {
 
 const computeDefaultGreenS = (intersection: Intersection, stage: Stage) =>
   Math.min(GREEN_DEFAULT_S, ...litGroupsOf(intersection, stage).map(({ maxGreenS }) => maxGreenS));
-
-/**
- * Scales splits to fill the cycle, keeping each at or above its minimum. Splits are rounded down to
- * tenths of a second, so that the rounding remainder can only lengthen a split.
- */
-export const fitToCycle = (targets: readonly TargetSplit[], cycleS: number) => {
-  const targetSlack = targets.reduce((sum, { splitS, minS }) => sum + splitS - minS, 0);
-  const slack = cycleS - targets.reduce((sum, { minS }) => sum + minS, 0);
-  const splits = targets.map(({ stage, splitS, minS }) => {
-    const share = targetSlack > 0 ? (splitS - minS) / targetSlack : 1 / targets.length;
-    return {
-      stage,
-      splitS: Math.max(minS, Math.floor((minS + slack * share) * 10 + 1e-9) / 10),
-    };
-  });
-  const remainder = cycleS - splits.reduce((sum, { splitS }) => sum + splitS, 0);
-  const longest = splits.reduce((a, b) => (b.splitS > a.splitS ? b : a));
-  return splits.map((split) =>
-    split === longest
-      ? { ...split, splitS: Math.round((split.splitS + remainder) * 1e6) / 1e6 }
-      : split,
-  );
-};
 
 /**
  * Returns the green time of each stage in the intersection's first imported program, in seconds.

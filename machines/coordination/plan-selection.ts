@@ -3,31 +3,35 @@
  *
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
- * times, the leader starts with the configured plan that has no schedule, or computes a plan if the
- * configured one does not match the district. The leader switches to a plan computed from measured
- * flows once that plan is expected to cause clearly less delay.
+ * times, the leader starts with the configured plan that has no schedule, or else with the filed
+ * programs (`filed-timing.ts`), and computes a timing only for intersections that have neither. It
+ * switches to another plan once measured flows promise clearly less delay. A district with filed
+ * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
  *
  * Plans are compared by content, because several configured plans may be identical, and the active
  * plan must not be adopted again under another id. The schedule of the active plan is looked up by
  * id, however, because a plan with identical timings may have no schedule.
  */
+
+import { findUnsupported } from '../../protocol/cluster/features.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { computePrecedence, type Days } from '../../protocol/district/calendar.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
-import type { Flow } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf, validateCommand } from '../replicated-state/apply-command.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
+import { assemblePlan, filedTimingOf, listTimings } from './filed-timing.ts';
+import {
+  computeDesignFlows,
+  isWellMeasured,
+  REPORT_AGE_MAX_MS,
+  type TrafficReport,
+} from './flow-history.ts';
 import { buildPlan } from './plan-builder.ts';
+import { refinePlan } from './plan-refinement.ts';
 import { type Absence, hasAbsentMember, restoreReturnedIntersections } from './short-absence.ts';
-
-/** The flows that an intersection reported, and the time of the report. */
-export interface TrafficReport {
-  readonly flows: readonly (Flow & { readonly group: string })[];
-  readonly atMs: number;
-}
 
 export interface PlanningState {
   /**
@@ -48,15 +52,17 @@ export interface PlanningState {
   /** The latest traffic report of each intersection. */
   readonly reports: Pairs<TrafficReport>;
   readonly absences: readonly Absence[];
+  /** Cluster time minus the node's clock, once it is known. */
+  readonly clockOffsetMs?: number;
+  /** True if a computed plan must have one cycle, as a corridor through several districts needs. */
+  readonly needsCommonCycle?: boolean;
 }
 
 /**
- * Minimum fraction of the delay that a new plan must save. A plan change disrupts one or two
+ * Minimum fraction of the delay that a whole new plan must save. A plan change disrupts one or two
  * cycles, and the delay estimate is rough.
  */
 const DELAY_SAVING_MIN = 0.1;
-/** Traffic reports are ignored if they are this much older than the latest report. */
-const REPORT_AGE_MAX_MS = 600_000;
 /** Id prefix of plans that were computed from measured flows. */
 const MEASURED_PREFIX = 'measured';
 
@@ -219,8 +225,27 @@ const selectInitialPlan = (planning: PlanningState): Plan => {
   const untimed = filed.filter(({ hours }) => !hours);
   return (
     findFirstFittingPlan(untimed, planning) ??
-    buildPlan(state, `t${term}.${count}`, new Map(), untimed[0])
+    withFiledTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed[0]))
   );
+};
+
+/** True if every member can run the plan. Earlier releases know only one cycle, for example. */
+const isSupported = (state: State, plan: Plan): boolean =>
+  findUnsupported(state, { kind: 'plan.adopt', plan }).length === 0;
+
+/**
+ * Gives each intersection of a computed plan its filed timing, if it has one. An intersection with
+ * actuated coordination keeps its entry, which comes from a configured plan.
+ */
+const withFiledTimings = ({ state, needsCommonCycle }: PlanningState, computed: Plan): Plan => {
+  const filed = new Map(intersectionsOf(state).map((one) => [one.id, filedTimingOf(one)]));
+  if (![...filed.values()].some(Boolean)) return computed;
+  const timings = listTimings(computed).map(
+    (one) => (!one.coordinated && filed.get(one.id)) || one,
+  );
+  const plan = assemblePlan(computed.id, timings);
+  const hasOwnCycles = plan.intersections.some(({ cycleS }) => cycleS !== undefined);
+  return isSupported(state, plan) && !(needsCommonCycle && hasOwnCycles) ? plan : computed;
 };
 
 /** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
@@ -256,12 +281,17 @@ export const findBetterPlan = (
   plan = planning.state.plan,
 ): Plan | null => {
   const { state, term, count } = planning;
-  const measured = collectMeasuredFlows(planning);
-  if (!plan || measured.size === 0 || isOperatorPlan(plan, state) || findDuePlan(planning))
+  const reports = listRecentReports(planning);
+  if (!plan || reports.length === 0 || isOperatorPlan(plan, state) || findDuePlan(planning))
     return null;
   // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
   if (plan.intersections.some(({ coordinated }) => coordinated)) return null;
-  const candidate = buildPlan(state, `${MEASURED_PREFIX}.t${term}.${count}`, measured, plan);
+  const id = `${MEASURED_PREFIX}.t${term}.${count}`;
+  if (intersectionsOf(state).some(filedTimingOf)) return findRefinedPlan(planning, plan, id);
+  const measured: MeasuredFlows = new Map(
+    reports.map(([of, { flows }]) => [of, new Map(flows.map((one) => [one.group, one]))]),
+  );
+  const candidate = buildPlan(state, id, measured, plan);
   const currentDelayS = estimateDelayS(state, plan, measured);
   const candidateDelayS = estimateDelayS(state, candidate, measured);
   return currentDelayS !== null &&
@@ -271,14 +301,30 @@ export const findBetterPlan = (
     : null;
 };
 
-const collectMeasuredFlows = ({ reports, state }: PlanningState): MeasuredFlows => {
+/** Adjusts a plan that started from filed timings, as far as every member can run the result. */
+const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan | null => {
+  const { state } = planning;
+  const reports = listRecentReports(planning);
+  const options = {
+    id,
+    measured: new Map(reports.map(([of, report]) => [of, computeDesignFlows(report)])),
+    wellMeasured: new Set(reports.flatMap(([of, report]) => (isWellMeasured(report) ? of : []))),
+    nowS: estimateClusterTimeS(planning),
+  };
+  const refined = refinePlan(state, plan, { ...options, keepsCycles: false });
+  if (!refined || isSupported(state, refined)) return refined;
+  const withSameCycles = refinePlan(state, plan, { ...options, keepsCycles: true });
+  return withSameCycles && isSupported(state, withSameCycles) ? withSameCycles : null;
+};
+
+/** Estimates cluster time from the latest report, which is half a minute old on average. */
+const estimateClusterTimeS = ({ reports, clockOffsetMs = 0 }: PlanningState): number =>
+  (Math.max(...reports.map(([, { atMs }]) => atMs)) + clockOffsetMs) / 1000 + 30;
+
+const listRecentReports = ({ reports, state }: PlanningState): Pairs<TrafficReport> => {
   const served = new Set(intersectionsOf(state).map(({ id }) => id));
   const latestMs = Math.max(...reports.map(([, { atMs }]) => atMs));
-  return new Map(
-    reports
-      .filter(([id, { atMs }]) => served.has(id) && atMs >= latestMs - REPORT_AGE_MAX_MS)
-      .map(([id, { flows }]) => [id, new Map(flows.map((one) => [one.group, one]))]),
-  );
+  return reports.filter(([id, { atMs }]) => served.has(id) && atMs >= latestMs - REPORT_AGE_MAX_MS);
 };
 
 /** True if `node` controls the intersection and may therefore report its traffic. */

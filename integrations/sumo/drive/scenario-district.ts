@@ -42,6 +42,8 @@ export const buildScenarioDistrict = (
   validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
 
 type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS'>;
+/** The options of a run, with a control mode that nodes can run. */
+type GivenOptions = Omit<DriveOptions, 'control'> & { readonly control?: Control | undefined };
 type WarningListener = (warnings: readonly Warning[]) => void;
 
 /**
@@ -52,7 +54,7 @@ export const importScenarioDistrict = (
   scenario: Scenario,
   settings: SignalSettings,
   onWarnings?: WarningListener,
-  options: DriveOptions = {},
+  options: GivenOptions = {},
 ): DistrictFile => {
   const { districtFile, lights } = options;
   const signals = indexSignals(scenario.roads);
@@ -82,13 +84,15 @@ const importWithSettings = (
   { control, sensing, amber, redClearance: clearance, minGreen }: SignalSettings,
   lightsMax: number,
 ) => {
+  // These modes start from the program, whose greens may be shorter than the default minimum.
+  const runsProgram = control === 'fixed' || control === 'coordinated';
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
     // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
     ...(control === 'fixed' && { asFiled: true }),
     ...(clearance !== 'network' &&
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
-    ...((control !== 'fixed' || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
+    ...((!runsProgram || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
   // Simulated loops also lie inside the junction before a very short lane, so they need no recall.
   const skipsRecall = control === 'fixed' || sensing === 'vehicles' || sensing === 'loops';
@@ -105,7 +109,7 @@ const IMPORT_OPTIONS = [
 const loadDistrictFile = (
   file: string,
   scenario: Scenario,
-  { signals, ...options }: DriveOptions & { readonly signals: SignalIndex },
+  { signals, ...options }: GivenOptions & { readonly signals: SignalIndex },
 ): { district: DistrictFile; warnings: readonly Warning[] } => {
   const ignored = IMPORT_OPTIONS.filter(([option]) => options[option] !== undefined);
   if (ignored.length > 0) {

@@ -1,0 +1,117 @@
+/**
+ * Expresses an intersection's filed program (its first entry in `programs`) as an entry of a plan.
+ *
+ * A plan has only stages and splits, whereas a program's timetable times each signal group. A node
+ * whose entry equals the filed timing therefore runs the timetable itself, so that a plan can leave
+ * an intersection exactly as it was. Rejected alternative: a flag in the entry, which a node of an
+ * earlier release would drop, and an operator's edit would have to clear.
+ */
+import { checkPlan } from '../../protocol/district/check-intersection.ts';
+import type { Intersection, Timetable } from '../../protocol/district/district.ts';
+import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
+import { isShared } from '../../protocol/district/queries.ts';
+import { mod } from '../signal-control/splits.ts';
+import { computeMinSplitsS, fitToCycle, PLAN_CYCLE_S } from './minimum-splits.ts';
+
+/** An intersection's entry in a plan, with the cycle that applies to it. */
+export type SignalTiming = IntersectionPlan & { readonly cycleS: number };
+
+export const listTimings = ({ cycleS, intersections }: Plan): SignalTiming[] =>
+  intersections.map((planned) => ({ cycleS, ...planned }));
+
+/** Builds a plan whose common cycle is the one that most intersections have. */
+export const assemblePlan = (id: string, timings: readonly SignalTiming[]): Plan => {
+  const counts = new Map<number, number>();
+  for (const { cycleS } of timings) counts.set(cycleS, (counts.get(cycleS) ?? 0) + 1);
+  const [mostFrequent] = [...counts].sort((a, b) => b[1] - a[1] || b[0] - a[0]);
+  const commonS = mostFrequent?.[0] ?? PLAN_CYCLE_S.min;
+  const intersections = timings.map(({ cycleS, ...planned }) =>
+    cycleS === commonS ? planned : { ...planned, cycleS },
+  );
+  return { id, cycleS: commonS, intersections };
+};
+
+/** Returns an offset within the cycle, to the millisecond. */
+export const wrapOffsetS = (offsetS: number, cycleS: number): number =>
+  roundToMs(mod(offsetS, cycleS)) % cycleS;
+
+const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;
+
+const cache = new WeakMap<Intersection, SignalTiming | null>();
+
+/** Returns the filed timing, or null if there is no program with splits that a plan can hold. */
+export const filedTimingOf = (intersection: Intersection): SignalTiming | null => {
+  if (!cache.has(intersection)) cache.set(intersection, convertProgram(intersection));
+  return cache.get(intersection) ?? null;
+};
+
+const convertProgram = (intersection: Intersection): SignalTiming | null => {
+  const { id, programs: [program] = [] } = intersection;
+  if (!program || program.steps.some(({ splitS }) => splitS === undefined)) return null;
+  // A plan runs each stage once, so a repeated stage gets the sum of its splits.
+  const byStage = new Map<string, number>();
+  for (const { stage, splitS = 0 } of program.steps) {
+    byStage.set(stage, roundToMs(splitS + (byStage.get(stage) ?? 0)));
+  }
+  const cycleS = roundToMs([...byStage.values()].reduce((sum, splitS) => sum + splitS, 0));
+  if (cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return null;
+  const splits = [...byStage].map(([stage, splitS]) => ({ stage, splitS }));
+  const filed = { id, cycleS, offsetS: wrapOffsetS(program.offsetS, cycleS), splits };
+  const isValid = (timing: SignalTiming) =>
+    checkPlan({ id, cycleS, intersections: [timing] }, [intersection]).length === 0;
+  if (isValid(filed)) return filed;
+  const stages = splits.flatMap(({ stage }) => intersection.stages.filter((s) => s.id === stage));
+  const minSplitsS = computeMinSplitsS(intersection, stages);
+  const targets = splits.map(({ stage, splitS }, k) => {
+    const minS = minSplitsS[k] ?? 0;
+    return { stage, minS, splitS: Math.max(minS, splitS) };
+  });
+  const fitted = { ...filed, splits: fitToCycle(targets, cycleS) };
+  return isValid(fitted) ? fitted : null;
+};
+
+/** True if two fixed-time timings have the same cycle, offset and splits. */
+export const isSameTiming = (a: SignalTiming, b: SignalTiming): boolean =>
+  !a.coordinated &&
+  !b.coordinated &&
+  a.cycleS === b.cycleS &&
+  a.offsetS === b.offsetS &&
+  a.splits.length === b.splits.length &&
+  a.splits.every(
+    ({ stage, splitS }, k) => stage === b.splits[k]?.stage && splitS === b.splits[k]?.splitS,
+  );
+
+/**
+ * Returns the timetable that an intersection runs under a timing, if any. A timetable ignores
+ * calls, so an intersection with a signal group on call runs its stages instead.
+ */
+export const findFiledTimetable = (
+  intersection: Intersection,
+  timing: SignalTiming,
+): Timetable | undefined => {
+  const filed = filedTimingOf(intersection);
+  const isExact = filed && isSameTiming(timing, filed);
+  if (!isExact || isShared(intersection) || intersection.groups.some(({ onCall }) => onCall)) {
+    return undefined;
+  }
+  return intersection.programs?.[0]?.timetable;
+};
+
+/** Returns an intersection's timing in a plan, or its filed timing if the plan has none for it. */
+const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming | null => {
+  const planned = plan?.intersections.find(({ id }) => id === intersection.id);
+  return plan && planned ? { cycleS: plan.cycleS, ...planned } : filedTimingOf(intersection);
+};
+
+/** True if the plan leaves the intersection on its timetable. */
+export const keepsFiledTimetable = (intersection: Intersection, plan: Plan | null): boolean => {
+  const timing = findTiming(intersection, plan);
+  return timing !== null && findFiledTimetable(intersection, timing) !== undefined;
+};
+
+/** True if the plan leaves the intersection on a filed program that is actuated. */
+export const keepsFiledActuation = (intersection: Intersection, plan: Plan | null): boolean => {
+  if (!intersection.programs?.[0]?.actuated) return false;
+  const [timing, filed] = [findTiming(intersection, plan), filedTimingOf(intersection)];
+  return !!timing && !!filed && isSameTiming(timing, filed);
+};

@@ -1,0 +1,99 @@
+/**
+ * Adjusts the splits of one intersection to its measured flows, for a given cycle. The stages keep
+ * their order. Pure helper functions for `plan-refinement.ts`.
+ *
+ * The search minimises delay instead of balancing saturation as Webster's method does, which would
+ * give a nearly empty side street the same degree of saturation as the main street.
+ */
+import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
+import type { Site } from './delay-estimate.ts';
+import type { SignalTiming } from './filed-timing.ts';
+import { computeStageWindows } from './green-windows.ts';
+import {
+  computeGreenShare,
+  computeIsolatedDelayS,
+  findFiledShare,
+  serveLanes,
+} from './lane-service.ts';
+import { fitToCycle } from './minimum-splits.ts';
+
+/** The search takes at most this share of a stage's split, because it extrapolates measurements. */
+const SPLIT_CUT_MAX = 0.25;
+/** A split exceeds its minimum by this much, so that the controller can correct its offset. */
+const SLACK_S = 1;
+const STEP_S = 1;
+const STEPS_MAX = 60;
+
+interface SplitSearchOptions {
+  readonly cycleS: number;
+  /** The time that a vehicle loses by stopping, in addition to its wait. */
+  readonly stopS: number;
+  readonly filed: SignalTiming;
+  /** How much of its filed share of the time above the minimum splits a stage keeps. */
+  readonly filedShareMin: number;
+}
+
+/** Returns the best splits near those of `timing`, or undefined if the cycle is too short. */
+export const searchSplits = (
+  { intersection, flows }: Site,
+  timing: SignalTiming,
+  { cycleS, stopS, filed, filedShareMin }: SplitSearchOptions,
+): SignalTiming['splits'] | undefined => {
+  const targets = computeStageWindows(intersection, timing.splits).map(({ stage, splitS }) => ({
+    stage: stage.id,
+    splitS,
+    // A shorter split relies on its neighbours for its minimum greens, and is never shortened.
+    minS: Math.min(splitS, stageSecondsMin(intersection, stage) + SLACK_S),
+  }));
+  if (targets.reduce((sum, { minS }) => sum + minS, 0) > cycleS) return undefined;
+  const start = fitToCycle(targets, cycleS);
+  const filedSplits = fitToCycle(
+    targets.map((target) => {
+      const filedS = filed.splits.find(({ stage }) => stage === target.stage)?.splitS ?? 0;
+      return { ...target, splitS: Math.max(target.minS, filedS) };
+    }),
+    cycleS,
+  );
+  const floorsS = targets.map(({ minS }, k) =>
+    Math.max(
+      minS + filedShareMin * ((filedSplits[k]?.splitS ?? 0) - minS),
+      (start[k]?.splitS ?? 0) * (1 - SPLIT_CUT_MAX),
+    ),
+  );
+  // An offset that no filed program has makes the profile follow the stages, not the timetable.
+  const scaled = { ...timing, cycleS, offsetS: -1, splits: start };
+  const filedLanes = serveLanes(intersection, filed, flows);
+  const laneGroups = serveLanes(intersection, scaled, flows).map((laneGroup) => ({
+    laneGroup,
+    filedShare: findFiledShare(laneGroup, filedLanes),
+    greenS: cycleS * computeGreenShare(laneGroup.capacity),
+    weights: start.map(({ stage }) =>
+      laneGroup.blockedStages.includes(stage) ? 0 : (laneGroup.greenWeights.get(stage) ?? 0),
+    ),
+  }));
+  const addedS = start.map(() => 0);
+  // The change in delay if one stage alone gained `changeS`.
+  const computeEffect = (stage: number, changeS: number) =>
+    laneGroups.reduce((sum, { laneGroup, filedShare, greenS, weights }) => {
+      const nowS = weights.reduce((all, weight, k) => all + weight * (addedS[k] ?? 0), greenS);
+      const delayWith = (moreS: number) =>
+        computeIsolatedDelayS(laneGroup, { greenS: nowS + moreS, cycleS, stopS, filedShare });
+      const weight = weights[stage] ?? 0;
+      return weight === 0
+        ? sum
+        : sum + laneGroup.perHour * (delayWith(weight * changeS) - delayWith(0));
+    }, 0);
+  const splitAt = (k: number) => (start[k]?.splitS ?? 0) + (addedS[k] ?? 0);
+  for (let step = 0; step < STEPS_MAX; step += 1) {
+    const gains = start.map((_, k) => -computeEffect(k, STEP_S));
+    const losses = floorsS.map((floorS, k) =>
+      splitAt(k) - STEP_S < floorS ? Number.POSITIVE_INFINITY : computeEffect(k, -STEP_S),
+    );
+    const [gain, loss] = [Math.max(...gains), Math.min(...losses)];
+    const [taker, giver] = [gains.indexOf(gain), losses.indexOf(loss)];
+    if (gain <= loss || taker === giver) break;
+    addedS[taker] = (addedS[taker] ?? 0) + STEP_S;
+    addedS[giver] = (addedS[giver] ?? 0) - STEP_S;
+  }
+  return start.map(({ stage }, k) => ({ stage, splitS: Math.round(splitAt(k) * 1e6) / 1e6 }));
+};
