@@ -47,6 +47,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
+import { keepsFiledTimetable } from '../coordination/filed-timing.ts';
 import {
   findExpiredCalls,
   isCallActive,
@@ -216,7 +217,10 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   const isUnplanned = isFixed && !findPlan(state);
   const isUnreliable = context.expected?.isUnreliable === true || isInFallback(forecasts, at);
   const isDoubted = isUnreliable && !findRequestedStage(state);
-  const runsOwnProgram = intersection.control === 'fixed' || isDoubted || isUnplanned;
+  const isLeftOnProgram =
+    (isFixed || !sensorControlMode(state)) && keepsFiledTimetable(intersection, state.plan);
+  const runsOwnProgram =
+    intersection.control === 'fixed' || isDoubted || isUnplanned || isLeftOnProgram;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
   const ignoresSensors = isFixed || (isDoubted && !program);
   return { ...state, program, ...(ignoresSensors && { expected: null }) };
@@ -269,7 +273,9 @@ export const controlMode = (context: Context, at: number): string => {
   if (sensing === 'adaptive' && state && findRequestedStage(state)) return 'external';
   if (sensing) return sensing;
   if (!state || (!state.program && !findPlan(state))) return 'free';
-  if (state.program || !followsPlan(state.intersection)) return 'fixed';
+  const isPlanned = findPlan(state) && keepsFiledTimetable(state.intersection, state.plan);
+  const isOwn = state.program && !(isPlanned && !sensorControlMode({ ...state, program: null }));
+  if (isOwn || !followsPlan(state.intersection)) return 'fixed';
   return context.offsetMs === null ? 'fixed' : 'coordinated';
 };
 

@@ -20,6 +20,7 @@
 import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Control, Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { keepsFiledActuation } from '../coordination/filed-timing.ts';
 import {
   type GreenTimes,
   hasGreenAfter,
@@ -96,7 +97,10 @@ export const sensorControlMode = (state: ControllerState): 'adaptive' | 'actuate
   const highestControl = highestControlOf(intersection);
   if (!expected || highestControl === 'fixed' || program) return null;
   if (highestControl === 'adaptive') return 'adaptive';
-  const isCoordinated = findPlan(state) !== undefined && offsetMs !== null;
+  const isCoordinated =
+    findPlan(state) !== undefined &&
+    offsetMs !== null &&
+    !keepsFiledActuation(intersection, state.plan);
   return highestControl === 'coordinated' && isCoordinated ? null : 'actuated';
 };
 

@@ -8,6 +8,7 @@
 
 import type { Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { keepsFiledTimetable } from '../coordination/filed-timing.ts';
 import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import {
   cancelWalkEndsAfter,
@@ -124,7 +125,10 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
  */
 const nextGreenInSequence = (state: ControllerState, fromMs: number): Green => {
   const { intersection, current, program, offsetMs } = state;
-  if (program) return nextProgramGreen({ intersection, program, offsetMs, current, fromMs });
+  if (program) {
+    const green = nextProgramGreen({ intersection, program, offsetMs, current, fromMs });
+    return { ...green, ...(keepsFiledTimetable(intersection, state.plan) && planFieldOf(state)) };
+  }
   const cycle = findCycle(state);
   if (cycle) return nextWindowGreen(state, cycle, fromMs);
   const splits = splitsOf(state);

@@ -289,6 +289,7 @@ export const arrivalsMachine = setup({
       if (!intersection || flowsReportedMs === null || leader === null) return;
       // A plan for a fraction of the traffic would have too little green.
       if (missesVehicles(context.unseen.detection)) return;
+      if (context.sensors.some(({ fault, lanes }) => fault && lanes.length > 0)) return;
       if (event.at - flowsReportedMs < FLOW_REPORT_INTERVAL_MS) return;
       const flows = estimator.groups.map(({ group, flow }) => ({
         group,

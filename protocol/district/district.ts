@@ -333,7 +333,7 @@ export const programSchema = Type.Object(
     actuated: Type.Optional(
       Type.Boolean({
         description:
-          'True if detectors varied the greens of this program, so that its times are only nominal. Adaptive control does not fall back to it because few vehicles are detected.',
+          'True if detectors varied the greens of this program, so that its times are only nominal. Adaptive control does not fall back to it because few vehicles are detected. A `coordinated` intersection runs actuated control until a configured or operator plan gives it other times.',
       }),
     ),
   },

@@ -55,6 +55,7 @@ export const computeOwnPlan = (
     count: 0,
     reports: [],
     absences: [],
+    needsCommonCycle: true,
   });
 
 /**

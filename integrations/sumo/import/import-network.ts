@@ -3,8 +3,7 @@
  * conflicts, stages and programs, plus the links between intersections. The conversion is a pure
  * function, so commands, tests and the web UI get the same district from the same network.
  *
- * The district has no plans. A network's programs rarely share a cycle length, and where they do,
- * coordination computes a better plan. The programs are kept for comparison.
+ * The district has no plans, because coordination starts from the programs.
  */
 import {
   type Group,

@@ -1,0 +1,237 @@
+/** A district starts from its filed programs, and leaves them only for a timing that is better. */
+import { describe, expect, test } from 'vitest';
+import { filedTimingOf, listTimings } from '../../../machines/coordination/filed-timing.ts';
+import { addReport, type TrafficReport } from '../../../machines/coordination/flow-history.ts';
+import {
+  findBetterPlan,
+  type PlanningState,
+  selectNextPlan,
+} from '../../../machines/coordination/plan-selection.ts';
+import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
+import type { Member } from '../../../protocol/cluster/log-commands.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import {
+  adopt,
+  crossroads,
+  greensOf,
+  ready,
+  time,
+} from '../signal-control/two-stage-intersection.ts';
+
+/** Two equal splits. The timetable ends `a` two seconds earlier than its stage would. */
+const filed = (id: string, cycleS = 90, offsetS = 0, more: { actuated?: true } = {}) => {
+  const splitS = cycleS / 2;
+  const steps = ['A', 'B'].map((stage) => ({ stage, greenS: splitS - 5, splitS }));
+  const greens = {
+    a: [{ fromS: 0, untilS: splitS - 7 }],
+    b: [{ fromS: splitS, untilS: cycleS - 5 }],
+  };
+  const programs = [{ id: 'p', offsetS, steps, timetable: { cycleS, greens }, ...more }];
+  return {
+    ...crossroads,
+    id,
+    node: `n-${id}`,
+    control: 'coordinated',
+    programs,
+  } satisfies Intersection;
+};
+
+const planningOf = (
+  intersections: readonly Intersection[],
+  { links = [], features = [...NODE_FEATURES] }: { links?: Link[]; features?: string[] } = {},
+): PlanningState => {
+  const members = intersections.map(
+    (intersection): Member => ({
+      node: `n-${intersection.id}`,
+      store: 's',
+      links,
+      features,
+      intersection,
+    }),
+  );
+  const state = { voters: [], members };
+  return { filed: [], state, term: 1, count: 1, minute: null, reports: [], absences: [] };
+};
+
+type Volumes = readonly [a: number, b: number];
+
+/** Reports every minute, reviews every six, and returns the first plan and each later one. */
+const runLeader = (
+  planning: PlanningState,
+  minutes: number,
+  volumesAt: (id: string, minute: number) => Volumes,
+): Plan[] => {
+  const plans = [selectNextPlan(planning)];
+  const intersections = planning.state.members.flatMap(({ intersection }) => intersection ?? []);
+  const reports = new Map<string, TrafficReport>();
+  for (let minute = 1; minute <= minutes; minute += 1) {
+    for (const { id } of intersections) {
+      const flows = volumesAt(id, minute).map((perHour, k) => ({
+        group: k === 0 ? 'a' : 'b',
+        perHour,
+        used: perHour / 1800,
+      }));
+      reports.set(id, addReport(reports.get(id), { flows, atMs: minute * 60_000 }));
+    }
+    const better =
+      minute % 6 === 0 && findBetterPlan({ ...planning, reports: [...reports] }, plans.at(-1));
+    if (better) plans.push(better);
+  }
+  for (const plan of plans) {
+    expect(checkPlan(plan, intersections)).toEqual([]);
+    expect(findUnsupported(planning.state, { kind: 'plan.adopt', plan })).toEqual([]);
+  }
+  return plans;
+};
+
+const timingsOf = (plan: Plan | undefined) => (plan ? listTimings(plan) : []);
+const cyclesOf = (plans: readonly Plan[]) =>
+  plans.map((plan) => timingsOf(plan).map(({ cycleS }) => cycleS));
+
+describe('the first plan', () => {
+  const mixed = [filed('x', 90, -25), filed('y', 60, 10), filed('z', 90)];
+
+  test('has the cycle, splits and offset of each program', () => {
+    expect(selectNextPlan(planningOf(mixed))).toMatchObject({
+      cycleS: 90,
+      intersections: [
+        { id: 'x', offsetS: 65, splits: [{ splitS: 45 }, { splitS: 45 }] },
+        { id: 'y', cycleS: 60, offsetS: 10, splits: [{ splitS: 30 }, { splitS: 30 }] },
+        { id: 'z', offsetS: 0 },
+      ],
+    });
+  });
+
+  test('has one cycle for a corridor through several districts', () => {
+    const plan = selectNextPlan({ ...planningOf(mixed), needsCommonCycle: true });
+    expect(cyclesOf([plan])).toEqual([[90, 90, 90]]);
+  });
+
+  test('and all later ones have one cycle while a member runs an earlier release', () => {
+    const volumesAt = (id: string): Volumes => (id === 'x' ? [750, 100] : [60, 60]);
+    const plans = runLeader(planningOf(mixed, { features: [] }), 30, volumesAt);
+    expect(plans.length).toBeGreaterThan(1);
+    expect(plans.flatMap((plan) => plan.intersections.filter(({ cycleS }) => cycleS))).toEqual([]);
+  });
+});
+
+describe('measured traffic', () => {
+  test('shortens the cycle of a quiet intersection, and leaves a well-timed one alone', () => {
+    const busy = filed('y');
+    const plans = runLeader(planningOf([filed('x'), busy]), 60, (id) =>
+      id === 'x' ? [100, 100] : [650, 650],
+    );
+    const [quiet, other] = timingsOf(plans.at(-1));
+    expect(quiet?.cycleS).toBeLessThanOrEqual(60);
+    expect(other).toEqual(filedTimingOf(busy));
+  });
+
+  test('moves the cycle by only one step in the first twenty minutes', () => {
+    expect(cyclesOf(runLeader(planningOf([filed('x')]), 18, () => [100, 100]))).toEqual([
+      [90],
+      [72],
+    ]);
+  });
+
+  test('gives green to the busier street, and then stops changing the plan', () => {
+    const run = (minutes: number) => runLeader(planningOf([filed('x')]), minutes, () => [800, 150]);
+    const [a, b] = timingsOf(run(60).at(-1))[0]?.splits ?? [];
+    expect(a?.splitS).toBeGreaterThan(1.4 * (b?.splitS ?? Number.NaN));
+    expect(run(120)).toHaveLength(run(60).length);
+  });
+
+  test('does not chase bursts that alternate between the streets', () => {
+    const bursts = (_: string, minute: number): Volumes =>
+      Math.floor(minute / 5) % 2 ? [700, 450] : [450, 700];
+    const plans = runLeader(planningOf([filed('x')]), 120, bursts);
+    expect(plans).toHaveLength(runLeader(planningOf([filed('x')]), 30, bursts).length);
+    const [a, b] = timingsOf(plans.at(-1))[0]?.splits ?? [];
+    expect(Math.abs((a?.splitS ?? 0) - (b?.splitS ?? Number.NaN))).toBeLessThanOrEqual(4);
+  });
+
+  test('returns green to a street whose traffic has grown', () => {
+    const plans = runLeader(planningOf([filed('x')]), 54, (_, minute) =>
+      minute <= 36 ? [600, 60] : [600, 600],
+    );
+    const shares = plans
+      .flatMap(timingsOf)
+      .map(({ splits, cycleS }) => (splits[1]?.splitS ?? 0) / cycleS);
+    expect(Math.min(...shares)).toBeLessThan(0.42);
+    expect(shares.at(-1)).toBeGreaterThan(0.45);
+  });
+
+  test('moves an offset towards the travel time from the neighbour', () => {
+    const links = [
+      { from: 'x', to: 'y', lengthM: 280, speedMps: 14, fromGroups: ['a'], toGroups: ['a'] },
+    ];
+    const plans = runLeader(planningOf([filed('x'), filed('y')], { links }), 60, () => [600, 400]);
+    const [x, y] = timingsOf(plans.at(-1));
+    const cycleS = x?.cycleS ?? 0;
+    expect(y?.cycleS).toBe(cycleS);
+    const lagS = ((y?.offsetS ?? 0) - (x?.offsetS ?? 0) + cycleS) % cycleS;
+    expect(Math.abs(lagS - 20)).toBeLessThan(10);
+  });
+
+  test.each<[string, Intersection]>([
+    ['an actuated program', filed('x', 90, 0, { actuated: true })],
+    ['fixed control', { ...filed('x'), control: 'fixed' }],
+  ])('does not retime an intersection with %s', (_, intersection) => {
+    expect(runLeader(planningOf([intersection]), 30, () => [100, 100])).toHaveLength(1);
+  });
+});
+
+describe('a coordinated intersection', () => {
+  const lastGreenOfA = (intersection: Intersection, plan: Plan) => {
+    const runner = ready(intersection);
+    runner.send(time(0));
+    runner.send(adopt(plan));
+    runner.pass(400_000);
+    const green = greensOf(runner).findLast(({ stage }) => stage === 'A');
+    return { ...green, fromMs: (green?.fromMs ?? 0) % 90_000 };
+  };
+  const intersection = filed('x', 90, 20);
+  const plan = selectNextPlan(planningOf([intersection]));
+
+  test('runs its timetable while the plan has its filed timing', () => {
+    expect(lastGreenOfA(intersection, plan)).toMatchObject({
+      fromMs: 20_000,
+      greenMs: 38_000,
+      mode: 'coordinated',
+    });
+  });
+
+  test('runs the stages of a plan that differs from its filed timing', () => {
+    const intersections = plan.intersections.map((one) => ({ ...one, offsetS: 22 }));
+    expect(lastGreenOfA(intersection, { ...plan, intersections })).toMatchObject({
+      fromMs: 22_000,
+      greenMs: 40_000,
+    });
+  });
+
+  test('runs actuated control while the plan leaves it on an actuated program', () => {
+    const runner = ready(filed('x', 90, 20, { actuated: true }));
+    runner.send(time(0));
+    runner.send(adopt(plan));
+    for (let second = 0; second < 120; second += 1) {
+      const lanes = ['a', 'b'].map((lane) => ({
+        lane,
+        vehicles: [{ groups: [lane], etaS: 10, waitedS: 0 }],
+      }));
+      runner.send({
+        type: 'arrivals.expected',
+        sensing: 'vehicles',
+        stepS: 1,
+        lanes,
+        flows: [],
+        inside: 0,
+        stuck: [],
+        barred: [],
+        overdue: [],
+      });
+      runner.pass(1000);
+    }
+    expect(greensOf(runner).at(-1)?.mode).toBe('actuated');
+  });
+});
