@@ -37,6 +37,7 @@ const importEast = async (
   const own = warnings.filter(({ place }) => place === 'east program a');
   return {
     timetable: east.programs?.[0]?.timetable,
+    actuated: east.programs?.[0]?.actuated,
     lit,
     messages: own.map(({ message }) => message),
   };
@@ -140,4 +141,18 @@ describe('the timetable of a program', () => {
     });
     expect(timetable?.cycleS).toBe(45);
   });
+});
+
+test.each([
+  ['actuated', 'minDur="5" maxDur="40"', true],
+  ['actuated', '', undefined],
+  ['static', 'minDur="5" maxDur="40"', undefined],
+])('a program of type %s with the limits "%s" has `actuated`: %s', async (type, limits, mark) => {
+  const list: Phase[] = [
+    [20, 'GGGrr', limits],
+    [3, 'yyyrr'],
+    [20, 'rrrGr'],
+    [3, 'rrryr'],
+  ];
+  expect((await importEast(list, undefined, type)).actuated).toBe(mark);
 });
