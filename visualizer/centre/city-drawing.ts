@@ -64,7 +64,7 @@ export const drawCity = (context: CanvasRenderingContext2D, scene: Scene): void 
     if (box.x > size.width || box.y > size.height) continue;
     if (box.x + box.width < 0 || box.y + box.height < 0) continue;
     drawFrame(context, scene, district, box);
-    drawStreets(context, scene, district, map, offset);
+    drawStreets(context, scene, district, { map, offset, box });
     drawLabel(context, scene, district, box);
   }
 };
@@ -113,9 +113,9 @@ const drawStreets = (
   context: CanvasRenderingContext2D,
   { camera, size, paint }: Scene,
   { summary, condition }: ShownDistrict,
-  { intersections, links }: DistrictMap,
-  [dx, dy]: DistrictOffset,
+  { map, offset: [dx, dy], box }: { map: DistrictMap; offset: DistrictOffset; box: Box },
 ): void => {
+  const { intersections, links } = map;
   const points = intersections.map(({ x, y }) => toPane(camera, size, { x: x + dx, y: y + dy }));
   context.beginPath();
   let longest = 0;
@@ -154,12 +154,14 @@ const drawStreets = (
     context.fillStyle = colour;
     context.fill();
   }
-  if (longest < LABELLED_STREET_PX_MIN) return;
+  if (longest < LABELLED_STREET_PX_MIN || box.height < 4 * LABEL_PX) return;
   context.fillStyle = paint.text;
   context.font = font(12);
   context.textAlign = 'left';
   for (const [k, { x, y }] of points.entries()) {
-    context.fillText(intersections[k]?.id ?? '', x + radius + 3, y - radius - 3);
+    const id = intersections[k]?.id ?? '';
+    const lastX = box.x + box.width - LABEL_X - context.measureText(id).width;
+    context.fillText(id, Math.min(x + radius + 3, lastX), y - radius - 3);
   }
 };
 
@@ -187,13 +189,16 @@ const drawLabel = (
   district: ShownDistrict,
   { x, y, width, height }: Box,
 ): void => {
-  if (width < 34 || height < 2 * LABEL_PX) return;
+  const isLow = height < 2 * LABEL_PX;
+  // A district along one street has no room for its name, which then stands above it.
+  if (width < 34 || (isLow && width < 2 * height)) return;
   const { name, condition } = district;
-  const availableWidth = width - 2 * LABEL_X;
+  const availableWidth = isLow ? width : width - 2 * LABEL_X;
   context.textAlign = 'left';
   context.font = font(width < 100 ? 11 : 13, 650);
   context.fillStyle = condition === 'urgent' ? paint.bad : paint.text;
-  context.fillText(truncateMiddle(context, name, availableWidth), x + LABEL_X, y + LABEL_PX);
+  const at = isLow ? { x: x + 2, y: y - 2 } : { x: x + LABEL_X, y: y + LABEL_PX };
+  context.fillText(truncateMiddle(context, name, availableWidth), at.x, at.y);
   if (height < 6 * LABEL_PX) return;
   context.font = font(11);
   context.fillStyle = condition === 'silent' ? paint.warn : paint.faint;
