@@ -5,6 +5,7 @@
 import { type NodeView, type Role, roleOf } from '../model/district-view.ts';
 import type { Vector } from '../model/geometry.ts';
 import { font, type Paint } from './paint.ts';
+import { measureWidth } from './text-width.ts';
 
 export interface BadgeOptions {
   readonly node: NodeView;
@@ -33,12 +34,17 @@ const formatBadge = ({ node, isSmall }: BadgeOptions): string => {
   return isSmall ? symbol : symbol === '' ? node.node : `${symbol} ${node.node}`;
 };
 
-/** Returns the width of a badge in pixels, and leaves the context with the badge's font. */
-export const measureBadge = (context: CanvasRenderingContext2D, options: BadgeOptions): number => {
-  const { isSmall, isLeader } = options;
-  context.font = font(isSmall ? 10 : 12, isLeader ? 700 : 500);
-  return context.measureText(formatBadge(options)).width + (isSmall ? 6 : 12);
+const FONTS = {
+  small: { leader: font(10, 700), other: font(10) },
+  large: { leader: font(12, 700), other: font(12) },
 };
+
+const fontOf = ({ isSmall, isLeader }: BadgeOptions): string =>
+  FONTS[isSmall ? 'small' : 'large'][isLeader ? 'leader' : 'other'];
+
+/** Returns the width of a badge in pixels. */
+export const measureBadge = (context: CanvasRenderingContext2D, options: BadgeOptions): number =>
+  measureWidth(context, fontOf(options), formatBadge(options)) + (options.isSmall ? 6 : 12);
 
 export const drawBadge = (
   context: CanvasRenderingContext2D,
@@ -58,6 +64,7 @@ export const drawBadge = (
   context.fill();
   if (!isLeader) context.stroke();
   context.fillStyle = foreground;
+  context.font = fontOf(options);
   context.textAlign = 'center';
   context.textBaseline = 'middle';
   context.fillText(text, x + width / 2, y + 0.5);

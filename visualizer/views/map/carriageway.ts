@@ -15,6 +15,7 @@ import {
   toPose,
   turnLeft,
 } from './curve.ts';
+import { enclose } from './label-space.ts';
 import { type Box, locateArmEnd, type PlacedSite, type Projection } from './projection.ts';
 
 export interface ArmEnd {
@@ -27,6 +28,8 @@ export interface Carriageway {
   /** Undefined if the street leads out of the picture. */
   readonly end: ArmEnd | undefined;
   readonly curve: Curve;
+  /** Encloses the street and the junctions at its ends. */
+  readonly bounds: Box;
   /** Widths in pixels at the start and the end, of the halves that lead to and from the start. */
   readonly inbound: readonly [number, number];
   readonly outbound: readonly [number, number];
@@ -56,10 +59,12 @@ export const shapeCarriageway = (
     : toPose(move(from, from.ahead, start.arm.isInner ? 1 : stubPx), from.ahead);
   const entryPx = toWidthPx(start, start.arm.entryWidth);
   const exitPx = toWidthPx(start, start.arm.exitWidth);
+  const curve = joinPoses(from, to);
   return {
     start,
     end,
-    curve: joinPoses(from, to),
+    curve,
+    bounds: enclose(curve, 2 * Math.max(start.placed.radius, end?.placed.radius ?? 0)),
     inbound: [entryPx, end ? toWidthPx(end, end.arm.exitWidth) : entryPx],
     outbound: [exitPx, end ? toWidthPx(end, end.arm.entryWidth) : exitPx],
   };
@@ -75,18 +80,4 @@ export const poseOnStreet = (street: Carriageway, t: number, across: number): Po
   const widths = across > 0 ? street.inbound : street.outbound;
   const offset = across * mix(widths[0], widths[1], t) * dot(side, turnLeft(out));
   return toPose(move(pose, turnLeft(pose.ahead), offset), pose.ahead);
-};
-
-/** False if neither a street nor the junction at its ends can reach into the picture. */
-export const mayBeVisible = (
-  { curve: [a, b, c, d], start, end }: Carriageway,
-  box: Box,
-): boolean => {
-  const margin = 2 * Math.max(start.placed.radius, end?.placed.radius ?? 0);
-  return (
-    Math.max(a.x, b.x, c.x, d.x) > box.x - margin &&
-    Math.max(a.y, b.y, c.y, d.y) > box.y - margin &&
-    Math.min(a.x, b.x, c.x, d.x) < box.x + box.width + margin &&
-    Math.min(a.y, b.y, c.y, d.y) < box.y + box.height + margin
-  );
 };

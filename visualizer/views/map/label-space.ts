@@ -17,7 +17,7 @@ export const centreBox = ({ x, y }: Vector, { width, height }: Size): Box => ({
   height,
 });
 
-const overlaps = (a: Box, b: Box): boolean =>
+export const overlaps = (a: Box, b: Box): boolean =>
   a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 
 export const enclose = (points: readonly Vector[], margin: number): Box => {

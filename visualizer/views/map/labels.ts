@@ -6,6 +6,7 @@
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
+import { measureWidth } from '../../elements/text-width.ts';
 import { type DistrictView, leaderOf, roleOf } from '../../model/district-view.ts';
 import type { Size } from '../../model/geometry.ts';
 import { distance, move } from './curve.ts';
@@ -27,6 +28,7 @@ interface SiteLabelOptions extends LabelOptions {
 /** Minimum radius at which an intersection is labelled although nothing is special about it. */
 const MIN_LABELLED_RADIUS_PX = 11;
 
+const CAPTION_FONT = font(12, 600);
 const SHORT_NAME_PX = 80;
 const BADGE_ROW_PX = 20;
 /** Directions in which a label is tried. Diagonals come first, because most streets are not. */
@@ -45,6 +47,9 @@ type Direction = (typeof DIRECTIONS)[number];
 const ALIGNED_COSINE_MIN = 0.9;
 const RING_STEP_PX = 14;
 
+/** A label keeps its place while the map is panned, as long as that place is free. */
+const previousBoxes = new WeakMap<PlacedSite, Box>();
+
 export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabelOptions): void => {
   const { district, sites, streets, isSelected } = options;
   const leader = leaderOf(district)?.node;
@@ -62,6 +67,7 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     );
     return { placed, nodes, isKey, isTroubled };
   });
+  const measureCaption = (text: string) => measureWidth(context, CAPTION_FONT, text);
   const draw = ({ placed, nodes, isKey, isTroubled }: (typeof labels)[number]) => {
     const isSmall = !isKey && placed.radius < MIN_LABELLED_RADIUS_PX;
     if (isSmall && !isTroubled) return;
@@ -72,10 +78,9 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     const { id, name = id } = placed.site;
     // A long id would only repeat the id of the node.
     const isRedundant = name.length > 5 && nodes.some(({ node }) => node.includes(name));
-    context.font = font(12, 600);
     // A name that reaches as far as the next intersection could be taken for that one's.
     const roomPx = Math.max(SHORT_NAME_PX, placed.site.nearestM * options.scale - 2 * RING_STEP_PX);
-    const isTooLong = !isKey && context.measureText(shorten(name)).width > roomPx;
+    const isTooLong = !isKey && measureCaption(shorten(name)) > roomPx;
     const isCrowded = !placed.isDetailed && placed.site.nearestM * options.scale < SHORT_NAME_PX;
     const isBadgeEnough = isCrowded && name === id && nodes.length > 0;
     const captions =
@@ -84,7 +89,7 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     for (const caption of captions) {
       const captionPx = caption === '' ? 0 : TEXT_HEIGHT_PX + 2;
       const size = {
-        width: Math.max(context.measureText(caption).width, ...badges.map(({ width }) => width)),
+        width: Math.max(measureCaption(caption), ...badges.map(({ width }) => width)),
         height: captionPx + badges.length * BADGE_ROW_PX,
       };
       function* candidates(directions: readonly Direction[]) {
@@ -99,21 +104,24 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
         yield* surround(placed, size, rings, directions);
       }
       // A label nearer to another intersection would be misread, so it is only a last resort.
+      const previous = previousBoxes.get(placed);
+      const isSameSize = previous?.width === size.width && previous.height === size.height;
       const box =
+        options.space.claim(isSameSize ? [previous] : []) ??
         options.space.claim(keepNearest(candidates(listOpenDirections(placed)), placed, sites)) ??
         (isKey || isTroubled ? options.space.claim(candidates(DIRECTIONS)) : undefined);
       if (!box) continue;
+      previousBoxes.set(placed, box);
       drawCallout(context, placed, box, options.paint);
       const isLeft = box.x + box.width <= placed.centre.x;
       const align = (width: number) => (isLeft ? box.x + box.width - width : box.x);
-      const captionX = align(context.measureText(caption).width);
-      context.textAlign = 'left';
-      drawText(
-        context,
-        caption,
-        { x: captionX, y: box.y + TEXT_HEIGHT_PX / 2 },
-        { colour: options.paint.text, paint: options.paint },
-      );
+      if (caption !== '') {
+        const { paint } = options;
+        const at = { x: align(measureCaption(caption)), y: box.y + TEXT_HEIGHT_PX / 2 };
+        context.font = CAPTION_FONT;
+        context.textAlign = 'left';
+        drawText(context, caption, at, { colour: paint.text, paint });
+      }
       badges.forEach(({ badge, width }, k) => {
         const y = box.y + captionPx + (k + 0.5) * BADGE_ROW_PX;
         drawBadge(context, { x: align(width), y }, badge);

@@ -1,5 +1,6 @@
 /** Places and draws street names, along their streets. */
 import { font, type Paint } from '../../elements/paint.ts';
+import { measureWidth } from '../../elements/text-width.ts';
 import type { Vector } from '../../model/geometry.ts';
 import { poseOnStreet } from './carriageway.ts';
 import { distance, move, reverse, turnLeft } from './curve.ts';
@@ -19,6 +20,7 @@ const STREET_LABEL_SPACING_PX = 420;
 const MIN_STREET_PX = 30;
 /** A name keeps clear of symbols up to this radius, because it is longer than their spacing. */
 const SMALL_SYMBOL_PX = 11;
+const NAME_FONT = font(11);
 
 /** Writes each street's name beside it, on its longest sections first. */
 export const drawStreetNames = (
@@ -32,7 +34,7 @@ export const drawStreetNames = (
     .filter(({ lengthPx }) => lengthPx >= MIN_STREET_PX)
     .sort((a, b) => b.lengthPx - a.lengthPx);
   const written = new Map<string, Vector[]>();
-  context.font = font(11);
+  context.font = NAME_FONT;
   context.textAlign = 'center';
   for (const { street, lengthPx } of named) {
     const name = shorten(street.name ?? '');
@@ -40,7 +42,7 @@ export const drawStreetNames = (
     const isNear = (at: Vector) =>
       others.some((other) => distance(at, other) < STREET_LABEL_SPACING_PX);
     if (isNear(poseOnStreet(street, 0.5, 0))) continue;
-    const { width } = context.measureText(name);
+    const width = measureWidth(context, NAME_FONT, name);
     if (lengthPx < width * (street.end ? 0.4 : 0.9)) continue;
     const nearT = Math.min(0.5, (width / 2 + 8) / lengthPx);
     const positions = street.end

@@ -4,8 +4,9 @@ import type { Paint } from '../../elements/paint.ts';
 import { direction, type Vector } from '../../model/geometry.ts';
 import type { Arm } from './arm.ts';
 import { tracePoints } from './canvas-paths.ts';
-import { type Carriageway, mayBeVisible, poseOnStreet, shapeCarriageway } from './carriageway.ts';
+import { type Carriageway, poseOnStreet, shapeCarriageway } from './carriageway.ts';
 import { distance, mix } from './curve.ts';
+import { overlaps } from './label-space.ts';
 import type { Projection } from './projection.ts';
 import type { MapScene } from './scene.ts';
 
@@ -24,7 +25,7 @@ const shapedStreets = new WeakMap<Projection['sites'], VisibleStreet[]>();
 export const listVisibleStreets = (scene: MapScene, projection: Projection): VisibleStreet[] => {
   const streets = shapedStreets.get(projection.sites) ?? shapeStreets(scene, projection);
   shapedStreets.set(projection.sites, streets);
-  return streets.filter((street) => mayBeVisible(street, projection.box));
+  return streets.filter((street) => overlaps(street.bounds, projection.box));
 };
 
 const shapeStreets = (scene: MapScene, projection: Projection): VisibleStreet[] => {

@@ -12,9 +12,10 @@ import {
   type TrafficView,
   type VehiclePosition,
 } from '../../model/traffic-view.ts';
-import { type Carriageway, mayBeVisible, poseOnStreet, shapeCarriageway } from './carriageway.ts';
+import { type Carriageway, poseOnStreet, shapeCarriageway } from './carriageway.ts';
 import { clamp, distance, joinPoses, type Pose, poseOnCurve, reverse } from './curve.ts';
-import { isInside, type Projection } from './projection.ts';
+import { overlaps } from './label-space.ts';
+import { type Box, isInside, type Projection } from './projection.ts';
 import type { MapScene } from './scene.ts';
 import { type SiteArm, type TrafficLane, trafficLanesOf } from './traffic-lanes.ts';
 
@@ -26,7 +27,7 @@ export interface TrafficFrame {
 
 /** The on-screen course of one lane. */
 interface Track {
-  readonly street: Carriageway;
+  readonly bounds: Box;
   readonly crossingM: number;
   readonly vehicleLengthPx: number;
   readonly vehicleWidthPx: number;
@@ -71,7 +72,7 @@ export const drawTraffic = (
     const lane = lanes[index];
     if (lane && !tracks.has(lane)) tracks.set(lane, layTrack(projection, lane));
     const track = lane && tracks.get(lane);
-    return track && mayBeVisible(track.street, projection.box) ? track : undefined;
+    return track && overlaps(track.bounds, projection.box) ? track : undefined;
   };
   // Queues are drawn last, so that moving vehicles do not hide them.
   for (const isQueue of [false, true]) {
@@ -131,7 +132,7 @@ const layTrack = (projection: Projection, lane: TrafficLane): Track | undefined 
     const t = clamp((gain * share) / (1 + (gain - 1) * share), 0, lastT);
     return to ? poseInbound(street, t, across) : poseOnStreet(street, t, -across);
   };
-  return { street, crossingM, vehicleLengthPx, vehicleWidthPx, at, lengthM };
+  return { bounds: street.bounds, crossingM, vehicleLengthPx, vehicleWidthPx, at, lengthM };
 };
 
 const poseInbound = (street: Carriageway, t: number, across: number): Pose => {
