@@ -36,7 +36,6 @@ import {
   parseSeedRange,
   reachOption,
 } from '../options/options.ts';
-import { roundNumbers } from '../output/drive-text.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import {
   formatRetimeProgress,
@@ -215,10 +214,13 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
     command: ['greenwave', ...command].map(quoteForShell).join(' '),
     elapsedS: performance.now() / 1000,
   });
-  const text = options.json ? JSON.stringify(roundNumbers(summary)) : formatRetiming(summary);
+  const text = options.json ? JSON.stringify(summary, roundNumber) : formatRetiming(summary);
   process.stdout.write(`${text}\n`);
   if (retiming.outcome === 'out-of-time') process.exitCode = 1;
 };
+
+const roundNumber = (_key: string, value: unknown): unknown =>
+  typeof value === 'number' ? Math.round(value * 1000) / 1000 : value;
 
 const limitPeriod = (scenario: SumoScenario, untilS: number | undefined): SumoScenario => {
   if (untilS === undefined) return scenario;

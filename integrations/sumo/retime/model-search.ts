@@ -9,6 +9,7 @@
 import type { Random } from '../../../simulation/district/random.ts';
 import { alignOffsets, findLightPairs, type LightPair } from './band-offsets.ts';
 import type { FiledLight } from './filed-lights.ts';
+import { estimatePedestrianDelays } from './pedestrian-delay.ts';
 import type { ModelDelay, QueueModel } from './queue-model.ts';
 import {
   type CycleRange,
@@ -17,6 +18,7 @@ import {
   moveGreen,
   scaleToCycle,
   shiftOffset,
+  sumOf,
   type Timing,
 } from './timing.ts';
 import { estimateWebsterDelay, listWebsterTimings, measureLaneFlows } from './webster-timing.ts';
@@ -25,6 +27,8 @@ export interface ModelSearchOptions {
   readonly model: QueueModel;
   readonly lights: readonly FiledLight[];
   readonly cycles: CycleRange;
+  /** The number of pedestrians in the scenario. */
+  readonly people: number;
   readonly random: Random;
   /** Called before each estimate. It may reject, which ends the search. */
   readonly checkpoint: () => Promise<void>;
@@ -32,7 +36,7 @@ export interface ModelSearchOptions {
 
 interface Estimated {
   readonly timing: Timing;
-  readonly delay: ModelDelay;
+  readonly delay: Pick<ModelDelay, 'totalS' | 'byLightS'>;
 }
 
 /** The ratio between the common cycles that are tried as starting points. */
@@ -274,7 +278,14 @@ export class ModelSearch {
 
   async #estimate(timing: Timing): Promise<Estimated> {
     await this.#options.checkpoint();
-    return { timing, delay: this.#options.model.estimate(timing) };
+    const { model, lights, people } = this.#options;
+    const { totalS, byLightS } = model.estimate(timing);
+    const waitsS = estimatePedestrianDelays(lights, timing, people);
+    const delay = {
+      totalS: totalS + sumOf(waitsS),
+      byLightS: byLightS.map((s, k) => s + (waitsS[k] ?? 0)),
+    };
+    return { timing, delay };
   }
 }
 

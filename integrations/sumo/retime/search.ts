@@ -115,7 +115,14 @@ class Search {
     const { checkpoint } = budget;
     this.#options = options;
     this.#model = model;
-    this.#proposer = new ModelSearch({ model, lights, cycles, random: this.#random, checkpoint });
+    this.#proposer = new ModelSearch({
+      model,
+      lights,
+      cycles,
+      people: filedRun.results.people,
+      random: this.#random,
+      checkpoint,
+    });
     const actuated = lights.flatMap(({ program }, k) => (program.type === 'static' ? [] : [k]));
     this.#filed = this.#observe({ timing: lights.map(({ filed }) => filed), actuated }, filedRun);
   }

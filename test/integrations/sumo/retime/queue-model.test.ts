@@ -4,6 +4,7 @@ import { alignOffsets, findLightPairs } from '../../../../integrations/sumo/reti
 import { calibrate } from '../../../../integrations/sumo/retime/calibration.ts';
 import { listFiledLights } from '../../../../integrations/sumo/retime/filed-lights.ts';
 import { ModelSearch } from '../../../../integrations/sumo/retime/model-search.ts';
+import { estimatePedestrianDelays } from '../../../../integrations/sumo/retime/pedestrian-delay.ts';
 import { QueueModel } from '../../../../integrations/sumo/retime/queue-model.ts';
 import { buildQueueNetwork } from '../../../../integrations/sumo/retime/queue-network.ts';
 import { cycleOf, type Timing } from '../../../../integrations/sumo/retime/timing.ts';
@@ -70,11 +71,22 @@ test('calibration lengthens the headway of a movement that has more delay in SUM
 test('the search favours the busy street, within the limits of the cycle', async () => {
   const { model, lights, delayOf, filed } = await build(CROSSROADS, { [MAIN]: 4, [SIDE]: 30 });
   const options = { cycles: { minS: 40, maxS: 60 }, random: createRandom(1, 'test'), checkpoint };
-  const [best = filed] = await new ModelSearch({ model, lights, ...options }).findStarts();
+  const [best = filed] = await new ModelSearch({
+    model,
+    lights,
+    people: 0,
+    ...options,
+  }).findStarts();
   const { durationsS = [] } = best[0] ?? {};
   expect(durationsS[0]).toBeGreaterThan(3 * (durationsS[2] ?? 0));
   expect(cycleOf({ durationsS })).toSatisfy((cycleS: number) => cycleS >= 40 && cycleS <= 60);
   expect(delayOf(best)).toBeLessThan(delayOf(filed) / 3);
+});
+
+test('pedestrians wait for half of the red that they meet', async () => {
+  const { lights, filed } = await build(twoLights, { 'in we1 we2 out': 60 });
+  // The only crossing has 10 s of walk in a cycle of 46 s.
+  expect(estimatePedestrianDelays(lights, filed, 10)).toEqual([0, 10 * (36 ** 2 / 92)]);
 });
 
 test('the bandwidth search gives a one-way platoon the best offset', async () => {
