@@ -50,6 +50,13 @@ export class ControllerBridge {
   constructor({ source, timeoutS, onNotice }: ControllerSetup, district: District, seed: number) {
     this.#layout = buildLayout(district, seed);
     this.#log = new FallbackLog(onNotice);
+    const ids = new Set(this.#layout.intersections.map(({ id }) => id));
+    const others = district.intersections.filter(({ id }) => !ids.has(id)).map(({ id }) => id);
+    if (others.length > 0) {
+      onNotice?.(
+        `the controller does not control ${others.join(', ')} (shared, or under fixed control)`,
+      );
+    }
     this.#connection =
       typeof source === 'string'
         ? new ControllerProcess(source, this.#layout, timeoutS * 1000)
