@@ -63,6 +63,8 @@ interface RefinementOptions {
   readonly measured: MeasuredFlows;
   /** The intersections that have been measured for long enough to move far from the filed timing. */
   readonly wellMeasured: ReadonlySet<string>;
+  /** The plan of the district file, whose timings count as filed in place of the programs. */
+  readonly configured: Plan | undefined;
   /** The cluster time at which the new plan would start. */
   readonly nowS: number;
   /** True if the intersections must keep their cycles. */
@@ -73,19 +75,20 @@ interface RefinementOptions {
 export const refinePlan = (state: State, plan: Plan, options: RefinementOptions): Plan | null => {
   const before = indexTimings(plan);
   const [filed, measured] = [new Map(before), new Map<string, Flows>()];
+  const configured = options.configured && indexTimings(options.configured);
   for (const intersection of intersectionsOf(state)) {
     const { id } = intersection;
     const [timing, flows] = [before.get(id), options.measured.get(id)];
     // The model cannot judge actuated control, whose greens also form no regular platoons.
     if (!timing || !flows || keepsFiledActuation(intersection, plan)) continue;
-    filed.set(id, filedTimingOf(intersection) ?? timing);
+    filed.set(id, configured?.get(id) ?? filedTimingOf(intersection) ?? timing);
     measured.set(id, allowForHiddenDemand(intersection, timing, flows));
   }
   const model = createDelayModel(state, measured, { filed, stopS: STOP_S });
   const batches = batchRegions(findRegions(model, before));
   const batch = batches[mod(Math.floor(options.nowS / REVIEW_INTERVAL_S), batches.length)] ?? [];
   const after = batch.reduce(
-    (timings, region) => refineRegion({ ...options, model, region, before: timings }),
+    (timings, region) => refineRegion({ ...options, model, filed, region, before: timings }),
     before,
   );
   return after === before ? null : assemblePlan(options.id, [...after.values()]);
@@ -140,6 +143,7 @@ const batchRegions = (regions: readonly Site[][]): Site[][][] => {
 interface Search extends RefinementOptions {
   readonly model: DelayModel;
   readonly region: readonly Site[];
+  readonly filed: Timings;
   readonly before: Timings;
 }
 
@@ -186,11 +190,11 @@ const computeDelayAround = (model: DelayModel, sites: readonly Site[], timings: 
     0,
   );
 
-const restoreFiledTimings = ({ region, before }: Search): Trial => {
+const restoreFiledTimings = ({ region, filed, before }: Search): Trial => {
   const trial = new Map(before);
-  for (const { intersection } of region) {
-    const [filed, current] = [filedTimingOf(intersection), before.get(intersection.id)];
-    if (filed && current && !isSameTiming(filed, current)) trial.set(intersection.id, filed);
+  for (const id of region.map(idOf)) {
+    const [timing, current] = [filed.get(id), before.get(id)];
+    if (timing && current && !isSameTiming(timing, current)) trial.set(id, timing);
   }
   return trial;
 };
@@ -209,7 +213,7 @@ const retimeRegion = (search: Search, cycleS: number): Trial => {
   for (const site of region) {
     const timing = before.get(idOf(site));
     if (!timing || cycleS > Math.max(timing.cycleS, site.intersection.maxWaitS ?? cycleS)) continue;
-    const filed = filedTimingOf(site.intersection) ?? timing;
+    const filed = search.filed.get(timing.id) ?? timing;
     const isEarly = !wellMeasured.has(timing.id);
     const isFar = Math.abs(cycleS / filed.cycleS - 1) > EARLY_CYCLE_CHANGE_MAX;
     if (isEarly && isFar && cycleS !== timing.cycleS) continue;

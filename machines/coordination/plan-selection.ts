@@ -309,6 +309,10 @@ const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan 
     id,
     measured: new Map(reports.map(([of, report]) => [of, computeDesignFlows(report)])),
     wellMeasured: new Set(reports.flatMap(([of, report]) => (isWellMeasured(report) ? of : []))),
+    configured: findFirstFittingPlan(
+      planning.filed.filter(({ hours }) => !hours),
+      planning,
+    ),
     nowS: estimateClusterTimeS(planning),
   };
   const refined = refinePlan(state, plan, { ...options, keepsCycles: false });

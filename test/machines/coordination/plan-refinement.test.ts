@@ -162,6 +162,16 @@ describe('measured traffic', () => {
     expect(shares.at(-1)).toBeGreaterThan(0.45);
   });
 
+  test('stays near the plan of the district file, not near the program that it replaces', () => {
+    const splits = [
+      { stage: 'A', splitS: 30 },
+      { stage: 'B', splitS: 18 },
+    ];
+    const plan = { id: 'day', cycleS: 48, intersections: [{ id: 'x', offsetS: 0, splits }] };
+    const planning = { ...planningOf([filed('x', 120)]), filed: [plan] };
+    expect(runLeader(planning, 60, () => [600, 250])).toMatchObject([{ id: 'day.t1.1' }]);
+  });
+
   test('moves an offset towards the travel time from the neighbour', () => {
     const links = [
       { from: 'x', to: 'y', lengthM: 280, speedMps: 14, fromGroups: ['a'], toGroups: ['a'] },
