@@ -14,8 +14,8 @@ import {
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
+import { findFiledTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
 import { mod } from '../signal-control/splits.ts';
-import { findFiledTimetable, type SignalTiming } from './filed-timing.ts';
 import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 

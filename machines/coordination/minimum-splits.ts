@@ -13,9 +13,6 @@ import { listGreenWindows } from '../../protocol/district/plan-windows.ts';
 import { plannedChangeOf } from '../signal-control/splits.ts';
 import type { TargetSplit } from './cycle-and-splits.ts';
 
-/** The range of cycle lengths that a plan can state. */
-export const PLAN_CYCLE_S = { min: 5, max: 600 };
-
 /** Shortest split of a computed plan. */
 const SPLIT_MIN_S = 1;
 

@@ -20,6 +20,7 @@ import { findStageTraps, opposingPairsOf } from '../../protocol/district/signal-
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { ALL_RED } from '../intersection-model/transition.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
+import { PLAN_CYCLE_S } from '../signal-control/filed-timing.ts';
 import { type Corridor, findCorridors } from './corridors.ts';
 import {
   CYCLE_MAX_S,
@@ -31,7 +32,7 @@ import {
 } from './cycle-and-splits.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
-import { computeChangesS, computeMinSplitsS, fitToCycle, PLAN_CYCLE_S } from './minimum-splits.ts';
+import { computeChangesS, computeMinSplitsS, fitToCycle } from './minimum-splits.ts';
 import { computePlanOffsets } from './offsets.ts';
 import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 

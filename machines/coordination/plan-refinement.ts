@@ -18,6 +18,15 @@ import { resolvePlanStages } from '../../protocol/district/plan-windows.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
+import {
+  assemblePlan,
+  filedTimingOf,
+  findFiledTimetable,
+  isSameTiming,
+  keepsFiledActuation,
+  type SignalTiming,
+  wrapOffsetS,
+} from '../signal-control/filed-timing.ts';
 import { followsPlan, mod } from '../signal-control/splits.ts';
 import {
   countVehicles,
@@ -28,15 +37,6 @@ import {
   type Site,
   type Timings,
 } from './delay-estimate.ts';
-import {
-  assemblePlan,
-  filedTimingOf,
-  findFiledTimetable,
-  isSameTiming,
-  keepsFiledActuation,
-  type SignalTiming,
-  wrapOffsetS,
-} from './filed-timing.ts';
 import { allowForHiddenDemand } from './lane-service.ts';
 import { searchSplits } from './split-search.ts';
 

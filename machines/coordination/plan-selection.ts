@@ -4,7 +4,7 @@
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
  * times, the leader starts with the configured plan that has no schedule, or else with the filed
- * programs (`filed-timing.ts`), and computes a timing only for intersections that have neither. It
+ * programs (`signal-control/filed-timing.ts`). Other intersections get a computed timing. It
  * switches to another plan once measured flows promise clearly less delay. A district with filed
  * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
  *
@@ -21,8 +21,8 @@ import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
 import { intersectionsOf, validateCommand } from '../replicated-state/apply-command.ts';
+import { assemblePlan, filedTimingOf, listTimings } from '../signal-control/filed-timing.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
-import { assemblePlan, filedTimingOf, listTimings } from './filed-timing.ts';
 import {
   computeDesignFlows,
   isWellMeasured,

@@ -6,8 +6,8 @@
  * give a nearly empty side street the same degree of saturation as the main street.
  */
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
+import type { SignalTiming } from '../signal-control/filed-timing.ts';
 import type { Site } from './delay-estimate.ts';
-import type { SignalTiming } from './filed-timing.ts';
 import { computeStageWindows } from './green-windows.ts';
 import {
   computeGreenShare,

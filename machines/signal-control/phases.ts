@@ -47,7 +47,6 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import { keepsFiledTimetable } from '../coordination/filed-timing.ts';
 import {
   findExpiredCalls,
   isCallActive,
@@ -68,6 +67,7 @@ import {
   withLateStart,
 } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { keepsFiledTimetable } from './filed-timing.ts';
 import {
   checkForecast,
   type ForecastCheck,

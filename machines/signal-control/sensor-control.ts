@@ -20,7 +20,6 @@
 import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Control, Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { keepsFiledActuation } from '../coordination/filed-timing.ts';
 import {
   type GreenTimes,
   hasGreenAfter,
@@ -39,6 +38,7 @@ import {
   planFieldOf,
 } from './actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
+import { keepsFiledActuation } from './filed-timing.ts';
 import type { TrafficView } from './planner-input.ts';
 import { type ControllerState, findPlan, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import {

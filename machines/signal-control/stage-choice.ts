@@ -8,7 +8,6 @@
 
 import type { Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
-import { keepsFiledTimetable } from '../coordination/filed-timing.ts';
 import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import {
   cancelWalkEndsAfter,
@@ -16,6 +15,7 @@ import {
   endWalksBefore,
 } from '../intersection-model/walks.ts';
 import { findCycle, nextWindowGreen, planFieldOf } from './actuated-coordination.ts';
+import { keepsFiledTimetable } from './filed-timing.ts';
 import { nextProgramGreen } from './own-program.ts';
 import { activePreemption, activePriority, type Call } from './preemption-calls.ts';
 import { canServe, firstCallGreen, preempt } from './preemption-stage.ts';

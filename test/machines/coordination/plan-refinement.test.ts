@@ -1,12 +1,12 @@
 /** A district starts from its filed programs, and leaves them only for a timing that is better. */
 import { describe, expect, test } from 'vitest';
-import { filedTimingOf, listTimings } from '../../../machines/coordination/filed-timing.ts';
 import { addReport, type TrafficReport } from '../../../machines/coordination/flow-history.ts';
 import {
   findBetterPlan,
   type PlanningState,
   selectNextPlan,
 } from '../../../machines/coordination/plan-selection.ts';
+import { filedTimingOf, listTimings } from '../../../machines/signal-control/filed-timing.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';

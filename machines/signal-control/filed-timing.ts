@@ -9,9 +9,12 @@
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Timetable } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
+import { findShortWindows } from '../../protocol/district/plan-windows.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { mod } from '../signal-control/splits.ts';
-import { computeMinSplitsS, fitToCycle, PLAN_CYCLE_S } from './minimum-splits.ts';
+import { mod } from './splits.ts';
+
+/** The range of cycle lengths that a plan can state. */
+export const PLAN_CYCLE_S = { min: 5, max: 600 };
 
 /** An intersection's entry in a plan, with the cycle that applies to it. */
 export type SignalTiming = IntersectionPlan & { readonly cycleS: number };
@@ -57,17 +60,27 @@ const convertProgram = (intersection: Intersection): SignalTiming | null => {
   if (cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return null;
   const splits = [...byStage].map(([stage, splitS]) => ({ stage, splitS }));
   const filed = { id, cycleS, offsetS: wrapOffsetS(program.offsetS, cycleS), splits };
-  const isValid = (timing: SignalTiming) =>
-    checkPlan({ id, cycleS, intersections: [timing] }, [intersection]).length === 0;
-  if (isValid(filed)) return filed;
-  const stages = splits.flatMap(({ stage }) => intersection.stages.filter((s) => s.id === stage));
-  const minSplitsS = computeMinSplitsS(intersection, stages);
-  const targets = splits.map(({ stage, splitS }, k) => {
-    const minS = minSplitsS[k] ?? 0;
-    return { stage, minS, splitS: Math.max(minS, splitS) };
+  const timing = splits.reduce((one) => lengthenShortWindow(intersection, one), filed);
+  const problems = checkPlan({ id, cycleS, intersections: [timing] }, [intersection]);
+  return problems.length === 0 && timing.splits.every(({ splitS }) => splitS > 0) ? timing : null;
+};
+
+/**
+ * Takes the time that a green lacks from the longest other split. Stages only approximate a
+ * timetable, so a valid program can have splits that are too short for a plan.
+ */
+const lengthenShortWindow = (intersection: Intersection, timing: SignalTiming): SignalTiming => {
+  const [short] = findShortWindows(intersection, timing);
+  const [donor] = timing.splits
+    .filter((_, k) => !short?.splits.includes(k))
+    .sort((a, b) => b.splitS - a.splitS);
+  if (!short || !donor) return timing;
+  const missingS = Math.ceil((short.requiredS - short.lengthS) * 10) / 10;
+  const splits = timing.splits.map((split, k) => {
+    const changeS = split === donor ? -missingS : k === short.splits[0] ? missingS : 0;
+    return { ...split, splitS: roundToMs(split.splitS + changeS) };
   });
-  const fitted = { ...filed, splits: fitToCycle(targets, cycleS) };
-  return isValid(fitted) ? fitted : null;
+  return { ...timing, splits };
 };
 
 /** True if two fixed-time timings have the same cycle, offset and splits. */
