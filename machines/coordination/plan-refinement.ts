@@ -12,22 +12,19 @@
  * and new offsets everywhere cost minutes of transition.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { resolvePlanStages } from '../../protocol/district/plan-windows.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import {
   assemblePlan,
   filedTimingOf,
-  findFiledTimetable,
   isSameTiming,
   keepsFiledActuation,
   type SignalTiming,
   wrapOffsetS,
 } from '../signal-control/filed-timing.ts';
-import { followsPlan, mod } from '../signal-control/splits.ts';
+import { mod } from '../signal-control/splits.ts';
+import { isAdjustable } from './adjustable.ts';
 import {
   countVehicles,
   createDelayModel,
@@ -92,13 +89,6 @@ export const refinePlan = (state: State, plan: Plan, options: RefinementOptions)
     before,
   );
   return after === before ? null : assemblePlan(options.id, [...after.values()]);
-};
-
-/** True if the intersection follows plans, and its stages serve everything that it serves now. */
-const isAdjustable = (intersection: Intersection, timing: SignalTiming): boolean => {
-  const served = resolvePlanStages(intersection, timing)?.flatMap(greenGroupsOf);
-  const timetabled = Object.keys(findFiledTimetable(intersection, timing)?.greens ?? {});
-  return followsPlan(intersection) && !!served && timetabled.every((id) => served.includes(id));
 };
 
 /** Returns the regions, each in breadth-first order. */

@@ -186,6 +186,16 @@ describe('measured traffic', () => {
 
   test.each<[string, Intersection]>([
     ['an actuated program', filed('x', 90, 0, { actuated: true })],
+    [
+      'two stop lines in a row',
+      {
+        ...filed('x'),
+        groups: crossroads.groups.map((group, link) => ({
+          ...group,
+          movements: [{ link, from: `e${link}_0`, to: `e${link + 1}_0` }],
+        })),
+      },
+    ],
     ['fixed control', { ...filed('x'), control: 'fixed' }],
   ])('does not retime an intersection with %s', (_, intersection) => {
     expect(runLeader(planningOf([intersection]), 30, () => [100, 100])).toHaveLength(1);
