@@ -12,11 +12,9 @@ import {
   type Pair,
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table } from './html.ts';
-import { compareClasses, pedestrianDelayOf } from './results-section.ts';
+import { compareClasses, LOSS_S_MIN, pedestrianDelayOf } from './results-section.ts';
 import type { ReportRun } from './study.ts';
 
-/** A smaller increase in delay is not listed as a loss. */
-const LOSS_S_MIN = 1;
 /** The table of intersections has the remaining approaches. */
 const LOSING_APPROACHES_MAX = 15;
 

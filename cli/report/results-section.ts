@@ -23,6 +23,9 @@ interface Measure {
   readonly isOptional?: true;
 }
 
+/** A smaller increase in delay is not reported as a loss. */
+export const LOSS_S_MIN = 1;
+
 export const delayOf: Figure = (run) => run.meanDelayS;
 export const stopsOf: Figure = (run) => run.meanStops;
 export const pedestrianDelayOf: Figure = (run) =>
@@ -113,11 +116,31 @@ export const renderFinding = (pair: Pair): Content => {
   const [delay, stops] = [compare(pair, delayOf), compare(pair, stopsOf)];
   if (!delay || !stops) return undefined;
   const violations = countViolations(pair);
+  const losers = listSignificantLosers(pair);
   return html`<div class="finding">
 ${violations > 0 && html`<p class="worse">The signals violated a safety rule ${violations} times. Do not use this control.</p>`}
 <p><strong>${describeChange('Delay per vehicle', delay, { digits: 1, unit: ' s' })}</strong>
 ${describeChange('The number of stops per vehicle', stops, { digits: 2, unit: '' })}</p>
+${losers.length > 0 && html`<p>Delay rises significantly for: ${losers.join(', ')}.</p>`}
 ${renderBars(pair, delay)}</div>`;
+};
+
+/** The mean per vehicle can hide a loss for people, so the finding names such losses. */
+const listSignificantLosers = (pair: Pair): string[] => {
+  const classes = compareClasses(pair);
+  const groups = [
+    {
+      name: 'people in vehicles on average',
+      delay: compare(pair, (run) => run.meanOccupantDelayS),
+    },
+    { name: 'pedestrians', delay: compare(pair, pedestrianDelayOf) },
+    ...(classes.length > 1
+      ? classes.map(({ name, delay }) => ({ name: `class ${name}`, delay }))
+      : []),
+  ];
+  return groups.flatMap(({ name, delay }) =>
+    delay && delay.change.mean >= LOSS_S_MIN && isSignificant(delay.change) ? [name] : [],
+  );
 };
 
 const describeChange = (
