@@ -42,7 +42,7 @@ import {
 import { parseSense, senseOption } from '../options/sense-option.ts';
 import { formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
 import { reportOption } from '../report/report.ts';
-import { runReportedStudy } from '../report/reported-study.ts';
+import { runReportedStudy } from '../study/reported-study.ts';
 import { type Configuration, jobsOption } from '../study/run-study.ts';
 import { formatStudyTables } from '../study/study-table.ts';
 

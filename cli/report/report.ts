@@ -4,7 +4,7 @@
  */
 import { writeFile } from 'node:fs/promises';
 import { Option } from 'commander';
-import { APPROACH_REACH_M } from '../../integrations/sumo/summary/approach-zones.ts';
+import { APPROACH_REACH_M } from '../../integrations/sumo/approach-zones.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatWriteError } from '../../runtime/files/system-errors.ts';
 import { VERSION } from '../../runtime/version.ts';
@@ -177,19 +177,26 @@ const renderDiagrams = (chapter: Chapter): Content => {
 ${figures}`;
 };
 
+const LEVEL_LIMITS = SERVICE_LEVELS.map(([level, limitS]) => `${level} up to ${limitS} s`).join(
+  ', ',
+);
+
 const METHOD = html`<h2 id="method">Method</h2>
-<p><strong>Delay per vehicle</strong> is the time lost by driving below the desired speed, plus the time spent waiting to
-enter the network. It covers all vehicles that were due, including those that had not arrived by the end. A vehicle that
-could not enter, or that SUMO discarded or removed, counts as delayed until the end of the run. Planned stops are not
-delay. A <strong>stop</strong> is a drop below 0.1 m/s. Pedestrian delay covers completed walks.</p>
-<p><strong>Delay at an intersection</strong> is the time lost inside the junction and on its approaches, back to the
-previous signal or about ${APPROACH_REACH_M} m, divided by the number of vehicles. It approximates the control delay of the Highway
-Capacity Manual (HCM): it includes time lost to other traffic on the approach, and omits acceleration beyond the junction
-and waiting outside the network. The <strong>level of service</strong> uses the HCM's limits for signalised intersections:
-${SERVICE_LEVELS.map(([level, limitS]) => `${level} up to ${limitS} s, `)}and F above. It covers the whole simulated period, and does not consider the
-volume-to-capacity ratio. The <strong>95 % queue</strong> is the number of stopped vehicles on all lanes of an approach that
-is exceeded 5 % of the time.</p>
-<p><strong>Confidence intervals</strong> use Student's t distribution. Before and after are simulated with the same seeds,
-and a change is the mean of the differences for each seed. It is significant if its interval excludes zero; among many
-approaches, about one in twenty is significant by chance. The intervals cover the randomness of the simulation, and not
-errors in the network or the demand. All results are simulated, and none was measured on the street.</p>`;
+<p><strong>Delay per vehicle</strong> is the time lost by driving below the desired speed, plus
+the time spent waiting to enter the network. It covers all vehicles that were due, including those
+that had not arrived by the end. A vehicle that could not enter, or that SUMO discarded or
+removed, counts as delayed until the end of the run. Planned stops are not delay. A
+<strong>stop</strong> is a drop below 0.1 m/s. Pedestrian delay covers completed walks.</p>
+<p><strong>Delay at an intersection</strong> is the time lost inside the junction and on its
+approaches, back to the previous signal or about ${APPROACH_REACH_M} m, divided by the number of
+vehicles. It approximates the control delay of the Highway Capacity Manual (HCM): it includes time
+lost to other traffic on the approach, and omits acceleration beyond the junction and waiting
+outside the network. The <strong>level of service</strong> uses the HCM's limits for signalised
+intersections: ${LEVEL_LIMITS}, and F above. It covers the whole simulated period, and does not
+consider the volume-to-capacity ratio. The <strong>95 % queue</strong> is the number of stopped
+vehicles on all lanes of an approach that is exceeded 5 % of the time.</p>
+<p><strong>Confidence intervals</strong> use Student's t distribution. Before and after are
+simulated with the same seeds, and a change is the mean of the differences for each seed. It is
+significant if its interval excludes zero; among many approaches, about one in twenty is
+significant by chance. The intervals cover the randomness of the simulation, and not errors in the
+network or the demand. All results are simulated, and none was measured on the street.</p>`;

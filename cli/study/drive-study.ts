@@ -3,7 +3,7 @@ import { computeMeans } from '../../integrations/sumo/study/means.ts';
 import type { StudyOptions } from '../../integrations/sumo/study/study-run.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { roundNumbers } from '../output/drive-text.ts';
-import { type ReportedStudy, runReportedStudy } from '../report/reported-study.ts';
+import { type ReportedStudy, runReportedStudy } from './reported-study.ts';
 import { formatStudyTables } from './study-table.ts';
 
 export interface DriveStudy extends Omit<ReportedStudy, 'files' | 'configurationsOf'> {

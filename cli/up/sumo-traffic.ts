@@ -26,7 +26,7 @@ import {
   startScenario,
 } from '../../integrations/sumo/running-scenario.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
-import type { Trips } from '../../integrations/sumo/trips.ts';
+import type { Trips } from '../../integrations/sumo/summary/output-figures.ts';
 import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';

@@ -3,6 +3,7 @@
  * references, because a scenario is untrusted (see `file-scope.ts`).
  */
 import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './config.ts';
+import { DEVICE_MARKERS, isDeviceParameter } from './device-parameters.ts';
 import { readTextAttribute } from './element.ts';
 import { SumoError, UnreadableFileError } from './error.ts';
 import type { Environment } from './executables.ts';
@@ -11,7 +12,6 @@ import { mayContainAny, streamNetworkText as plainText, readConfigText } from '.
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { readStateElement, resumePrograms, type SavedState } from './saved-state.ts';
 import { mergePrograms, programElements, type SumoProgram } from './signal-programs.ts';
-import { DEVICE_MARKERS, isDeviceParameter } from './summary/device-parameters.ts';
 import { createNetworkReader, NetworkError, type SumoNetwork } from './sumo-network.ts';
 import { createXmlReader, type XmlHandler } from './xml.ts';
 

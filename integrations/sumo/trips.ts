@@ -6,66 +6,28 @@
  */
 import { SumoError } from './error.ts';
 import { Fleet } from './fleet.ts';
+import type {
+  ClassSums,
+  Statistics,
+  TripDetails,
+  Trips,
+  VehicleCounts,
+} from './summary/output-figures.ts';
 import { parseSumoTime } from './time.ts';
 import { createXmlReader, type XmlReader } from './xml.ts';
 
-export interface Trips {
-  /** Number of vehicles that were scheduled to depart. */
-  readonly vehicles: number;
-  readonly arrived: number;
-  /** Number of vehicles that could not be inserted into the network. */
-  readonly waitingOutside: number;
-  readonly meanDelayS: number;
-  /**
-   * Mean trip duration of the vehicles that departed. `meanWaitingS` and `meanStops` cover the same
-   * vehicles.
-   */
-  readonly meanTripS: number;
-  readonly meanWaitingS: number;
-  readonly meanStops: number;
-  /** Total CO₂ emissions of all vehicles up to the end of the run. */
-  readonly co2Kg: number;
-  /** Number of pedestrians. `meanPeopleDelayS` is their mean time loss on completed walks. */
-  readonly people: number;
-  readonly meanPeopleDelayS: number;
-}
-
-export interface Statistics {
-  readonly teleports: number;
-  readonly collisions: number;
-  readonly emergencyStops: number;
-}
-
-/** SUMO's own totals at the end of a run. */
-export interface VehicleCounts {
-  readonly loaded: number;
-  readonly inserted: number;
-  readonly waiting: number;
-}
-
-const createClassSums = () => ({
+const createClassSums = (): ClassSums => ({
   vehicles: 0,
   departed: 0,
   delayS: 0,
   stops: 0,
   occupants: 0,
   occupantDelayS: 0,
-  /** Vehicles that SUMO removed on their way, and the sum of the times at which it did. */
   removed: 0,
   removalTimesS: 0,
-  /** The same, weighted by the number of occupants. */
   removedOccupants: 0,
   occupantRemovalTimesS: 0,
 });
-
-/** Sums from which the delay by class and per person is computed. */
-export interface TripDetails {
-  readonly classes: Map<string, ReturnType<typeof createClassSums>>;
-  /** Rides of simulated persons, and their total time loss. */
-  rides: number;
-  rideDelayS: number;
-  hasOccupancy: boolean;
-}
 
 interface TripsOptions {
   readonly fleet?: Fleet | undefined;

@@ -6,7 +6,7 @@ import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { asOperatorError } from '../operator-errors.ts';
-import type { IntersectionDelay } from '../summary/intersection-delay.ts';
+import type { IntersectionDelay } from '../summary/output-figures.ts';
 import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
 import type { RequestOutcome } from './drive-requests.ts';

@@ -14,8 +14,8 @@ const TRANSITION_S_MAX = 900;
 
 /**
  * Returns the virtual time of the nodes at which SUMO starts, in whole seconds. It covers the
- * longest start-up all-red, and the transition of fixed-time programs. The offsets of the signal programs are shifted by this time, so that
- * they stay aligned with SUMO time.
+ * longest start-up all-red, and the transition of fixed-time programs. The offsets of the signal
+ * programs are shifted by this time, so that they stay aligned with SUMO time.
  */
 export const computeWarmUpS = (intersections: readonly Intersection[]): number =>
   Math.max(

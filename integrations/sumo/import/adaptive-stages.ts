@@ -12,8 +12,8 @@
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
+import { computeApproach } from '../approach-names.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
-import { computeApproach } from './approach-names.ts';
 import type { SignalGroup } from './signal-groups.ts';
 import { type GroupedLight, hasInternalConflict, isAlwaysRed } from './stages.ts';
 

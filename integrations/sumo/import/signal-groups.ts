@@ -26,8 +26,8 @@
  */
 import type { Group } from '../../../protocol/district/district.ts';
 import { numberDuplicates } from '../../../runtime/import/group-names.ts';
+import { compassPoint, computeApproach, nameApproaches } from '../approach-names.ts';
 import type { Point, SumoNetwork } from '../sumo-network.ts';
-import { compassPoint, computeApproach, nameApproaches } from './approach-names.ts';
 import type { Light, Signal } from './lights.ts';
 import { type CheckedPhase, filterStagePhases } from './phases.ts';
 

@@ -3,9 +3,14 @@
  * loaded. A vehicle that congestion removes from the simulation counts as waiting until the end of
  * the run, like one that could not depart, so that no control gains by keeping traffic out.
  */
-import type { Statistics, TripDetails, Trips, VehicleCounts } from '../trips.ts';
-import type { Discards } from './discards.ts';
-import type { IntersectionDelay } from './intersection-delay.ts';
+import type {
+  Discards,
+  IntersectionDelay,
+  Statistics,
+  TripDetails,
+  Trips,
+  VehicleCounts,
+} from './output-figures.ts';
 
 /** `loaded` is the sum of `vehicles`, `skipped`, `notDue` and `unmeasured`. */
 export interface VehicleAccount {

@@ -1,6 +1,6 @@
 /** Tests how links are combined into signal groups for difficult signal programs. */
 import { expect, test } from 'vitest';
-import { nameApproaches } from '../../../../integrations/sumo/import/approach-names.ts';
+import { nameApproaches } from '../../../../integrations/sumo/approach-names.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 import { selectSafePhases } from '../../../../integrations/sumo/import/phases.ts';
 import {

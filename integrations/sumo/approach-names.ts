@@ -4,8 +4,8 @@
  * engineer can then find signal `N-l` without a drawing, which is not possible with the edge ids of
  * an imported network.
  */
-import { COMPASS, numberDuplicates } from '../../../runtime/import/group-names.ts';
-import type { Point, SumoEdge } from '../sumo-network.ts';
+import { COMPASS, numberDuplicates } from '../../runtime/import/group-names.ts';
+import type { Point, SumoEdge } from './sumo-network.ts';
 
 export interface Approach {
   readonly edge: string;

@@ -3,36 +3,12 @@
  * (`edgeData`). SUMO accumulates them itself, so they cost little and do not depend on who controls
  * the signals. It excludes planned stops from both time loss and waiting time.
  */
-import { SumoError } from '../error.ts';
-import { escapeXml } from '../program-file.ts';
-import { createXmlReader } from '../xml.ts';
+
 import type { ApproachZone } from './approach-zones.ts';
-
-export interface ApproachDelay {
-  /** The compass direction that the traffic comes from, such as `N` or `SW`. */
-  readonly name: string;
-  /** The SUMO edge that ends at the stop line. */
-  readonly edge: string;
-  /** Vehicles that crossed the stop line, or were still on the approach at the end. */
-  readonly vehicles: number;
-  /** Time loss on the approach and inside the junction, per vehicle. */
-  readonly meanDelayS: number;
-  /** The number of stopped vehicles on all lanes of the approach, averaged over the run. */
-  readonly meanQueueVehicles: number;
-  /** The 95th percentile of the queue's five-second means. */
-  readonly p95QueueVehicles: number;
-  /** The largest of the queue's five-second means. */
-  readonly maxQueueVehicles: number;
-}
-
-export interface IntersectionDelay {
-  /** The id of the traffic light in SUMO. */
-  readonly id: string;
-  readonly vehicles: number;
-  /** Time loss on all approaches, per vehicle. */
-  readonly meanDelayS: number;
-  readonly approaches: readonly ApproachDelay[];
-}
+import { SumoError } from './error.ts';
+import { escapeXml } from './program-file.ts';
+import type { ApproachDelay, IntersectionDelay } from './summary/output-figures.ts';
+import { createXmlReader } from './xml.ts';
 
 const QUEUE_PERIOD_S = 5;
 

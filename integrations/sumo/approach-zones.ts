@@ -3,8 +3,8 @@
  * An approach follows its street upstream as far as the previous signal, and includes the paths
  * across the junction, where turning vehicles wait. No edge belongs to two approaches.
  */
-import { computeApproach, nameApproaches } from '../import/approach-names.ts';
-import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
+import { computeApproach, nameApproaches } from './approach-names.ts';
+import type { SumoConnection, SumoEdge, SumoNetwork } from './sumo-network.ts';
 
 /** An approach includes no edge that ends further than this from the stop line. */
 export const APPROACH_REACH_M = 500;

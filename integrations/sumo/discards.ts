@@ -6,18 +6,8 @@
  * vehicle that `scale` or an invalid route removes is not part of the demand. If both occur in one
  * step, as many vehicles count as timed out as were waiting, which never favours the control.
  */
-import { parseSumoTime } from '../time.ts';
-
-export interface Discards {
-  /** Vehicles that exceeded `max-depart-delay`. */
-  readonly timedOut: number;
-  /** Their total delay if they had kept waiting until the end of the run. */
-  readonly timedOutDelayS: number;
-  /** Vehicles that SUMO deleted for any other reason. */
-  readonly skipped: number;
-  /** The time at which the run ended. */
-  readonly endS: number;
-}
+import type { Discards } from './summary/output-figures.ts';
+import { parseSumoTime } from './time.ts';
 
 export interface DiscardsReader {
   /** Reads whole `<step>` elements. */

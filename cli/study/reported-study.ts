@@ -9,16 +9,16 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { selectReportView, type ViewOptions } from '../../visualizer/diagrams/report-view.ts';
 import { pluralise } from '../output/pluralise.ts';
+import { describeControl, listCaveats, nameConfiguration } from '../report/control-text.ts';
+import { writeReport } from '../report/report.ts';
+import type { Study, Variant } from '../report/study.ts';
+import { describeScenario } from '../report/study-inputs.ts';
 import {
   type Configuration,
   type RecordedRow,
   runStudy,
   type Study as StudyPlan,
-} from '../study/run-study.ts';
-import { describeControl, listCaveats, nameConfiguration } from './control-text.ts';
-import { writeReport } from './report.ts';
-import type { Study, Variant } from './study.ts';
-import { describeScenario } from './study-inputs.ts';
+} from './run-study.ts';
 
 export interface ReportedStudy extends StudyPlan, ViewOptions {
   /** The HTML file to write. */

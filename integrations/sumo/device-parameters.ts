@@ -5,7 +5,7 @@
  */
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import { mayContainAny, streamNetworkText } from '../files.ts';
+import { mayContainAny, streamNetworkText } from './files.ts';
 
 const KEYS = ['tripinfo', 'emissions'].flatMap((device) => [
   `has.${device}.device`,

@@ -1,0 +1,96 @@
+/** The figures that are read from each of SUMO's outputs. `run-figures.ts` combines them. */
+
+export interface Trips {
+  /** Number of vehicles that were scheduled to depart. */
+  readonly vehicles: number;
+  readonly arrived: number;
+  /** Number of vehicles that could not be inserted into the network. */
+  readonly waitingOutside: number;
+  readonly meanDelayS: number;
+  /**
+   * Mean trip duration of the vehicles that departed. `meanWaitingS` and `meanStops` cover the same
+   * vehicles.
+   */
+  readonly meanTripS: number;
+  readonly meanWaitingS: number;
+  readonly meanStops: number;
+  /** Total CO₂ emissions of all vehicles up to the end of the run. */
+  readonly co2Kg: number;
+  /** Number of pedestrians. `meanPeopleDelayS` is their mean time loss on completed walks. */
+  readonly people: number;
+  readonly meanPeopleDelayS: number;
+}
+
+export interface Statistics {
+  readonly teleports: number;
+  readonly collisions: number;
+  readonly emergencyStops: number;
+}
+
+/** SUMO's own totals at the end of a run. */
+export interface VehicleCounts {
+  readonly loaded: number;
+  readonly inserted: number;
+  readonly waiting: number;
+}
+
+export interface ClassSums {
+  vehicles: number;
+  departed: number;
+  delayS: number;
+  stops: number;
+  occupants: number;
+  occupantDelayS: number;
+  /** Vehicles that SUMO removed on their way, and the sum of the times at which it did. */
+  removed: number;
+  removalTimesS: number;
+  /** The same, weighted by the number of occupants. */
+  removedOccupants: number;
+  occupantRemovalTimesS: number;
+}
+
+/** Sums from which the delay by class and per person is computed. */
+export interface TripDetails {
+  readonly classes: Map<string, ClassSums>;
+  /** Rides of simulated persons, and their total time loss. */
+  rides: number;
+  rideDelayS: number;
+  hasOccupancy: boolean;
+}
+
+export interface Discards {
+  /** Vehicles that exceeded `max-depart-delay`. */
+  readonly timedOut: number;
+  /** Their total delay if they had kept waiting until the end of the run. */
+  readonly timedOutDelayS: number;
+  /** Vehicles that SUMO deleted for any other reason. */
+  readonly skipped: number;
+  /** The time at which the run ended. */
+  readonly endS: number;
+}
+
+export interface ApproachDelay {
+  /** The compass direction that the traffic comes from, such as `N` or `SW`. */
+  readonly name: string;
+  /** The SUMO edge that ends at the stop line. */
+  readonly edge: string;
+  /** Vehicles that crossed the stop line, or were still on the approach at the end. */
+  readonly vehicles: number;
+  /** Time loss on the approach and inside the junction, per vehicle. */
+  readonly meanDelayS: number;
+  /** The number of stopped vehicles on all lanes of the approach, averaged over the run. */
+  readonly meanQueueVehicles: number;
+  /** The 95th percentile of the queue's five-second means. */
+  readonly p95QueueVehicles: number;
+  /** The largest of the queue's five-second means. */
+  readonly maxQueueVehicles: number;
+}
+
+export interface IntersectionDelay {
+  /** The id of the traffic light in SUMO. */
+  readonly id: string;
+  readonly vehicles: number;
+  /** Time loss on all approaches, per vehicle. */
+  readonly meanDelayS: number;
+  readonly approaches: readonly ApproachDelay[];
+}
