@@ -64,7 +64,11 @@ const classifyPhase = (phases: readonly SumoPhase[], k: number, groups: readonly
   const at = (index: number) => phases.at(index % phases.length) as SumoPhase;
   const phase = at(k);
   const isPedestrian = ({ kind }: Group) => kind === 'pedestrian';
-  const vehicleLinks = groups.filter((group) => !isPedestrian(group)).flatMap(linksOf);
+  // A signal that is always green says nothing about a phase.
+  const vehicleLinks = groups
+    .filter((group) => !isPedestrian(group))
+    .flatMap(linksOf)
+    .filter((link) => phases.some((other) => !isGreen(other.state, link)));
   const state = withOffAsGreen(phase.state);
   if (/[yu]/i.test(state) || !vehicleLinks.some((link) => isGreen(state, link))) return 'fixed';
   // Consecutive phases with one state often time a crossing that the network does not show.

@@ -51,6 +51,8 @@ interface Candidate extends Proposal, Observation {
 /** A challenger whose score differs by less than these fractions is run on further seeds. */
 const CLEAR_GAIN = 0.04;
 const CLEAR_LOSS = 0.015;
+/** Later gains are small, and may only fit the first seed, so they always need further seeds. */
+const EARLY_CANDIDATES = 6;
 /** The search has converged after this many rounds without a new leader. */
 const IDLE_ROUNDS_MAX = 18;
 /** The demand is measured separately if more than this fraction of the vehicles never departed. */
@@ -213,8 +215,8 @@ class Search {
     const leader = this.#leader;
     if (leader) {
       const change = compareScores(challenger, leader);
-      if (change > -CLEAR_GAIN && change < CLEAR_LOSS)
-        await this.#runOtherSeeds(challenger, leader);
+      const isClearGain = change < -CLEAR_GAIN && this.#tried.length <= EARLY_CANDIDATES;
+      if (!isClearGain && change < CLEAR_LOSS) await this.#runOtherSeeds(challenger, leader);
       if (compareScores(challenger, leader) >= 0) return;
     }
     this.#leader = challenger;

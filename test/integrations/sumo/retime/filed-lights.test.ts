@@ -84,6 +84,16 @@ describe('limits', () => {
   });
 });
 
+test('the clearance of road works is fixed, although other signals stay green', async () => {
+  const network = buildNetwork({
+    links: ['W>E s', 'E>W s', 'N>S s'],
+    foes: ['0-1'],
+    program: '30 GrG, 3 yrG, 26 rrG, 30 rGG, 3 ryG, 26 rrG',
+  });
+  const [light] = listFiledLights(await readSumoNetwork([network]));
+  expect(light?.adjustable).toEqual([0, 3]);
+});
+
 test.each([
   ['a ramp meter', '2 GrG, 1 yry, 7 rrr', 'ramp meter'],
   ['conflicting greens', '30 GGG, 3 yyy, 20 rGr, 3 ryr', 'conflicting greens'],
