@@ -1,7 +1,8 @@
 /**
  * Fits the saturation headways of the queue model to the delays that SUMO measured for each
  * movement. Whatever the model omits, such as bus stops or pedestrians in the way of a turn, becomes
- * a longer headway. A candidate that overloads a movement in SUMO thereby corrects the next one.
+ * a longer headway, and the error that remains becomes a weight on the movement's delay. A candidate
+ * that overloads a movement in SUMO thereby corrects the next one.
  */
 import type { MeasuredTrip } from './measured-trips.ts';
 import type { QueueModel } from './queue-model.ts';
@@ -70,6 +71,7 @@ export const calibrate = async (
     for (const [k, factor] of factors.entries()) {
       const change = STEP * ((errors[k] ?? 0) - REGULARISATION * Math.log(factor));
       factors[k] = Math.max(FACTOR_MIN, Math.min(FACTOR_MAX, factor * Math.exp(change)));
+      model.delayWeights[k] = Math.exp(errors[k] ?? 0);
     }
   }
 };

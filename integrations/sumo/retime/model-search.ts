@@ -7,6 +7,7 @@
  * counted in estimates, not in time, so that a search can be repeated exactly.
  */
 import type { Random } from '../../../simulation/district/random.ts';
+import { computeMean } from '../study/statistics.ts';
 import { alignOffsets, findLightPairs, type LightPair } from './band-offsets.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { estimatePedestrianDelays } from './pedestrian-delay.ts';
@@ -41,6 +42,7 @@ interface Estimated {
 
 /** The ratio between the common cycles that are tried as starting points. */
 const CYCLE_RATIO = 1.17;
+const STARTS_REFINED = 4;
 /** The number of changes that one step tries at each light. */
 const TRIALS = 5;
 /** The number of steps in which each light takes part during a full refinement. */
@@ -70,32 +72,32 @@ export class ModelSearch {
   }
 
   /**
-   * Returns the two best of several starting points, refined: Webster's greens with offsets from
-   * the bandwidth search at each common cycle, Webster's own cycle at each light, and the filed
-   * timing.
+   * Refines several starting points: Webster's greens with offsets from the bandwidth search at each
+   * common cycle, Webster's own cycle at each light, and the filed timing. Returns the best result,
+   * and an alternative with longer cycles if there is room, because the model omits disturbances
+   * from which short cycles do not recover.
    */
   async findStarts(): Promise<Timing[]> {
     const starts: Estimated[] = [];
     for (const timing of this.#listStarts()) starts.push(await this.#estimate(timing));
-    let best = starts;
-    for (const [count, sweeps] of [
-      [4, SWEEPS / 4],
-      [2, SWEEPS / 2],
-    ] as const) {
-      const selected = sortByDelay(best).slice(0, count);
-      best = [];
-      for (const start of selected) best.push(await this.#refine(start, sweeps));
-    }
-    return sortByDelay(best).map(({ timing }) => timing);
+    const screened: Estimated[] = [];
+    for (const start of sortByDelay(starts).slice(0, STARTS_REFINED))
+      screened.push(await this.#refine(start, { sweeps: SWEEPS / 4 }));
+    const [first, ...others] = sortByDelay(screened) as [Estimated, ...Estimated[]];
+    const best = await this.#refine(first, { sweeps: SWEEPS / 2 });
+    const longerS = computeMean(this.#listCyclesS(best.timing)) * CYCLE_RATIO;
+    if (longerS > this.#options.cycles.maxS)
+      return [best.timing, (await this.#refine(others[0] ?? best, { sweeps: SWEEPS / 2 })).timing];
+    return [best.timing, await this.rescale(best.timing, CYCLE_RATIO)];
   }
 
   async refine(timing: Timing): Promise<Timing> {
-    return (await this.#refine(await this.#estimate(timing), SWEEPS)).timing;
+    return (await this.#refine(await this.#estimate(timing), { sweeps: SWEEPS })).timing;
   }
 
-  /** Multiplies all cycles by a factor, and refines the result. */
+  /** Multiplies all cycles by a factor, and refines the greens and offsets for them. */
   async rescale(timing: Timing, factor: number): Promise<Timing> {
-    const cyclesS = this.movable.map((k) => cycleOf(timing[k] as LightTiming));
+    const cyclesS = this.#listCyclesS(timing);
     const scaled = this.#change(timing, (light, one) => {
       const cycleS = cycleOf(one);
       // A double cycle is rounded like its half, so that the two stay in step.
@@ -103,13 +105,22 @@ export class ModelSearch {
       return this.#scale(light, one, parts * Math.round((cycleS / parts) * factor));
     });
     const starts = [await this.#estimate(scaled), await this.#estimate(this.#align(scaled))];
-    return (await this.#refine(sortByDelay(starts)[0] as Estimated, SWEEPS / 2)).timing;
+    return (
+      await this.#refine(sortByDelay(starts)[0] as Estimated, {
+        sweeps: SWEEPS / 2,
+        keepsCycles: true,
+      })
+    ).timing;
   }
 
   /** Changes the greens of some lights at random, to find what the model's errors hide. */
   perturb(timing: Timing): Timing {
     const changed = this.#drawGroup().slice(0, Math.ceil(this.movable.length / 4));
     return timing.map((one, k) => (changed.includes(k) ? this.#drawGreens(k, one) : one));
+  }
+
+  #listCyclesS(timing: Timing): number[] {
+    return this.movable.map((k) => cycleOf(timing[k] as LightTiming));
   }
 
   #listStarts(): Timing[] {
@@ -142,12 +153,21 @@ export class ModelSearch {
     return [...new Map(starts.map((timing) => [JSON.stringify(timing), timing])).values()];
   }
 
-  async #refine(start: Estimated, sweeps: number): Promise<Estimated> {
+  async #refine(
+    start: Estimated,
+    { sweeps, keepsCycles = false }: { sweeps: number; keepsCycles?: boolean },
+  ): Promise<Estimated> {
     let best = start;
     for (let sweep = 0; sweep < sweeps; sweep += 1) {
       for (let waiting = this.movable; waiting.length > 0; ) {
         const group = this.#drawGroup(waiting);
-        best = await this.#step(best, group);
+        best = await this.#step(
+          best,
+          group,
+          (light, timing) =>
+            (!keepsCycles && this.#drawCycle(light, timing)) ||
+            this.#drawOffsetOrGreens(light, timing),
+        );
         waiting = waiting.filter((light) => !group.includes(light));
       }
       for (let k = 0; k < TRIALS && this.#pairs.length > 0; k += 1) {
@@ -159,11 +179,15 @@ export class ModelSearch {
   }
 
   /** Tries several changes at each light of a group, and combines the best one of each light. */
-  async #step(base: Estimated, group: readonly number[]): Promise<Estimated> {
+  async #step(
+    base: Estimated,
+    group: readonly number[],
+    draw: (light: number, timing: Timing) => LightTiming,
+  ): Promise<Estimated> {
     const trials: Estimated[] = [];
     for (let k = 0; k < TRIALS; k += 1) {
       const timing = base.timing.map((one, light) =>
-        group.includes(light) ? this.#drawChange(light, base.timing) : one,
+        group.includes(light) ? draw(light, base.timing) : one,
       );
       trials.push(await this.#estimate(timing));
     }
@@ -197,22 +221,27 @@ export class ModelSearch {
     return group;
   }
 
-  #drawChange(light: number, timing: Timing): LightTiming {
+  /** Sometimes returns another cycle: a slightly different one, or one in step with a neighbour. */
+  #drawCycle(light: number, timing: Timing): LightTiming | undefined {
     const { random } = this.#options;
     const one = timing[light] as LightTiming;
     const cycleS = cycleOf(one);
     const neighbours = this.#neighbours[light] ?? [];
     const isInStep = this.#isInStep(light, timing);
-    if (random.chance(isInStep ? 0.12 : 0.35)) {
-      if (neighbours.length === 0 || random.chance(isInStep ? 0.3 : 0.6))
-        return this.#scale(light, one, Math.round(cycleS * (1 + this.#drawSigned(0.03, 0.25))));
-      const otherS = cycleOf(timing[random.pick(neighbours)] as LightTiming);
-      const targetS = random.pick([otherS, otherS / 2, otherS * 2].filter((s) => s !== cycleS));
-      const scaled = this.#scale(light, one, Math.round(targetS));
-      if (cycleOf(scaled) === targetS) return shiftOffset(scaled, random.below(targetS));
-    }
-    if (isInStep && random.chance(0.4)) return shiftOffset(one, this.#drawShiftS(cycleS));
-    return this.#drawGreens(light, one);
+    if (!random.chance(isInStep ? 0.12 : 0.35)) return undefined;
+    if (neighbours.length === 0 || random.chance(isInStep ? 0.3 : 0.6))
+      return this.#scale(light, one, Math.round(cycleS * (1 + this.#drawSigned(0.03, 0.25))));
+    const otherS = cycleOf(timing[random.pick(neighbours)] as LightTiming);
+    const targetS = random.pick([otherS, otherS / 2, otherS * 2].filter((s) => s !== cycleS));
+    const scaled = this.#scale(light, one, Math.round(targetS));
+    return cycleOf(scaled) === targetS ? shiftOffset(scaled, random.below(targetS)) : undefined;
+  }
+
+  #drawOffsetOrGreens(light: number, timing: Timing): LightTiming {
+    const one = timing[light] as LightTiming;
+    return this.#isInStep(light, timing) && this.#options.random.chance(0.4)
+      ? shiftOffset(one, this.#drawShiftS(cycleOf(one)))
+      : this.#drawGreens(light, one);
   }
 
   #drawGreens(light: number, timing: LightTiming): LightTiming {

@@ -30,6 +30,8 @@ export interface ModelPeriod {
 
 /** The part of a saturation headway that does not depend on the vehicle's length and speed. */
 const REACTION_S = 1.2;
+/** The additional headway behind the first vehicle of a queue at a signal (start-up lost time). */
+const START_UP_S = 1.5;
 /** The time that a stop costs in addition to the wait, mostly for accelerating. */
 const STOP_LOSS_S = 3;
 /** A yielding vehicle needs this much time before the next foe, and after the last one. */
@@ -37,13 +39,11 @@ const GAP_BEFORE_S = 4.5;
 const GAP_AFTER_S = 1;
 /** The time that a backward wave takes to pass one queued vehicle. */
 const WAVE_S = 1.1;
-/** The additional headway where every vehicle must stop before it turns. */
-const STOP_THEN_TURN_S = 1.5;
 /** A vehicle that has been blocked for this long moves on, as SUMO would teleport it. */
 const BLOCKED_S_MAX = 300;
 /** Events are sorted into buckets of this length, and run in any order within a bucket. */
 const BUCKET_S = 0.5;
-/** Each sample varies the speeds by up to this fraction, and delays departures by up to this time. */
+/** Each sample varies speeds and headways by up to this fraction, and delays departures by up to this time. */
 const SPEED_SPREAD = 0.12;
 const DEPARTURE_SPREAD_S = 3;
 
@@ -103,6 +103,8 @@ export class QueueModel {
   readonly network: QueueNetwork;
   /** The factor on the saturation headway of each movement. The calibration sets it. */
   readonly headwayFactors: Float64Array;
+  /** The weight of each movement's delay in `totalS` and `byLightS`. The calibration sets it. */
+  readonly delayWeights: Float64Array;
   readonly period: ModelPeriod;
   readonly #signals: SignalTable;
   readonly #lanes: readonly Lane[];
@@ -117,6 +119,7 @@ export class QueueModel {
   constructor(network: QueueNetwork, states: readonly (readonly string[])[], period: ModelPeriod) {
     this.network = network;
     this.headwayFactors = new Float64Array(network.movements.length).fill(1);
+    this.delayWeights = new Float64Array(network.movements.length).fill(1);
     this.period = period;
     this.#signals = new SignalTable(states);
     const pockets = new Set(network.exits.map(({ pocket }) => pocket));
@@ -231,8 +234,10 @@ export class QueueModel {
     const movement = exit.signal && leg.movement;
     const factor = movement ? (this.headwayFactors[movement.index] ?? 1) : 1;
     if (movement && !usesPocket) add(this.#delay.vehicles, movement.index, 1);
-    const headwayS = computeHeadwayS(vehicle.spacingM, exit);
-    lane.freeS = target ? nowS + factor * headwayS + (stopsAnyway ? STOP_THEN_TURN_S : 0) : nowS;
+    const startsQueue = isAtSignal && nowS - Math.max(vehicle.readyS, lane.freeS) > START_UP_S;
+    const headwayS = computeHeadwayS(vehicle.spacingM, exit) * vehicle.pace * factor;
+    const extraS = stopsAnyway || startsQueue ? START_UP_S : 0;
+    lane.freeS = target ? nowS + headwayS + extraS : nowS;
     lane.leftS[lane.left] = nowS;
     lane.left += 1;
     lane.head = vehicle.follower;
@@ -281,11 +286,12 @@ export class QueueModel {
   #addDelay({ movement, previousLight }: Leg, delayS: number, hasEntered: boolean): void {
     if (delayS === 0) return;
     const delay = this.#delay;
-    delay.totalS += delayS;
+    const weightedS = movement ? delayS * (this.delayWeights[movement.index] ?? 1) : delayS;
+    delay.totalS += weightedS;
     if (previousLight >= 0 && previousLight !== movement?.light)
-      add(delay.byLightS, previousLight, delayS);
+      add(delay.byLightS, previousLight, weightedS);
     if (!movement) return;
-    add(delay.byLightS, movement.light, delayS);
+    add(delay.byLightS, movement.light, weightedS);
     if (hasEntered) add(delay.byMovementS, movement.index, delayS);
   }
 }
