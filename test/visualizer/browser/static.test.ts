@@ -239,6 +239,8 @@ test('the measures view of an intersection shows arrivals on green, green durati
   await east.locator('.arrival.good').first().waitFor();
   await page.waitForFunction(() => document.querySelectorAll('.delay').length > 4);
   expect(await page.locator('.approach').count()).toBe(4);
+  // The simulation is still catching up, and only greens that have ended are counted.
+  await east.getByText(/\d+ greens/).waitFor();
   expect(await east.innerText()).toMatch(/\d+ % arrivals on green · mean delay \d+ s · \d+ greens/);
   await page.getByRole('combobox', { name: 'Intersection' }).selectOption('a3');
   await page.locator('[data-approach="from the west (a2)"] .length').first().waitFor();
