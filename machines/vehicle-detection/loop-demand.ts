@@ -36,18 +36,25 @@ interface EstimatedQueue {
   readonly vehicles: number;
   /** Waiting time of the first vehicle. */
   readonly waitedS: number;
-  /** True while the stop-line loop measures a stream of departures without a gap. */
-  readonly isDischarging: boolean;
+  /** Number of departures that the stop-line loop has counted in this green without a gap. */
+  readonly discharged: number;
   /** Simulated departures. Only counted for a lane without a working stop-line loop. */
   readonly departed?: number;
 }
 
 export const initialLoopDemand: LoopDemand = { observedS: 0, counts: [], queues: [] };
 
-/** A gap of this length at the stop line ends a queue. */
-const GAP_S = 3;
-/** Number of vehicles that are assumed to follow while a queue discharges without a gap. */
-const FOLLOWERS = 2;
+/**
+ * A gap of this length at the stop line ends a queue. It must be longer while more vehicles are
+ * expected, because a slow vehicle also leaves a gap (gap reduction, as in volume-density control).
+ */
+const GAP_S = { short: 3, long: 4.5 };
+/**
+ * The vehicles that are assumed to follow while a queue discharges without a gap. The longer a queue
+ * has lasted, the longer it is likely to last. Otherwise a saturated lane would never get more green
+ * than its measured flow needs, and that flow could never grow.
+ */
+const FOLLOWERS = { least: 2, perDeparture: 0.5, most: 8 };
 const QUEUE_MAX = 20;
 /** Flows are averaged over at least this time, so that the first few vehicles do not distort them. */
 const OBSERVED_S_MIN = 60;
@@ -62,6 +69,8 @@ const EXPECTED_MIN = 3;
 const UNDERCOUNT = { lane: 0.25, approach: 0.8 };
 /** Reserve capacity for a lane whose queue cannot be observed, because arrivals vary. */
 const FLOW_MARGIN = 1.2;
+/** Lower limit of a lane's share of green, for lanes that the filed program hardly serves. */
+const GREEN_SHARE_MIN = 0.05;
 
 export interface LoopUpdate {
   readonly intersection: Intersection;
@@ -105,8 +114,8 @@ export const updateLoopDemand = (previous: LoopDemand, update: LoopUpdate): Loop
   const queues = lanes.flatMap((lane): EstimatedQueue[] => {
     const queue = previous.queues.find((one) => one.lane === lane.lane) ?? emptyQueue(lane);
     if (!lane.stopLine) {
-      const count = assumeCount(intersection, lane, lanes);
-      return count > 0 ? [simulateQueue(queue, (count * FLOW_MARGIN) / periodS, update)] : [];
+      const flow = assumeFlow(lane, lanes, { intersection, periodS });
+      return flow > 0 ? [simulateQueue(queue, flow, update)] : [];
     }
     if (!lacksAdvanceLoop(lane, lanes)) return [];
     return [followQueue(queue, lane.stopLine, { flow: lane.departures / periodS, ...update })];
@@ -119,7 +128,7 @@ const emptyQueue = ({ lane, groups }: Pick<LoopLane, 'lane' | 'groups'>): Estima
   groups,
   vehicles: 0,
   waitedS: 0,
-  isDischarging: false,
+  discharged: 0,
 });
 
 /** Lists the lanes that have a stop-line loop, except those that an operator has overridden. */
@@ -173,34 +182,56 @@ const lacksAdvanceLoop = (lane: LoopLane, lanes: readonly LoopLane[]): boolean =
   );
 };
 
-/** Returns the number of vehicles that a lane without a working stop-line loop is assumed to have had. */
-const assumeCount = (
-  intersection: Intersection,
+/** Returns the flow, per second, that a lane without a working stop-line loop is assumed to have. */
+const assumeFlow = (
   lane: LoopLane,
   lanes: readonly LoopLane[],
+  { intersection, periodS }: { intersection: Intersection; periodS: number },
 ): number => {
-  const approach = sameApproach(lane, lanes);
+  const toFlow = (count: number) => (count >= EXPECTED_MIN ? (count * FLOW_MARGIN) / periodS : 0);
   const silent = lanes.filter(({ stopLine }) => !stopLine);
-  const isCounted = lane.arrivals > SILENT_COUNT;
-  const saturation = Math.max(
-    ...lanes.map((one) => one.departures / filedGreenS(intersection, one)),
-  );
-  const count = isCounted
-    ? sum(approach, (one) => one.arrivals - one.departures) / sameApproach(lane, silent).length
-    : (saturation * filedGreenS(intersection, lane)) /
-      new Set(silent.map((one) => one.approach)).size;
-  return count >= EXPECTED_MIN ? count : 0;
+  if (lane.arrivals > SILENT_COUNT) {
+    const surplus = sum(sameApproach(lane, lanes), (one) => one.arrivals - one.departures);
+    return toFlow(surplus / sameApproach(lane, silent).length);
+  }
+  const shareOf = (one: LoopLane) => filedGreenShareOf(intersection, one);
+  const suspects = silent.filter((one) => expectsTraffic(intersection, one));
+  if (!suspects.includes(lane)) return 0;
+  const busiest = Math.max(...lanes.map((one) => one.departures / shareOf(one)));
+  const flow = Math.min(toFlow(busiest * shareOf(lane)), shareOf(lane) / HEADWAY_S);
+  return flow / new Set(suspects.map(({ approach }) => approach)).size;
 };
 
-/** Returns the green time of a lane in the filed program. Without one, all lanes are equal. */
-const filedGreenS = ({ programs, stages }: Intersection, { groups }: LoopLane): number => {
-  const greensS = groups.map((group) =>
-    sum(programs?.[0]?.steps ?? [], ({ stage: id, greenS }) => {
-      const stage = stages.find((one) => one.id === id);
-      return stage && greenGroupsOf(stage).includes(group) ? greenS : 0;
-    }),
+/** False for a lane that is often unused: one for buses or bicycles, or served only on demand. */
+const expectsTraffic = (intersection: Intersection, { groups }: LoopLane): boolean =>
+  intersection.groups.some(
+    ({ id, kind, onCall, skipWhenEmpty }) =>
+      groups.includes(id) && kind === 'vehicle' && !onCall && !skipWhenEmpty,
   );
-  return Math.max(1, Math.min(...greensS));
+
+const greenSharesCache = new WeakMap<Intersection, ReadonlyMap<string, number>>();
+
+/** Returns the share of the cycle in which the filed program serves all movements of a lane. */
+const filedGreenShareOf = (intersection: Intersection, { groups }: LoopLane): number => {
+  const shares = greenSharesCache.get(intersection) ?? computeGreenShares(intersection);
+  greenSharesCache.set(intersection, shares);
+  return Math.max(GREEN_SHARE_MIN, Math.min(1, ...groups.map((group) => shares.get(group) ?? 0)));
+};
+
+/** Without a program, all stages count as equally long. */
+const computeGreenShares = ({ programs, stages }: Intersection): Map<string, number> => {
+  const steps =
+    programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
+  const cycleS = Math.max(
+    1,
+    sum(steps, ({ greenS, splitS = greenS }) => splitS),
+  );
+  const shares = new Map<string, number>();
+  for (const { stage: id, greenS } of steps) {
+    for (const group of stages.filter((stage) => stage.id === id).flatMap(greenGroupsOf))
+      shares.set(group, (shares.get(group) ?? 0) + greenS / cycleS);
+  }
+  return shares;
 };
 
 /** Advances the queue of a lane without a working stop-line loop. */
@@ -216,7 +247,7 @@ const simulateQueue = (
   const vehicles = waiting - departures;
   // The waiting time falls in proportion to the queue, because later vehicles have waited less.
   const waitedS = vehicles < 0.5 ? 0 : ((queue.waitedS + stepS) * vehicles) / waiting;
-  return { ...queue, vehicles, waitedS, isDischarging: false, departed: departed + departures };
+  return { ...queue, vehicles, waitedS, discharged: 0, departed: departed + departures };
 };
 
 const toTrack = ({ lane, groups, departed = 0 }: EstimatedQueue): LaneTrack => ({
@@ -231,17 +262,25 @@ const followQueue = (
   { flow, frame: { stepS }, lamps }: LoopUpdate & { readonly flow: number },
 ): EstimatedQueue => {
   const hasGreen = queue.groups.some((group) => isGreen(lamps[group]));
-  if (occupancy === 0 && gapS + stepS > GAP_S) return emptyQueue(queue);
-  const waiting = Math.min(QUEUE_MAX, Math.max(1, queue.vehicles) + flow * stepS);
+  const endingGapS = queue.vehicles > FOLLOWERS.least ? GAP_S.long : GAP_S.short;
+  if (occupancy === 0 && gapS + stepS > endingGapS) return emptyQueue(queue);
+  // A green that ends before a gap leaves the followers behind.
+  const least = hasGreen ? 1 : Math.max(1, countFollowers(queue));
+  const waiting = Math.min(QUEUE_MAX, Math.max(least, queue.vehicles) + flow * stepS);
   const vehicles = Math.max(0, waiting - passed);
   const isStopped = gapS === 0 && passed === 0;
   return {
     ...emptyQueue(queue),
     vehicles,
     waitedS: ((queue.waitedS + (isStopped ? stepS : 0)) * vehicles) / waiting,
-    isDischarging: hasGreen && (passed > 0 || queue.isDischarging),
+    discharged: hasGreen ? queue.discharged + passed : 0,
   };
 };
+
+const countFollowers = ({ discharged }: EstimatedQueue): number =>
+  discharged === 0
+    ? 0
+    : Math.min(FOLLOWERS.most, Math.max(FOLLOWERS.least, FOLLOWERS.perDeparture * discharged));
 
 type Lanes = TrafficEstimate['lanes'];
 
@@ -252,16 +291,16 @@ export const addUnseenVehicles = (
   tracks: readonly LaneTrack[],
 ): Lanes => {
   const estimated = queues.flatMap((queue) => {
-    const { lane, waitedS, isDischarging } = queue;
+    const { lane, waitedS, discharged } = queue;
     const detected = lanes.find((one) => one.lane === lane)?.vehicles ?? [];
-    const count = Math.max(Math.round(queue.vehicles), isDischarging ? FOLLOWERS : 0);
+    const count = Math.round(Math.max(queue.vehicles, countFollowers(queue)));
     if (count <= detected.length) return [];
     const isSimulated = queue.departed !== undefined;
     const track = (!isSimulated && tracks.find((one) => one.lane === lane)) || toTrack(queue);
     const vehicles = Array.from({ length: count }, (_, k) => ({
       groups: [assignGroup(track, k)],
       // The next vehicle of a moving queue has not reached the stop line yet.
-      etaS: isDischarging ? HEADWAY_S : 0,
+      etaS: discharged > 0 ? HEADWAY_S : 0,
       waitedS: (waitedS * (count - k)) / count,
     }));
     return [
