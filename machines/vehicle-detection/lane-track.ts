@@ -56,6 +56,8 @@ export interface LaneTrack {
   readonly redS: number;
   /** True if the last departing vehicle may have had to yield. */
   readonly yields: boolean;
+  /** Time that a vehicle still needs to clear after it may have waited for oncoming traffic. */
+  readonly clearingS?: number;
   /** Time for which a vehicle has been stopped on the advance loop, in seconds. */
   readonly fullS: number;
   /**
@@ -141,12 +143,26 @@ export const CARS_MAX = 100;
  * True if a vehicle from this lane may still be inside the intersection. A yielding vehicle may
  * wait there until its signal turns red. The vehicles behind it are also blocked, and loop
  * detectors cannot tell when cross traffic traps them. Two ways to allow for those vehicles were
- * rejected. Postponing the next green raised the mean delay in SUMO's cologne8 scenario from 20 s
+ * rejected. Always postponing the next green raised the mean delay in SUMO's cologne8 scenario from 20 s
  * to 27 s. Adding three seconds to such stage changes in the planner's model made the results 8 to
  * 29 % worse in all five generated test networks.
  */
-export const mayBeInside = ({ noDepartureS, yields }: LaneTrack): boolean =>
-  noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
+export const mayBeInside = ({ noDepartureS, yields, clearingS = 0 }: LaneTrack): boolean =>
+  clearingS > 0 || noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
+
+/**
+ * Restarts the clearance time of a yielding vehicle at each oncoming departure, because it cannot
+ * turn before there is a gap. If cross traffic started before it has left, the two could block each
+ * other until the intersection is gridlocked.
+ */
+export const trackClearance = (
+  track: LaneTrack,
+  { hasOncoming, stepS }: { hasOncoming: boolean; stepS: number },
+): LaneTrack => {
+  const isHeld = hasOncoming && track.yields && mayBeInside(track);
+  const clearingS = isHeld ? PERMISSIVE_CLEAR_S : Math.max(0, (track.clearingS ?? 0) - stepS);
+  return clearingS === (track.clearingS ?? 0) ? track : { ...track, clearingS };
+};
 
 export const createTrack = (lane: string, groups: readonly string[]): LaneTrack => ({
   lane,

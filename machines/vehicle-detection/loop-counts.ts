@@ -22,6 +22,7 @@ import {
   type LaneTrack,
   shareOf,
   type TrackedVehicle,
+  trackClearance,
   VEHICLE_SPACE_M,
 } from './lane-track.ts';
 
@@ -43,7 +44,12 @@ export const trackByLoops = (
     trackApproach(lanes, { loops, advances }),
   );
   const found = new Map(tracks.map((track) => [track.lane, track]));
-  return steps.flatMap(({ lane }) => found.get(lane) ?? []);
+  const departing = tracks.filter(({ noDepartureS }) => noDepartureS === 0);
+  return steps.flatMap(({ lane, approachOf, stepS }) => {
+    const track = found.get(lane);
+    const hasOncoming = departing.some((other) => approachOf(other.lane) !== approachOf(lane));
+    return track ? [trackClearance(track, { hasOncoming, stepS })] : [];
+  });
 };
 
 /**
