@@ -18,7 +18,13 @@ import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-rea
 import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { assignGroup, COUNT_DECAY_S, createTrack, type LaneTrack } from './lane-track.ts';
+import {
+  assignGroup,
+  COUNT_DECAY_S,
+  createTrack,
+  type LaneTrack,
+  NO_DEPARTURE_S,
+} from './lane-track.ts';
 import type { Diagnosis } from './sensor-diagnostics.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
@@ -312,4 +318,21 @@ export const addUnseenVehicles = (
   });
   if (estimated.length === 0) return lanes;
   return [...lanes.filter(({ lane }) => !estimated.some((one) => one.lane === lane)), ...estimated];
+};
+
+/**
+ * Removes the signal groups that still discharge a lane from those that count as blocked. A loop
+ * cannot tell why its vehicle stands: on one lane of several, it usually waits to turn or to change
+ * lanes. Ending the green for it would spend a saturated cycle on stage changes.
+ */
+export const withoutDischarging = (
+  stuck: readonly string[],
+  { counts }: LoopDemand,
+  { tracks, lamps }: { tracks: readonly LaneTrack[]; lamps: Lamps },
+): readonly string[] => {
+  if (counts.length === 0) return stuck;
+  const moving = tracks.filter(({ noDepartureS }) => noDepartureS < NO_DEPARTURE_S);
+  return stuck.filter(
+    (group) => !(isGreen(lamps[group]) && moving.some(({ groups }) => groups.includes(group))),
+  );
 };

@@ -146,3 +146,29 @@ test('a loop that its source reports as failed gets an estimate too', () => {
   const street = new Street().run(60, A, (second) => [loop('a', stream(second, 5))], { failed });
   expect(street.queueOn('b')).toBeGreaterThanOrEqual(5);
 });
+
+test('a signal group is not blocked while one of its lanes still discharges', () => {
+  const standing = { ...loop('z', OCCUPIED), groups: ['a'] };
+  const street = new Street().run(20, A, (second) => [loop('a', stream(second, 2)), standing]);
+  expect(street.expected.stuck).toEqual([]);
+  expect(street.run(5, A, () => [loop('a', EMPTY), standing]).expected.stuck).toEqual(['a']);
+});
+
+describe('a vehicle that entered on a permissive green', () => {
+  const lanes = ['a', 'b'].map((id) => ({ id, speedMps: 13.9, approach: id }));
+  const insideAfter = (oncomingAt: (second: number) => Values) => {
+    const lamps: Lamps = { a: 'greenPermissive', b: 'green' };
+    return new Street({ ...junction, lanes })
+      .run(1, lamps, () => [loop('a', stream(0, 2)), loop('b', EMPTY)])
+      .run(12, lamps, (second) => [loop('a', EMPTY), loop('b', oncomingAt(second))])
+      .run(2, { a: 'red', b: 'red' }, () => [loop('a', EMPTY), loop('b', EMPTY)]).expected.inside;
+  };
+
+  test('may still be inside after oncoming traffic without a gap', () => {
+    expect(insideAfter((second) => stream(second, 2))).toBe(1);
+  });
+
+  test('has left if there was a gap', () => {
+    expect(insideAfter((second) => (second < 6 ? EMPTY : stream(second, 2)))).toBe(0);
+  });
+});
