@@ -51,6 +51,7 @@ import {
   initialLoopDemand,
   type LoopDemand,
   updateLoopDemand,
+  withoutDischarging,
 } from './loop-demand.ts';
 import { removeParkedVehicles, type Standstill } from './parked-vehicles.ts';
 import { findNewPedestrianCalls, pedestrianLanes } from './pedestrian-demand.ts';
@@ -244,6 +245,7 @@ export const arrivalsMachine = setup({
         ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
       ];
       const blocked = [
+        ...withoutDischarging(expected.stuck, loopDemand, { tracks: estimator.lanes, lamps }),
         ...findBlockedGroups(context.fullStreets, neighbourhood, at),
         ...findInternallyBlockedGroups(intersection, expected, lamps),
       ];
@@ -252,7 +254,7 @@ export const arrivalsMachine = setup({
         ...expected,
         lanes,
         inside: expected.inside + completed.inside,
-        stuck: [...new Set([...expected.stuck, ...blocked])],
+        stuck: [...new Set(blocked)],
         ...(coming.length > 0 && { coming }),
         ...(isUnreliable(intersection, unseen) && { isUnreliable: true }),
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
