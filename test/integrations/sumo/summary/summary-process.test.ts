@@ -92,14 +92,14 @@ describe.skipIf(!canRun)('the account of vehicles', () => {
 
   test('separates vehicles that are scaled away or not yet due from the demand', async () => {
     const figures = await run({
-      routes: listTrips(30, 10),
+      routes: listTrips(30, 11),
       options: { scale: 0.5, 'route-steps': 0 },
     });
     expect(figures).toMatchObject({ loaded: 30, vehicles: 10, skipped: 15, notDue: 5 });
   });
 
-  test('names a vehicle with an invalid route as skipped', async () => {
-    const routes = `<trip id="lost" depart="0" from="A0right0" to="left0A0"/>${LIGHT}`;
+  test('names a vehicle that SUMO ignores because of a route error as skipped', async () => {
+    const routes = `<trip id="lost" depart="0" departLane="5" ${FROM_NORTH}/>${LIGHT}`;
     const figures = await run({ routes, options: { 'ignore-route-errors': 'true' } });
     expect(figures).toMatchObject({ loaded: 21, vehicles: 20, skipped: 1, discarded: 0 });
   });
