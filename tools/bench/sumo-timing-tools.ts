@@ -7,7 +7,8 @@
  * - They get the file's own amber and all-red times, and the same limits for cycle and green.
  * - Phases that `retime` may not change keep their duration, and so do ramp meters. The first tool
  *   would otherwise rewrite clearance intervals in which some signal is green.
- * - They run with and without a common cycle, and one simulation of each selects the better.
+ * - They run with a cycle for each light, a common cycle and the filed cycles. One simulation of
+ *   each selects the best.
  */
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
@@ -40,6 +41,9 @@ interface ToolOptions {
   readonly seed: number;
   readonly teleportS: number;
 }
+
+const CYCLES = ['own', 'common', 'filed'] as const;
+type Cycles = (typeof CYCLES)[number];
 
 const HOUR_S = 3600;
 const PYTHON = process.env['PYTHON'] ?? 'python3';
@@ -74,28 +78,25 @@ export const timeWithSumoTools = async (scenario: SumoScenario, options: ToolOpt
   const lights = listFiledLights(scenario.roads);
   await writeInputs(scenario, lights, options);
   const notes: string[] = [];
-  const variants = await runInParallel(
-    lights.length > 1 ? [true, false] : [false],
+  const variants: { cycles: Cycles; programs: string }[] = [];
+  for (const cycles of CYCLES.filter((one) => one !== 'common' || lights.length > 1)) {
+    try {
+      variants.push({ cycles, programs: await runTools(lights, options.folder, cycles) });
+    } catch (error) {
+      const { stderr = `${error}` } = error as { stderr?: string };
+      notes.push(`failed with ${cycles} cycles: ${stderr.trim().split('\n').at(-1)}`);
+    }
+  }
+  const delaysS = await runInParallel(
+    variants,
     options.jobs,
-    async (isCommon) => {
-      const name = isCommon ? 'common cycle' : 'own cycles';
-      try {
-        const programs = await runTools(lights, { folder: options.folder, isCommon });
-        return [{ name, programs }];
-      } catch (error) {
-        const { stderr = `${error}` } = error as { stderr?: string };
-        notes.push(`${name} failed: ${stderr.trim().split('\n').at(-1)}`);
-        return [];
-      }
-    },
+    async ({ programs }) => (await runPlain(scenario, { ...options, programs })).meanDelayS,
   );
-  const delaysS = await runInParallel(variants.flat(), options.jobs, async ({ programs }) =>
-    variants.flat().length > 1
-      ? (await runPlain(scenario, { ...options, programs })).meanDelayS
-      : 0,
-  );
-  const best = variants.flat()[delaysS.indexOf(Math.min(...delaysS))];
-  return { programs: best?.programs, notes: [...(best ? [best.name] : []), ...notes] };
+  const best = variants[delaysS.indexOf(Math.min(...delaysS))];
+  return {
+    programs: best?.programs,
+    notes: [...(best ? [`${best.cycles} cycles`] : []), ...notes],
+  };
 };
 
 const writeInputs = async (
@@ -129,9 +130,10 @@ const writeInputs = async (
 
 const runTools = async (
   lights: readonly FiledLight[],
-  { folder, isCommon }: { folder: string; isCommon: boolean },
+  folder: string,
+  cycles: Cycles,
 ): Promise<string> => {
-  const path = (name: string) => join(folder, `${name}-${isCommon}.xml`);
+  const path = (name: string) => join(folder, `${name}-${cycles}.xml`);
   const run = async (tool: string, output: string, args: readonly (string | number)[]) => {
     const inputs = ['-n', join(folder, 'network.xml'), '-r', join(folder, 'routes.xml')];
     await promisify(execFile)(PYTHON, [
@@ -158,7 +160,7 @@ const runTools = async (
       DEFAULT_CYCLES.maxS,
       '--restrict-cyclelength',
     ],
-    ...(isCommon ? ['--unified-cycle'] : []),
+    ...{ own: [], common: ['--unified-cycle'], filed: ['--existing-cycle'] }[cycles],
   ]);
   const timings = retimable.map((light) => {
     const { phases } = adapted.find((program) => program.light === light.id) ?? light.program;
@@ -171,7 +173,8 @@ const runTools = async (
   );
   const programs = timings.map(({ light, timing }) => {
     const safe = restoreSafetyTimes(light, timing);
-    const fitted = isCommon ? scaleToCycle(light, safe, Math.round(commonS)) : safe;
+    const cycleS = cycles === 'common' ? commonS : cycleOf(light.filed);
+    const fitted = cycles === 'own' ? safe : scaleToCycle(light, safe, Math.round(cycleS));
     return { ...applyTiming(light.program, fitted), id: 'sumo-tools' };
   });
   await writeFile(path('programs'), formatProgramFile(programs));
