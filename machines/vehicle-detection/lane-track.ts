@@ -143,9 +143,9 @@ export const CARS_MAX = 100;
  * True if a vehicle from this lane may still be inside the intersection. A yielding vehicle may
  * wait there until its signal turns red. The vehicles behind it are also blocked, and loop
  * detectors cannot tell when cross traffic traps them. Two ways to allow for those vehicles were
- * rejected. Always postponing the next green raised the mean delay in SUMO's cologne8 scenario from 20 s
- * to 27 s. Adding three seconds to such stage changes in the planner's model made the results 8 to
- * 29 % worse in all five generated test networks.
+ * rejected. Always postponing the next green raised the mean delay in SUMO's cologne8 scenario from
+ * 20 s to 27 s. Adding three seconds to such stage changes in the planner's model made the results
+ * 8 to 29 % worse in all five generated test networks.
  */
 export const mayBeInside = ({ noDepartureS, yields, clearingS = 0 }: LaneTrack): boolean =>
   clearingS > 0 || noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
