@@ -11,7 +11,12 @@
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 
-/** The number of cars whose delay counts as much as that of a transit vehicle with priority. */
+/**
+ * The number of cars whose delay counts as much as that of a transit vehicle with priority. Long
+ * queues at a saturated intersection outweigh it. Rejected alternative: a weight of 2000, which
+ * always wins. In one run of SUMO's pasubio scenario, it led to gridlock, and the buses' delay was
+ * 457 s instead of 256 s.
+ */
 const PRIORITY_WEIGHT = 30;
 /**
  * A transit vehicle that has not checked out is assumed to be at least this far from the stop line,
