@@ -1,3 +1,4 @@
+/** The cluster timing of a traffic study is valid, and leaves the signals alone. */
 import { describe, expect, it } from 'vitest';
 import { checkTiming } from '../../../protocol/district/timing.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

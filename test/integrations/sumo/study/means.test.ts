@@ -1,3 +1,4 @@
+/** The means and tables of a traffic study, from fixed results. */
 import { describe, expect, it } from 'vitest';
 import { formatStudyTables } from '../../../../cli/study/study-table.ts';
 import { computeMeans, type StudyRow } from '../../../../integrations/sumo/study/means.ts';

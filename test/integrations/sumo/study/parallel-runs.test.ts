@@ -1,3 +1,4 @@
+/** The order, concurrency limit and failure handling of parallel runs. */
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { runInParallel } from '../../../../integrations/sumo/study/parallel-runs.ts';

@@ -1,3 +1,4 @@
+/** Confidence intervals and paired differences over seeds. */
 import { describe, expect, it } from 'vitest';
 import {
   estimateChangePercent,
