@@ -59,7 +59,7 @@ export class RunBudget {
   }
 
   /** Starts a run as soon as a job is free. Rejects with `BudgetExhausted` at the deadline. */
-  run<T>(run: Run<T>, signal = this.#all.signal): Promise<T> {
+  run<T>(run: Run<T>, signal: AbortSignal = this.#all.signal): Promise<T> {
     const result = this.#runInTurn(run, signal);
     const settled: Promise<unknown> = result
       .catch(() => {})
