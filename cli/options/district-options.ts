@@ -4,7 +4,7 @@ import type { DriveOptions } from '../../integrations/sumo/drive/drive-options.t
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { commaSeparatedList } from './list-option.ts';
 
-export interface DistrictArguments {
+interface DistrictArguments {
   readonly district?: string;
   readonly lights?: readonly string[];
 }
