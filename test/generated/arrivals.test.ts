@@ -40,7 +40,7 @@ const usual = {
     type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [],
     people: [{ group: 'g', waiting: 1 }], edges: [{ loop: 'x', isOn: true, agoS: 1 }], endMs: 0,
     failed: [{ sensor: 'x', fault: 'noActivity', reason: 'a reason', lanes: ['x'], groups: ['x'] }],
-    undetected: ['x'], placesCalls: true,
+    undetected: ['x'], requestedStage: 'x', placesCalls: true,
   },
 };
 const events = {
@@ -59,12 +59,15 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in blind
-    lamps = {}; sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator =
+    lamps = {}; standstills = []; unseen = {detection: {level: unproven, seen: 0, unseen: 0, stopsS:
+      [], frontsM: []}, activity: {elapsedS: 0, active: [], reported: []}, missed: [], blind: [],
+      turns: []}; sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator =
       {waits: [], waitsInside: [], groups: [{group: p, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0,
       barredS: 0, flow: 0}, {group: q, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0,
       flow: 0}, {group: r, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}],
-      lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
-      = null; platoons = []; fullStreets = []; forecastSentMs = null
+      lanes: [], steps: 0}; loopDemand = {observedS: 0, counts: [], queues: []}; greenUtilisation =
+      {steps: 0, uses: []}; leader = null; flowsReportedMs = null; platoons = []; fullStreets = [];
+      forecastSentMs = null
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -74,10 +77,12 @@ given('a node', `
 
 given('a node without lamps', `
   starts in blind
-    lamps = {}; sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator =
-      {waits: [], waitsInside: [], groups: [], lanes: [], steps: 0}; greenUtilisation = {steps: 0,
-      uses: []}; leader = null; flowsReportedMs = null; platoons = []; fullStreets = [];
-      forecastSentMs = null
+    lamps = {}; standstills = []; unseen = {detection: {level: unproven, seen: 0, unseen: 0, stopsS:
+      [], frontsM: []}, activity: {elapsedS: 0, active: [], reported: []}, missed: [], blind: [],
+      turns: []}; sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator =
+      {waits: [], waitsInside: [], groups: [], lanes: [], steps: 0}; loopDemand = {observedS: 0,
+      counts: [], queues: []}; greenUtilisation = {steps: 0, uses: []}; leader = null;
+      flowsReportedMs = null; platoons = []; fullStreets = []; forecastSentMs = null
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

@@ -113,6 +113,7 @@ const usual = {
       members: [{ node: 'b', store: 'sb', links: [], intersection }],
     },
   },
+  'timekeeper.synced': { type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 0, isOwn: true },
 };
 const events = {
   ...usual,
@@ -136,11 +137,18 @@ const events = {
   'replica.committed, command district.admit b, index 2': {
     ...usual['replica.committed'], index: 2, command,
   },
+  'replica.committed, command district.admit b, index 2, term 1': {
+    ...usual['replica.committed'], index: 2, term: 1, command,
+  },
   'replica.committed, command district.admit b, term 1': {
     ...usual['replica.committed'], term: 1, command,
   },
   'replica.committed, command district.dismiss b, index 4': {
     ...usual['replica.committed'], index: 4, command: { kind: 'district.dismiss', node: 'b' },
+  },
+  'replica.committed, command district.dismiss b, index 4, term 1': {
+    ...usual['replica.committed'], index: 4, term: 1,
+    command: { kind: 'district.dismiss', node: 'b' },
   },
   'replica.committed, command plan.adopt, index 3': {
     ...usual['replica.committed'], index: 3,
@@ -208,6 +216,7 @@ given('a node', `
     configuredPlans = 324 characters, digest 28b2aa4d8e6cb9f2; state = {voters: [], members: []};
       term = 0; count = 0; minute = null; reports = []; absences = []; reviews = 0
   contract.changed → stays; timing.retryMs = 500
+  timekeeper.synced → stays; clockOffsetMs = 0
   enrolment.replanned → stays
     filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
       [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x, days: [x]}}];
@@ -224,6 +233,11 @@ given('a node', `
   replica.restored → stays
     state.voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]; state.members
       = 461 characters, digest 9845bab099f77ba6
+`);
+
+given('a node; timekeeper.synced', `
+  in following
+  timekeeper.synced → stays
 `);
 
 given('a node; enrolment.replanned', `
@@ -299,14 +313,6 @@ given('a node; election.elected; replica.committed, command district.admit b, in
     gather of planning in 600 ms
   replica.committed, command district.dismiss b, index 4 → stays
     state.members = []; absences = 498 characters, digest 1ea6e05496580b06
-`);
-
-given('a node; replica.committed, command district.admit b, index 2; replica.committed, command district.dismiss b, index 4', `
-  in following
-  replica.committed, command plan.adopt, index 3 → stays; absences = []
-  replica.restored → stays
-    state.voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]; state.members
-      = 461 characters, digest 9845bab099f77ba6; absences = []
 `);
 
 given('a node; election.elected; clock.told; replica.committed', `
@@ -449,8 +455,12 @@ given('a node; election.elected; clock.told; replica.committed; replica.answered
 
 given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3; replica.restored', `
   in planned
-  arrivals.tell → stays; reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 0}]]
-  arrivals.counted → stays; reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 0}]]
+  arrivals.tell → stays
+    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 0, history: {samples: [],
+      sampledMs: 0}}]]
+  arrivals.counted → stays
+    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 0, history: {samples: [],
+      sampledMs: 0}}]]
   replica.committed, command district.admit b, index 2 → gathering
     gather of gathering in 600 ms; no review of planned
   replica.committed, command plan.adopt, index 3 → stays
@@ -463,14 +473,6 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
   replica.committed, command district.dismiss b, index 4 → gathering
     state.members = []; absences = 498 characters, digest 1ea6e05496580b06
     gather of gathering in 600 ms; no review of planned
-`);
-
-given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.restored; replica.committed, command plan.adopt, index 3', `
-  in planned
-  replica.committed, command district.admit b, index 2 → stays
-  replica.committed, command district.dismiss b, index 4 → stays
-    state.members = []; state.plan.intersections = []; absences = 595 characters, digest
-      35f626e0ca25a627
 `);
 
 given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1; replica.committed, index 2, term 1; replica.committed, command plan.adopt, index 3, term 1; wait', `
@@ -511,4 +513,8 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
     count = 2; minute = 480; days = {today: [x], yesterday: [x]}
     gather of planning in 600 ms; no review of planned
+  replica.committed, command district.admit b, index 2, term 1 → stays
+  replica.committed, command district.dismiss b, index 4, term 1 → stays
+    state.members = []; state.plan.intersections = []; absences = 595 characters, digest
+      35f626e0ca25a627
 `);

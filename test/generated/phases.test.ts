@@ -1060,14 +1060,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6 (2)', `
   in green.sensing
-  wait → green.undecided
-    says clock.wake {id: phases:call, atMs: 25800}
-    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 14400},
-      {lamp: amber, untilMs: 17400}, {lamp: red, untilMs: 22400}], q: [{lamp: red, untilMs: 22400}],
-      r: [{lamp: red, untilMs: 22400}]}, notAfterMs: 17800}
-    says clock.wake {id: phases:decide, atMs: 13400}
-    current.untilMs = 14400; calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 5800,
-      untilMs: 25800, adjustedGreenStartMs: 5800}]
+  wait → stays; says clock.wake {id: phases:call, atMs: 25800}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5', `
@@ -1214,7 +1207,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6 (2); wait', `
-  in green.undecided
+  in green.sensing
   arrivals.expected → stays
 `);
 
@@ -1304,11 +1297,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6 (2); wait × 3', `
   in amber
   wait → redClearance; says clock.wake {id: phases:change, atMs: 19400}
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; lamps.input, group p', `
-  in green.held
-  wait → stays
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; stall 1200', `
