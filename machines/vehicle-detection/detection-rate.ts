@@ -26,6 +26,8 @@ export interface DetectionRate {
   /** Recent samples in which the vehicle ahead was detected, and those in which it was not. */
   readonly seen: number;
   readonly unseen: number;
+  /** Number of vehicles that have stopped, including the heads of queues. */
+  readonly stops: number;
   /** Total stopped time of each vehicle in range that has stopped, in seconds. */
   readonly stopsS: Pairs<number>;
   /** The shortest distance from the stop line at which a vehicle has stopped on each lane. */
@@ -36,6 +38,7 @@ export const initialDetectionRate: DetectionRate = {
   level: 'unproven',
   seen: 0,
   unseen: 0,
+  stops: 0,
   stopsS: [],
   frontsM: [],
 };
@@ -55,6 +58,8 @@ const FRONT_M_MAX = 20;
 const SAMPLES_MAX = 50;
 /** Number of samples of one kind that ends the level `unproven`. */
 const PROOF_SAMPLES = 1.5;
+/** The first undetected vehicles prove nothing if they are a small share of all stops. */
+const OUTLIERS = { samples: 5, share: 0.15 };
 /** About half of the undetected vehicles are in samples that are skipped as doubtful. */
 const UNSEEN_WEIGHT = 2;
 /** The detection rate that is assumed without samples, and its weight in samples. */
@@ -90,12 +95,13 @@ export const updateDetectionRate = (
   const approachOf = (lane: string) => lanes.find(({ id }) => id === lane)?.approach ?? lane;
   const stoppedS = new Map(previous.stopsS);
   const stopsS: [string, number][] = [];
-  let { seen, unseen, frontsM } = previous;
+  let { seen, unseen, stops, frontsM } = previous;
   for (const one of vehicles) {
     const beforeS = stoppedS.get(one.vehicle) ?? 0;
     const totalS = beforeS + (one.speedMps < STOPPED_MPS ? stepS : 0);
     if (totalS > 0) stopsS.push([one.vehicle, totalS]);
     if (beforeS >= SAMPLE_AFTER_S || totalS < SAMPLE_AFTER_S) continue;
+    stops += 1;
     const frontM = valueAt(frontsM, one.lane);
     if (lanes.some(({ id }) => id === one.lane) && one.distanceM < (frontM ?? Infinity))
       frontsM = withPair(frontsM, one.lane, one.distanceM);
@@ -106,7 +112,8 @@ export const updateDetectionRate = (
     seen = seen * decay + (sample === 'seen' ? 1 : 0);
     unseen = unseen * decay + (sample === 'unseen' ? 1 : 0);
   }
-  return { level: classifyLevel(previous.level, { seen, unseen }), seen, unseen, stopsS, frontsM };
+  const samples = { seen, unseen, stops };
+  return { level: classifyLevel(previous.level, samples), ...samples, stopsS, frontsM };
 };
 
 /** Returns whether the vehicle ahead of a stopped one is detected, or undefined if in doubt. */
@@ -129,12 +136,13 @@ const classifyStop = (
 
 const classifyLevel = (
   previous: DetectionLevel,
-  samples: Pick<DetectionRate, 'seen' | 'unseen'>,
+  samples: Pick<DetectionRate, 'seen' | 'unseen' | 'stops'>,
 ): DetectionLevel => {
-  const { seen, unseen } = samples;
+  const { seen, unseen, stops } = samples;
   if (seen >= PROOF_SAMPLES && seen >= COMPLETE_RATE * (seen + UNSEEN_WEIGHT * unseen))
     return 'complete';
-  if (unseen < PROOF_SAMPLES) return previous;
+  const areOutliers = unseen < Math.min(OUTLIERS.samples, OUTLIERS.share * stops);
+  if (unseen < PROOF_SAMPLES || areOutliers) return previous;
   const rate = detectionRateOf(samples);
   const isPartial =
     previous === 'partial'

@@ -130,6 +130,10 @@ describe('a vehicle tracker', () => {
     expect(site.queue(3, [1, 8.5, 16, 23.5]).expected?.isUnreliable).toBeUndefined();
   });
 
+  test('is not doubted for two lone stops far back among many at the stop line', () => {
+    expect(new Site(tee).queue(15, [1]).queue(2, [61]).expected?.isUnreliable).toBeUndefined();
+  });
+
   test('that sees little still controls the signals if the program is actuated', () => {
     const programs = (tee.programs ?? []).map((program) => ({ ...program, actuated: true }));
     const site = new Site({ ...tee, programs }).queue(1, [1]).queue(2, [61]);
