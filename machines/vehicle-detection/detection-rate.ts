@@ -69,7 +69,7 @@ const RATE_MIN = 0.05;
 /** The detection rate from which the tracker counts as complete. */
 const COMPLETE_RATE = 0.6;
 /** The evidence that the level `partial` needs, and the detection rate at which it ends again. */
-const PARTIAL = { seen: 2.5, rate: 0.14, untilRate: 0.1 };
+const PARTIAL = { seen: 1.5, rate: 0.1, untilRate: 0.07 };
 
 /** Returns the estimated share of vehicles that are detected. */
 export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>

@@ -100,7 +100,9 @@ export const estimateUnseenDemand = (
     ...step,
     flows: missedFlows,
     detected,
-    filled: isPartial ? fillQueueGaps(detected, read) : detected,
+    filled: isPartial
+      ? fillQueueGaps(intersection, detected, { read, flows: missedFlows })
+      : detected,
   });
   const lanes = isPartial || isIdle ? missed.lanes : detected;
   const blindFlows = isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation);

@@ -68,9 +68,20 @@ export const estimateUnseenFlows = (
 
 const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
-/** Inserts the vehicles that must be ahead of the detected vehicles that have stopped. */
-export const fillQueueGaps = (lanes: Lanes, { readings }: SensorFrame): Lanes =>
+/**
+ * Inserts the vehicles that must be ahead of the detected vehicles that have stopped. They belong
+ * to the lane's busiest signal group, because the turn of one vehicle says little about the others.
+ */
+export const fillQueueGaps = (
+  intersection: Intersection,
+  lanes: Lanes,
+  { read: { readings }, flows }: { read: SensorFrame; flows: ReadonlyMap<string, number> },
+): Lanes =>
   lanes.map(({ lane, vehicles }) => {
+    const laneFlowOf = (one: FiledCapacity) => (flows.get(one.group) ?? 0) / one.lanes.length;
+    const [busiest] = filedCapacitiesOf(intersection)
+      .filter((one) => one.lanes.includes(lane))
+      .sort((a, b) => laneFlowOf(b) - laneFlowOf(a));
     const tracked = readings
       .filter((one) => one.kind === 'vehicle')
       .filter((one) => one.place === 'approach' && one.lane === lane)
@@ -79,7 +90,7 @@ export const fillQueueGaps = (lanes: Lanes, { readings }: SensorFrame): Lanes =>
       const { groups, etaS, waitedS } = vehicle;
       const count = waitedS > 0 ? countGap(tracked[k], tracked[k - 1]) : 0;
       const ahead = Array.from({ length: count }, (_, n) => ({
-        groups,
+        groups: busiest ? [busiest.group] : groups,
         etaS: (etaS * n) / count,
         waitedS,
       }));
