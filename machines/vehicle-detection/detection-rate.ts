@@ -56,7 +56,7 @@ const SPACING_M_MIN = 5;
 const FRONT_M_MAX = 20;
 /** Number of samples after which an old sample has about one third of its weight. */
 const SAMPLES_MAX = 50;
-/** Number of samples of one kind that ends the level `unproven`. */
+/** Weight of samples of one kind that proves a tracker complete, or poor. */
 const PROOF_SAMPLES = 1.5;
 /** The first undetected vehicles prove nothing if they are a small share of all stops. */
 const OUTLIERS = { samples: 5, share: 0.15 };
@@ -69,7 +69,7 @@ const RATE_MIN = 0.05;
 /** The detection rate from which the tracker counts as complete. */
 const COMPLETE_RATE = 0.6;
 /** The evidence that the level `partial` needs, and the detection rate at which it ends again. */
-const PARTIAL = { seen: 1.5, rate: 0.1, untilRate: 0.07 };
+const PARTIAL = { seen: 2.5, rate: 0.12, untilRate: 0.08 };
 
 /** Returns the estimated share of vehicles that are detected. */
 export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>
@@ -142,7 +142,9 @@ const classifyLevel = (
   if (seen >= PROOF_SAMPLES && seen >= COMPLETE_RATE * (seen + UNSEEN_WEIGHT * unseen))
     return 'complete';
   const areOutliers = unseen < Math.min(OUTLIERS.samples, OUTLIERS.share * stops);
-  if (unseen < PROOF_SAMPLES || areOutliers) return previous;
+  if (unseen === 0 || areOutliers) return previous;
+  // One undetected vehicle is reason enough to estimate the others, but not to give up.
+  if (unseen < PROOF_SAMPLES) return previous === 'unproven' ? 'partial' : previous;
   const rate = detectionRateOf(samples);
   const isPartial =
     previous === 'partial'

@@ -2,14 +2,18 @@
  * Computes the capacity that an intersection's program gives each vehicle signal group. It is the
  * engineer's statement of the expected demand, and stands in for measurements that are missing.
  */
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { computeGreenWeights, HEADWAY_S } from '../intersection-model/lane-groups.ts';
+import { VEHICLE_SPACE_M } from './lane-track.ts';
+import { STOPPED_MPS } from './traffic-estimate.ts';
 
 export interface FiledCapacity {
   readonly group: string;
   readonly approach: string;
   readonly lanes: readonly string[];
-  /** Effective green as a share of the cycle. */
+  /** Effective green in one cycle, and as a share of the cycle. */
+  readonly greenS: number;
   readonly greenShare: number;
   /** Vehicles per second that the program can serve. */
   readonly perS: number;
@@ -47,6 +51,7 @@ const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): F
       group,
       approach: lanes?.find(({ id }) => id === lane)?.approach ?? lane,
       lanes: own,
+      greenS,
       greenShare: greenS / cycleS,
       perS: (own.length * greenS) / cycleS / HEADWAY_S,
       permissiveWeight: Math.min(...served.values()),
@@ -56,3 +61,18 @@ const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): F
     };
   });
 };
+
+/** A queue overflows if it is this many times as long as the one that a green discharges. */
+const OVERFLOW_FACTOR = 1.6;
+
+/** True if a vehicle has stopped much farther back than the program serves in one cycle. */
+export const hasOverflowingQueue = (
+  intersection: Intersection,
+  { readings }: SensorFrame,
+): boolean =>
+  readings.some((one) => {
+    if (one.kind !== 'vehicle' || one.speedMps >= STOPPED_MPS) return false;
+    const serving = filedCapacitiesOf(intersection).filter(({ lanes }) => lanes.includes(one.lane));
+    const clearS = (one.distanceM / VEHICLE_SPACE_M) * HEADWAY_S;
+    return serving.length > 0 && serving.every(({ greenS }) => clearS > OVERFLOW_FACTOR * greenS);
+  });

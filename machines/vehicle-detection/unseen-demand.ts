@@ -25,7 +25,7 @@ import {
   missesVehicles,
   updateDetectionRate,
 } from './detection-rate.ts';
-import { filedCapacitiesOf } from './filed-capacity.ts';
+import { filedCapacitiesOf, hasOverflowingQueue } from './filed-capacity.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
 import { type EstimatorState, flowOf, type TrafficEstimate } from './traffic-estimate.ts';
 import { advanceUnseenTurns, type UnseenTurns } from './unseen-turns.ts';
@@ -43,6 +43,8 @@ export interface UnseenDemand {
   readonly missed: UnseenQueues;
   readonly blind: UnseenQueues;
   readonly turns: UnseenTurns;
+  /** Remaining time for which the program counts as overloaded, in seconds. */
+  readonly overloadedS: number;
 }
 
 export const initialUnseenDemand: UnseenDemand = {
@@ -51,10 +53,13 @@ export const initialUnseenDemand: UnseenDemand = {
   missed: [],
   blind: [],
   turns: [],
+  overloadedS: 0,
 };
 
 /** A detected flow is high at this share of the program's capacity, given this many vehicles. */
 const HIGH_FLOW = { saturation: 0.3, vehicles: 10 };
+/** After a queue has overflowed, the program counts as overloaded for this long. */
+const OVERLOADED_S = 900;
 const NO_FLOWS: ReadonlyMap<string, number> = new Map();
 
 interface Observation {
@@ -122,21 +127,25 @@ export const estimateUnseenDemand = (
     missed: missed.queues,
     blind: blind.queues,
     turns,
+    overloadedS: hasOverflowingQueue(intersection, read)
+      ? OVERLOADED_S
+      : Math.max(0, previous.overloadedS - stepS),
   };
   return { unseen, lanes: blind.lanes, inside };
 };
 
 /**
- * True if the sensors detect too little for adaptive control, so that the program should run. The
- * nominal times of an actuated program do worse than even a poor estimate.
+ * True if the sensors detect too little for adaptive control, so that the program should run. Even
+ * a poor estimate does better than the nominal times of an actuated program, and than an overloaded
+ * program, which never clears the queues that it takes over.
  */
 export const isUnreliable = (
   intersection: Intersection,
-  { detection, activity }: UnseenDemand,
+  { detection, activity, overloadedS }: UnseenDemand,
 ): boolean => {
   const prefersEstimate = intersection.programs?.[0]?.actuated && detection.level !== 'complete';
   if (!hasProgram(intersection) || prefersEstimate) return false;
-  return detection.level === 'poor' || isAllSilent(activity);
+  return (detection.level === 'poor' && overloadedS === 0) || isAllSilent(activity);
 };
 
 /** Without a program, nothing says how much traffic to expect, so silence is no cause for doubt. */

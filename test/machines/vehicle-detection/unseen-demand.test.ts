@@ -29,7 +29,7 @@ const createJunction = (...stages: string[][]): Intersection => ({
     {
       id: 'day',
       offsetS: 0,
-      steps: stages.map((green) => ({ stage: green.join(''), greenS: 42, splitS: 45 })),
+      steps: stages.map((green) => ({ stage: green.join(''), greenS: 27, splitS: 30 })),
     },
   ],
 });
@@ -132,6 +132,11 @@ describe('a vehicle tracker', () => {
 
   test('is not doubted for two lone stops far back among many at the stop line', () => {
     expect(new Site(tee).queue(15, [1]).queue(2, [61]).expected?.isUnreliable).toBeUndefined();
+  });
+
+  test('that sees little controls the signals while the program is overloaded', () => {
+    const site = new Site(tee).queue(1, [1]).queue(2, [61]);
+    expect(site.queue(1, [195]).expected?.isUnreliable).toBeUndefined();
   });
 
   test('that sees little still controls the signals if the program is actuated', () => {
