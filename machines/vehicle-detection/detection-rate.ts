@@ -19,7 +19,7 @@ import { STOPPED_MPS } from './traffic-estimate.ts';
  * - `partial`: many are not, but enough to estimate the rest.
  * - `poor`: too few are detected for adaptive control.
  */
-export type DetectionLevel = 'unproven' | 'complete' | 'partial' | 'poor';
+type DetectionLevel = 'unproven' | 'complete' | 'partial' | 'poor';
 
 export interface DetectionRate {
   readonly level: DetectionLevel;
