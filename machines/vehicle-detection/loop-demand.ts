@@ -56,11 +56,11 @@ export const initialLoopDemand: LoopDemand = { observedS: 0, counts: [], queues:
  */
 const GAP_S = { short: 3, long: 4.5 };
 /**
- * The vehicles that are assumed to follow while a queue discharges without a gap. The longer a queue
- * has lasted, the longer it is likely to last. Otherwise a saturated lane would never get more green
- * than its measured flow needs, and that flow could never grow.
+ * While a queue discharges without a gap, as many vehicles are assumed to follow as have left,
+ * within these limits. Otherwise a saturated lane would never get more green than its measured flow
+ * needs, and that flow could never grow.
  */
-const FOLLOWERS = { least: 2, perDeparture: 0.5, most: 8 };
+const FOLLOWERS = { least: 2, most: 15 };
 const QUEUE_MAX = 20;
 /** Flows are averaged over at least this time, so that the first few vehicles do not distort them. */
 const OBSERVED_S_MIN = 60;
@@ -284,9 +284,7 @@ const followQueue = (
 };
 
 const countFollowers = ({ discharged }: EstimatedQueue): number =>
-  discharged === 0
-    ? 0
-    : Math.min(FOLLOWERS.most, Math.max(FOLLOWERS.least, FOLLOWERS.perDeparture * discharged));
+  discharged === 0 ? 0 : Math.min(FOLLOWERS.most, Math.max(FOLLOWERS.least, discharged));
 
 type Lanes = TrafficEstimate['lanes'];
 
