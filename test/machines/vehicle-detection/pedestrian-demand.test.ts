@@ -68,7 +68,7 @@ describe('pedestrians detected at a crossing', () => {
     const crossing = new Crossing();
     crossing.detect(1, 20);
     crossing.detect(3, 10);
-    const vehicles = [{ groups: ['b'], etaS: 0, waitedS: 30 }];
+    const vehicles = [{ groups: ['b'], etaS: 0, waitedS: 30, occupants: 3 }];
     expect(crossing.expected.lanes).toEqual([{ lane: 'people b', vehicles }]);
     crossing.detect(0, 1);
     expect(crossing.expected.lanes).toEqual([]);
