@@ -199,8 +199,9 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
         needs: 'SUMO',
       },
       {
-        does: 'Run a district that you imported and edited, at two of its traffic lights only',
-        run: 'greenwave drive town.sumocfg --district town.json --lights A0,B0',
+        does: 'Run a district that you imported and edited',
+        run: `greenwave import town.sumocfg -o edited.json
+greenwave drive town.sumocfg --district edited.json`,
         needs: 'SUMO',
       },
       {

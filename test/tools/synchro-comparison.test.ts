@@ -36,8 +36,8 @@ const tempe = new URL('../../../shared/field/tempe/UTDF.csv', import.meta.url);
 if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe.pathname} does not exist`);
 
 describe.runIf(existsSync(tempe))('Tempe', () => {
-  /** Seven controllers with a pedestrian-only phase, and one (65) without any slack. */
-  const exceptions = ['47', '54', '65', '95', '209', '507', '514', '537'];
+  /** Seven controllers with a pedestrian-only phase. */
+  const exceptions = ['47', '54', '95', '209', '507', '514', '537'];
 
   test.for(MODES)(
     'all 227 controllers are within 1 s of the file, except for known reasons: %s',

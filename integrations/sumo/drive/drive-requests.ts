@@ -6,28 +6,12 @@ import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { SimulatedNode } from '../../../simulation/district/simulated-node.ts';
-import {
-  ControllerBridge,
-  type ControllerSetup,
-} from '../../external-controller/controller-bridge.ts';
-import type { ControllerSummary } from '../../external-controller/fallback-log.ts';
-import { type CallOptions, type CallSummary, VehicleCalls } from '../priority/vehicle-calls.ts';
+import { ControllerBridge } from '../../external-controller/controller-bridge.ts';
+import { VehicleCalls } from '../priority/vehicle-calls.ts';
 import { type DetailedVehicle, VehicleDetails } from '../priority/vehicle-details.ts';
 import type { RunningScenario, ScenarioStep } from '../running-scenario.ts';
 import type { Districts } from './districts.ts';
-
-export interface RequestSetup {
-  readonly controller?: ControllerSetup | undefined;
-  /** The kinds of call that vehicles make. Default: none. */
-  readonly calls?: CallOptions | undefined;
-}
-
-export interface RequestOutcome {
-  /** How much of the run the external controller was in control of, if there was one. */
-  readonly controller?: ControllerSummary;
-  /** The calls of transit and emergency vehicles, if they were enabled. */
-  readonly calls?: CallSummary;
-}
+import type { RequestOutcome, RequestSetup } from './request-types.ts';
 
 type Frames = ReadonlyMap<string, SensorFrame>;
 

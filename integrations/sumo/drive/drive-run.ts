@@ -30,12 +30,13 @@ import type { SumoWarning } from '../warnings.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
-import { DriveRequests, type RequestOutcome, type RequestSetup } from './drive-requests.ts';
+import { DriveRequests } from './drive-requests.ts';
 import { FallbackTime } from './fallback-time.ts';
 import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
+import type { RequestOutcome, RequestSetup } from './request-types.ts';
 import { computeWarmUpS } from './warm-up.ts';
 
 export interface DriveSetup extends RequestSetup {

@@ -9,9 +9,9 @@ import { asOperatorError } from '../operator-errors.ts';
 import type { IntersectionDelay } from '../summary/output-figures.ts';
 import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
-import type { RequestOutcome } from './drive-requests.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
 import { prepareDrive } from './drive-setup.ts';
+import type { RequestOutcome } from './request-types.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
 export interface DriveResult extends RequestOutcome {

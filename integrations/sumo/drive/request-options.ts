@@ -10,7 +10,7 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
 import type { CreateController } from '../../external-controller/controller-protocol.ts';
 import { createMaxPressure } from '../../external-controller/max-pressure.ts';
-import type { RequestSetup } from './drive-requests.ts';
+import type { RequestSetup } from './request-types.ts';
 
 /** The control modes of a district file, and the baseline that only simulations have. */
 export const DRIVE_CONTROLS = [...CONTROLS, 'max-pressure'] as const;

@@ -4,9 +4,11 @@
  * next signal, once it has served any stop before it, and checks out when it has crossed the stop
  * line.
  */
+
 import type { CommandOutcome } from '../../../actors/command-submitter.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { CallOptions, CallSummary } from '../drive/request-types.ts';
 import type { DetailedVehicle } from './vehicle-details.ts';
 
 /** A vehicle checks in at this travel time from the stop line, at the speed limit. */
@@ -20,19 +22,6 @@ const ARRIVAL_TOLERANCE_S = 3;
 const PREEMPTION_S = 60;
 const ACCELERATION_MPS2 = 1.2;
 const DEFAULT_SPEED_MPS = 13.9;
-
-export interface CallOptions {
-  readonly priority: boolean;
-  readonly preemption: boolean;
-}
-
-/** The number of times that a vehicle checked in at a signal. */
-export interface CallSummary {
-  readonly priority: number;
-  readonly preemption: number;
-  /** The check-ins that the cluster did not commit, for example because it had no leader. */
-  readonly uncommitted: number;
-}
 
 export type Submit = (
   intersection: string,

@@ -29,7 +29,7 @@ export const phases = {
     'No test case runs long enough (several minutes) for inaccurate predictions to disable the adaptive planner.':
       ['checkForecast: forecasts is not assigned', 'entry: action checkForecast removed'],
     'No test case changes the set of calls to serve at the start of a green.': [
-      'calls: ...callsToServe(remaining, next, event.… is not assigned',
+      'calls: ...callsToServe({ ...context, calls: re… is not assigned',
     ],
     'No test case runs until a stage that an operator requested earlier turns green.': [
       'orders.changed: action updateCalls removed (3)',
@@ -86,7 +86,7 @@ export const phases = {
         'storeLampStates: shown is not assigned (2)',
         'sendFirstStage: current is not assigned',
         'holdGreen: next is not assigned',
-        'calls: ...callsToServe(remaining, next, event.… is not assigned',
+        'calls: ...callsToServe({ ...context, calls: re… is not assigned',
       ],
     'The next timer or sensor report leads to the same decision within a second.': [
       'always: target held removed (2)',
