@@ -15,19 +15,12 @@ import {
   type ControllerConnection,
   type ControllerFailure,
   type ControllerLayout,
+  type ControllerSetup,
   type CreateController,
   isRecord,
   quoteExcerpt,
 } from './controller-protocol.ts';
 import { type ControllerSummary, FallbackLog } from './fallback-log.ts';
-
-export interface ControllerSetup {
-  /** A shell command, or a controller that runs in this process. */
-  readonly source: string | CreateController;
-  readonly timeoutS: number;
-  /** Called when a fallback begins or ends. */
-  readonly onNotice?: ((message: string) => void) | undefined;
-}
 
 interface StepEnd {
   /** The node of each intersection. */

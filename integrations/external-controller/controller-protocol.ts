@@ -86,3 +86,11 @@ const EXCERPT_CHARS_MAX = 80;
 /** Quotes the start of a controller's text for a message, without control characters. */
 export const quoteExcerpt = (text: string): string =>
   JSON.stringify(text.length > EXCERPT_CHARS_MAX ? `${text.slice(0, EXCERPT_CHARS_MAX)}…` : text);
+
+export interface ControllerSetup {
+  /** A shell command, or a controller that runs in this process. */
+  readonly source: string | CreateController;
+  readonly timeoutS: number;
+  /** Called when a fallback begins or ends. */
+  readonly onNotice?: ((message: string) => void) | undefined;
+}

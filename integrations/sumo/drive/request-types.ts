@@ -2,7 +2,7 @@
  * The settings and results of controllers and vehicle calls in a SUMO run. They are separate from the
  * simulation, so that the declarations of `greenwave/sumo` do not depend on XState's.
  */
-import type { ControllerSetup } from '../../external-controller/controller-bridge.ts';
+import type { ControllerSetup } from '../../external-controller/controller-protocol.ts';
 import type { ControllerSummary } from '../../external-controller/fallback-log.ts';
 
 export interface CallOptions {
