@@ -100,7 +100,7 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
 };
 
 interface DiagramAreaProps extends PaneProps {
-  readonly containerRef: RefObject<HTMLDivElement>;
+  readonly containerRef: RefObject<HTMLDivElement | null>;
   /** False until the width of the container is known. */
   readonly isDrawn: boolean;
   readonly playback: PlaybackFrame;
