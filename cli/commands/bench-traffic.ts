@@ -27,6 +27,7 @@ import {
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
+  jobsOption,
   parseRedClearance,
   parseSeconds,
   parseSeedRange,
@@ -43,7 +44,7 @@ import { parseSense, senseOption } from '../options/sense-option.ts';
 import { formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
 import { reportOption } from '../report/report.ts';
 import { runReportedStudy } from '../study/reported-study.ts';
-import { type Configuration, jobsOption } from '../study/run-study.ts';
+import type { Configuration } from '../study/run-study.ts';
 import { formatStudyTables } from '../study/study-table.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...DRIVE_CONTROLS];
@@ -64,7 +65,7 @@ interface Options extends RequestArguments {
   readonly seeds: readonly number[];
   readonly controls: readonly AnyControl[];
   readonly sense?: readonly DetectionSpec[];
-  readonly jobs?: number;
+  readonly jobs: number;
   readonly amber: AmberTimes;
   readonly redClearance: RedClearance;
   readonly minGreen: number;

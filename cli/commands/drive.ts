@@ -37,6 +37,7 @@ import {
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
+  jobsOption,
   parseRedClearance,
   parseSeconds,
   parseSeedRange,
@@ -54,12 +55,11 @@ import { formatImportWarnings } from '../output/import-warnings.ts';
 import { createProgressReporter } from '../output/progress.ts';
 import { reportOption } from '../report/report.ts';
 import { runDriveStudy } from '../study/drive-study.ts';
-import { jobsOption } from '../study/run-study.ts';
 
 interface Options extends DriveSettings {
   readonly seeds?: readonly number[];
   readonly report?: string;
-  readonly jobs?: number;
+  readonly jobs: number;
   readonly until?: number;
   readonly reach?: string;
   readonly kill: readonly string[];

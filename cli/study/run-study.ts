@@ -2,15 +2,12 @@
  * Runs every scenario of a traffic study with every configuration and seed, for `bench-traffic` and
  * `drive --seeds`.
  */
-import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
-import { Option } from 'commander';
 import type { ConfigurationName, StudyRow } from '../../integrations/sumo/study/means.ts';
 import { runInParallel } from '../../integrations/sumo/study/parallel-runs.ts';
 import type { StudyOptions, StudyResult } from '../../integrations/sumo/study/study-run.ts';
 import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
-import { integerInRange } from '../options/options.ts';
 import { roundNumbers } from '../output/drive-text.ts';
 import { formatImportWarnings } from '../output/import-warnings.ts';
 import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
@@ -27,7 +24,7 @@ export interface Study {
   readonly files: readonly string[];
   readonly configurationsOf: (scenario: string) => readonly Configuration[];
   readonly seeds: readonly number[];
-  readonly jobs?: number | undefined;
+  readonly jobs: number;
   /** Whether to print each run as a JSON line. The lines keep the order of the study. */
   readonly json?: boolean | undefined;
   /** Returns the time-space diagram to record in a scenario's runs with the first seed. */
@@ -35,14 +32,6 @@ export interface Study {
 }
 
 export type RecordedRow = StudyRow & Pick<RecordedResult, 'timeSpace'>;
-
-const JOBS_MAX = 256;
-
-export const jobsOption = (): Option =>
-  new Option(
-    '--jobs <count>',
-    'number of simulations that run at once (default: the number of processor cores)',
-  ).argParser(integerInRange(1, JOBS_MAX));
 
 /** Names a scenario by its file, or by its path if another scenario has the same file name. */
 const nameScenario = (file: string, files: readonly string[]): string => {
@@ -52,7 +41,7 @@ const nameScenario = (file: string, files: readonly string[]): string => {
 
 /** Returns the runs ordered by scenario, configuration and seed. Throws `OperatorError`. */
 export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
-  const { files, seeds, jobs = availableParallelism() } = study;
+  const { files, seeds, jobs } = study;
   const runs = files.flatMap((file) =>
     study
       .configurationsOf(basename(file, '.sumocfg'))
