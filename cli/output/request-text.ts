@@ -1,6 +1,8 @@
 /** Formats what an external controller and the calls of vehicles did in a `greenwave drive` run. */
+
 import type { ControllerSummary } from '../../integrations/external-controller/fallback-log.ts';
-import type { CallSummary, RequestOutcome } from '../../integrations/sumo/drive/request-types.ts';
+import type { RequestOutcome } from '../../integrations/sumo/drive/request-types.ts';
+import type { CallSummary } from '../../integrations/sumo/priority/call-types.ts';
 import { pluralise } from './pluralise.ts';
 
 export const formatRequests = ({ controller, calls }: RequestOutcome): string[] => [

@@ -8,7 +8,7 @@
 import type { CommandOutcome } from '../../../actors/command-submitter.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { CallOptions, CallSummary } from '../drive/request-types.ts';
+import type { CallOptions, CallSummary } from './call-types.ts';
 import type { DetailedVehicle } from './vehicle-details.ts';
 
 /** A vehicle checks in at this travel time from the stop line, at the speed limit. */
