@@ -24,8 +24,14 @@ export interface ApproachActivity {
 
 export const initialApproachActivity: ApproachActivity = { elapsedS: 0, active: [], reported: [] };
 
-/** An approach is suspect if it has reported no moving vehicle this long after the start. */
-const SUSPECT_AFTER_S = 60;
+/**
+ * An approach is suspect if it has reported no moving vehicle this long after the start. A side
+ * street with 60 vehicles an hour is silent for one minute in 37 % of the cases, and for five minutes
+ * in less than 1 %. Until then, the waiting limit serves it.
+ */
+const SUSPECT_AFTER_S = 300;
+/** If no approach reports anything, the program runs after this time. That delays nobody detected. */
+const ALL_SILENT_AFTER_S = 60;
 /** A suspect approach is presumed at most this many times as saturated as a concurrent one. */
 const CONCURRENT_FACTOR = 4;
 /** Operators are notified after this much silence, if this many vehicles were presumed in it. */
@@ -50,9 +56,9 @@ export const updateApproachActivity = (
   };
 };
 
-/** True if every approach is suspect, so that there is nothing to presume from. */
+/** True if every approach is silent, so that there is nothing to presume from. */
 export const isAllSilent = ({ elapsedS, active }: ApproachActivity): boolean =>
-  elapsedS >= SUSPECT_AFTER_S && active.length === 0;
+  elapsedS >= ALL_SILENT_AFTER_S && active.length === 0;
 
 interface Measurements {
   readonly estimator: EstimatorState;

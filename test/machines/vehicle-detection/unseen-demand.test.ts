@@ -172,14 +172,18 @@ describe('a vehicle tracker', () => {
 });
 
 describe('an approach that has never reported a vehicle', () => {
+  test('is not suspect in the first five minutes, because a quiet street is as silent', () => {
+    expect(new Site(tee).show(MAIN_GREEN).run(299, mainStreet).waiting('N')).toBe(0);
+  });
+
   test('is presumed to have a queue, which its green discharges', () => {
-    const site = new Site(tee).show(MAIN_GREEN).run(90, mainStreet);
+    const site = new Site(tee).show(MAIN_GREEN).run(330, mainStreet);
     expect(site.waiting('N')).toBeGreaterThan(3);
     expect(site.show({ N: 'green' }).run(40, mainStreet).waiting('N')).toBe(0);
   });
 
   test('is presumed empty if the whole street is quiet', () => {
-    const site = new Site(cross).show(MAIN_GREEN).run(90, mainStreet);
+    const site = new Site(cross).show(MAIN_GREEN).run(330, mainStreet);
     expect([site.waiting('N'), site.waiting('S')]).toEqual([0, 0]);
   });
 
@@ -196,7 +200,7 @@ describe('an approach that has never reported a vehicle', () => {
   test('delays the next green after its permissive turn', () => {
     const site = new Site({ ...tee, opposing: [['E', 'W']] })
       .show({ W: 'green', E: 'greenPermissive' })
-      .run(90, (second) => stream('W', second));
+      .run(330, (second) => stream('W', second));
     const insideAt = (E: Lamp, seconds: number) =>
       site.show({ E }).run(seconds, () => []).expected?.inside;
     expect(site.expected?.inside).toBe(0);
