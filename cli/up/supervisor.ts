@@ -79,6 +79,8 @@ export class Supervisor {
   readonly #traffic: TrafficSource | undefined;
   readonly #network: FaultController;
   readonly #restartPolicy: RestartPolicy;
+  /** The intersections whose lamp driver has reported its lamps, and so accepts connections. */
+  readonly #lit = new Set<string>();
   #hasLamps = false;
   #isStopping = false;
   #failure: string | undefined;
@@ -213,8 +215,9 @@ export class Supervisor {
     this.#traffic?.handleJournalLine(line);
     this.#network.handleJournalLine(line);
     // Node processes load their code in parallel with the lamp driver, but start only once the
-    // driver is ready. Otherwise they would report a lost connection to the driver.
-    if (line.kind === 'lamps' && !this.#hasLamps) {
+    // driver has opened every socket. Otherwise they would report a lost connection to the driver.
+    if (line.kind === 'lamps') this.#lit.add(line.intersection);
+    if (!this.#hasLamps && this.#lit.size === this.#district.intersections.length) {
       this.#hasLamps = true;
       this.#traffic?.begin();
       for (const [name, child] of this.#children) if (name !== 'lamps') releaseChild(child);
