@@ -17,7 +17,7 @@ import { STOPPED_MPS } from './traffic-estimate.ts';
  * - `unproven`: too few queues have been observed.
  * - `complete`: nearly all vehicles are detected.
  * - `partial`: many are not, but enough to estimate the rest.
- * - `poor`: too few are detected for adaptive control.
+ * - `poor`: too few are detected for adaptive control. A source of connected vehicles starts here.
  */
 type DetectionLevel = 'unproven' | 'complete' | 'partial' | 'poor';
 
@@ -70,6 +70,11 @@ const RATE_MIN = 0.05;
 const COMPLETE_RATE = 0.6;
 /** The evidence that the level `partial` needs, and the detection rate at which it ends again. */
 const PARTIAL = { seen: 2.5, rate: 0.12, untilRate: 0.08 };
+/**
+ * The evidence that a source of connected vehicles needs to leave the level `poor`. With less, a
+ * share of 5 % is often overestimated by chance.
+ */
+const CONNECTED_SEEN_MIN = 8;
 
 /** Returns the estimated share of vehicles that are detected. */
 export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>
@@ -86,7 +91,7 @@ export const missesVehicles = ({ level }: DetectionRate): boolean =>
 export const updateDetectionRate = (
   { lanes = [] }: Pick<Intersection, 'lanes'>,
   previous: DetectionRate,
-  { sensing, readings, stepS }: SensorFrame,
+  { sensing, readings, stepS, connectedOnly }: SensorFrame,
 ): DetectionRate => {
   if (sensing !== 'vehicles') return { ...initialDetectionRate, level: 'complete' };
   const vehicles = readings
@@ -113,7 +118,10 @@ export const updateDetectionRate = (
     unseen = unseen * decay + (sample === 'unseen' ? 1 : 0);
   }
   const samples = { seen, unseen, stops };
-  return { level: classifyLevel(previous.level, samples), ...samples, stopsS, frontsM };
+  const isDoubted = connectedOnly && ['unproven', 'poor'].includes(previous.level);
+  const level =
+    isDoubted && seen < CONNECTED_SEEN_MIN ? 'poor' : classifyLevel(previous.level, samples);
+  return { level, ...samples, stopsS, frontsM };
 };
 
 /** Returns whether the vehicle ahead of a stopped one is detected, or undefined if in doubt. */

@@ -5,7 +5,8 @@
  * Until a tracker has proved that it detects nearly all vehicles, undetected ones are assumed, but
  * served only while no detected road user needs the signals. The intersection then keeps cycling in
  * the proportions of its program instead of resting. Rejected alternative: running the program until
- * the proof. In light traffic, the queues that provide the proof are too rare.
+ * the proof. In light traffic, the queues that provide the proof are too rare. Only a source that
+ * says that it reports connected vehicles has to bring the proof first.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -56,8 +57,15 @@ export const initialUnseenDemand: UnseenDemand = {
   overloadedS: 0,
 };
 
-/** A detected flow is high at this share of the program's capacity, given this many vehicles. */
-const HIGH_FLOW = { saturation: 0.3, vehicles: 10 };
+/**
+ * This detected flow, as a share of the program's capacity, is more than a low detection rate could
+ * explain. It proves the tracker of a busy street that rests in green, on which no queues form.
+ */
+const HIGH_FLOW = 0.3;
+/** The estimated flow, as a share of the program's capacity, from which it has little to spare. */
+const NEAR_CAPACITY = 0.7;
+/** Fewer detected vehicles say nothing about a flow. */
+const FLOW_VEHICLES_MIN = 10;
 /** After a queue has overflowed, the program counts as overloaded for this long. */
 const OVERLOADED_S = 900;
 const NO_FLOWS: ReadonlyMap<string, number> = new Map();
@@ -88,7 +96,7 @@ export const estimateUnseenDemand = (
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive' || sensing === 'loops')
     return { unseen: initialUnseenDemand, lanes: detected, inside: 0 };
-  const detection = updateDetectionRate(intersection, previous.detection, read);
+  const detection = assessDetection(intersection, previous.detection, observation);
   const activity = updateApproachActivity(intersection, previous.activity, {
     lanes: detected,
     stepS,
@@ -97,7 +105,7 @@ export const estimateUnseenDemand = (
   const step = { lamps, estimator, stepS };
   const isTrusted =
     detection.level === 'complete' ||
-    (!isPartial && (!hasProgram(intersection) || hasHighFlow(intersection, estimator, stepS)));
+    (!isPartial && (!hasProgram(intersection) || hasFlow(intersection, observation, HIGH_FLOW)));
   const missedFlows = isTrusted
     ? NO_FLOWS
     : estimateUnseenFlows(intersection, estimator, { rate: detectionRateOf(detection), stepS });
@@ -127,17 +135,37 @@ export const estimateUnseenDemand = (
     missed: missed.queues,
     blind: blind.queues,
     turns,
-    overloadedS: hasOverflowingQueue(intersection, read)
-      ? OVERLOADED_S
-      : Math.max(0, previous.overloadedS - stepS),
+    overloadedS:
+      !read.connectedOnly && hasOverflowingQueue(intersection, read)
+        ? OVERLOADED_S
+        : Math.max(0, previous.overloadedS - stepS),
   };
   return { unseen, lanes: blind.lanes, inside };
 };
 
 /**
+ * Returns the detection rate after one sensor update. With connected vehicles, an intersection near
+ * capacity stays on its program, because there the errors of an estimate cost more than it gains.
+ */
+const assessDetection = (
+  intersection: Intersection,
+  previous: DetectionRate,
+  observation: Observation,
+): DetectionRate => {
+  const { read } = observation;
+  const detection = updateDetectionRate(intersection, previous, read);
+  const isLeaving =
+    read.connectedOnly && previous.level === 'poor' && detection.level === 'partial';
+  return isLeaving && hasFlow(intersection, observation, NEAR_CAPACITY * detectionRateOf(detection))
+    ? { ...detection, level: 'poor' }
+    : detection;
+};
+
+/**
  * True if the sensors detect too little for adaptive control, so that the program should run. Even
  * a poor estimate does better than the nominal times of an actuated program, and than an overloaded
- * program, which never clears the queues that it takes over.
+ * program, which never clears the queues that it takes over. With connected vehicles, the program
+ * runs from the start and takes over no queues, so it never counts as overloaded.
  */
 export const isUnreliable = (
   intersection: Intersection,
@@ -152,14 +180,9 @@ export const isUnreliable = (
 const hasProgram = (intersection: Intersection): boolean =>
   intersection.programs?.[0] !== undefined && filedCapacitiesOf(intersection).length > 0;
 
-/**
- * True if a signal group has more detected traffic than a low detection rate could explain. This
- * covers a busy street that rests in green, on which no queues form.
- */
-const hasHighFlow = (intersection: Intersection, estimator: EstimatorState, stepS: number) =>
+/** True if the detected flow of a signal group reaches a share of its capacity under the program. */
+const hasFlow = (intersection: Intersection, { estimator, read }: Observation, share: number) =>
   filedCapacitiesOf(intersection).some(({ group, perS }) => {
     const flow = flowOf(estimator, group);
-    return (
-      flow >= HIGH_FLOW.saturation * perS && flow * estimator.steps * stepS >= HIGH_FLOW.vehicles
-    );
+    return flow >= share * perS && flow * estimator.steps * read.stepS >= FLOW_VEHICLES_MIN;
   });

@@ -242,6 +242,12 @@ export const sensorFrameFields = {
         'Signal groups that have a lane without any sensor. They are put on recall, without an alarm.',
     }),
   ),
+  connectedOnly: Type.Optional(
+    Type.Boolean({
+      description:
+        'True if the source reports only connected vehicles, as a roadside unit does. Under `adaptive` control, the node then runs its program until the queues show that enough vehicles report.',
+    }),
+  ),
   requestedStage: Type.Optional(
     Type.String({
       maxLength: 200,

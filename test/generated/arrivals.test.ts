@@ -40,7 +40,7 @@ const usual = {
     type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [],
     people: [{ group: 'g', waiting: 1 }], edges: [{ loop: 'x', isOn: true, agoS: 1 }], endMs: 0,
     failed: [{ sensor: 'x', fault: 'noActivity', reason: 'a reason', lanes: ['x'], groups: ['x'] }],
-    undetected: ['x'], requestedStage: 'x', placesCalls: true,
+    undetected: ['x'], connectedOnly: true, requestedStage: 'x', placesCalls: true,
   },
 };
 const events = {

@@ -1,7 +1,8 @@
 /**
  * Turns the perfect sensor frames of one intersection into imperfect ones. The frames never reveal
- * an error: a dead sensor keeps reporting an empty road, and nothing states the share of connected
- * vehicles. Push buttons are not affected. The range is applied where the sensors are placed.
+ * an error: a dead sensor keeps reporting an empty road. A source of connected vehicles says that it
+ * is one, but not their share. Push buttons are not affected. The range is applied where the
+ * sensors are placed.
  *
  * Each sensor and each vehicle has its own random stream. The same vehicles are therefore connected
  * under every control mode.
@@ -185,6 +186,7 @@ const createVehicleFilter = (context: Context): Filter => {
       return [{ kind: 'vehicle', vehicle, place: 'approach', lane, group, distanceM, speedMps: 0 }];
     });
     previous = new Map(invented.map((reading) => [reading.lane, reading]));
-    return { ...frame, readings: [...frame.readings.filter(isDetected), ...invented] };
+    const readings = [...frame.readings.filter(isDetected), ...invented];
+    return { ...frame, readings, ...(connectedShare < 1 && { connectedOnly: true }) };
   };
 };

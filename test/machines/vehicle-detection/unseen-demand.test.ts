@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Reading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { MachineRunner, only } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
@@ -57,12 +57,12 @@ const zone = (lane: string, vehicles: number, queue: number): Reading => ({
 
 class Site {
   readonly #runner;
-  readonly #sensing;
+  readonly #source;
   #second = 0;
 
-  constructor(intersection: Intersection, sensing: 'vehicles' | 'lanes' = 'vehicles') {
+  constructor(intersection: Intersection, source: Partial<SensorFrame> = {}) {
     this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
-    this.#sensing = sensing;
+    this.#source = { sensing: 'vehicles' as const, ...source };
   }
 
   show(lamps: Record<string, Lamp>): this {
@@ -73,7 +73,7 @@ class Site {
   run(seconds: number, readings: (second: number) => Reading[]): this {
     for (let k = 0; k < seconds; k += 1, this.#second += 1) {
       this.#runner.pass(1000);
-      const frame = { sensing: this.#sensing, stepS: 1, readings: readings(this.#second) };
+      const frame = { ...this.#source, stepS: 1, readings: readings(this.#second) };
       this.#runner.send({ type: 'sensors.read', ...frame });
     }
     return this;
@@ -164,11 +164,40 @@ describe('a vehicle tracker', () => {
   test.each(['vehicles', 'lanes'] as const)(
     'or camera (%s) that never reports anything is unreliable after a minute',
     (sensing) => {
-      const site = new Site(tee, sensing).run(59, () => []);
+      const site = new Site(tee, { sensing }).run(59, () => []);
       expect(site.expected?.isUnreliable).toBeUndefined();
       expect(site.run(1, () => []).expected?.isUnreliable).toBe(true);
     },
   );
+});
+
+describe('a source of connected vehicles', () => {
+  const CONNECTED = { connectedOnly: true };
+  /** Each queue gives one sample with a detected vehicle ahead, and one without. */
+  const PART_OF_A_QUEUE = [1, 8.5, 46];
+
+  test('leaves the signals to the program from its first frame', () => {
+    expect(new Site(tee, CONNECTED).run(1, mainStreet).expected?.isUnreliable).toBe(true);
+  });
+
+  test('is not trusted for a few lucky samples, but for many', () => {
+    const site = new Site(tee, CONNECTED).queue(2, [1, 8.5, 16]);
+    expect(site.expected?.isUnreliable).toBe(true);
+    expect(site.queue(3, [1, 8.5, 16]).expected?.isUnreliable).toBeUndefined();
+  });
+
+  test('does not take over from the program because of a long queue', () => {
+    expect(new Site(tee, CONNECTED).queue(1, [195]).expected?.isUnreliable).toBe(true);
+  });
+
+  test.each([
+    ['takes over if the program has spare capacity', 120, undefined],
+    ['leaves a program that is near capacity in place', 10, true],
+  ])('that sees part of each queue %s', (_, pauseS, isUnreliable) => {
+    const site = new Site(tee, CONNECTED).run(1, mainStreet);
+    for (let k = 0; k < 10; k += 1) site.run(pauseS, () => []).queue(1, PART_OF_A_QUEUE);
+    expect(site.expected?.isUnreliable).toBe(isUnreliable);
+  });
 });
 
 describe('an approach that has never reported a vehicle', () => {
@@ -241,7 +270,7 @@ describe('a stopped vehicle', () => {
   });
 
   test('in the zone of a camera stops calling too', () => {
-    const site = new Site(actuated, 'lanes').show({ N: 'green' });
+    const site = new Site(actuated, { sensing: 'lanes' }).show({ N: 'green' });
     expect(site.run(40, () => [zone('N', 1, 1)]).waiting('N')).toBe(1);
     expect(site.run(10, () => [zone('N', 1, 1)]).waiting('N')).toBe(0);
   });

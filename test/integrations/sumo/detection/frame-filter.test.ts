@@ -124,6 +124,11 @@ test('stop-line-only removes the advance loops and their edges', () => {
   expect(JSON.stringify(frame)).not.toContain('advance');
 });
 
+test('connected vehicles are marked as such, and missed ones are not', () => {
+  expect(run('vehicles,connected=20%')[0]?.connectedOnly).toBe(true);
+  expect(run('vehicles,missed=80%')[0]).not.toHaveProperty('connectedOnly');
+});
+
 test('only the connected share of vehicles is reported', () => {
   expect(Math.abs(countVehicles(run('vehicles,connected=20%')) - 200)).toBeLessThan(40);
 });
