@@ -8,6 +8,7 @@ import type { DriveControl } from '../../integrations/sumo/drive/request-options
 import type { RedClearance } from '../options/options.ts';
 import { type RequestArguments, summariseRequestSettings } from '../options/request-options.ts';
 import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';
+import { pluralise } from './pluralise.ts';
 import { formatRequests } from './request-text.ts';
 
 export interface DriveSettings extends RequestArguments {
@@ -129,8 +130,8 @@ export const formatDriveOutcome = (
       : 'no waits at red',
     ...(outcome.waitedInLine > 0
       ? [
-          `${outcome.waitedInLine} road users waited through more than one red interval, for up ` +
-            `to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
+          `${pluralise(outcome.waitedInLine, 'road user')} waited through more than one red ` +
+            `interval, for up to ${s(outcome.longestInLineS)} s (${outcome.longestInLineAt})`,
         ]
       : []),
     ...outcome.failedSensors.map(formatSimulatedFailure),
