@@ -14,7 +14,11 @@ import { listSignals, locateHead } from '../../../visualizer/views/map/arm.ts';
 import { distance } from '../../../visualizer/views/map/curve.ts';
 import { layOutFirstView } from '../../../visualizer/views/map/first-view.ts';
 import { centreBox, LabelSpace } from '../../../visualizer/views/map/label-space.ts';
-import { projectCloseUp } from '../../../visualizer/views/map/projection.ts';
+import {
+  projectCloseUp,
+  projectMap,
+  STUB_LENGTH_M,
+} from '../../../visualizer/views/map/projection.ts';
 import { buildMapScene, type Site } from '../../../visualizer/views/map/scene.ts';
 import { listSignalSpots } from '../../../visualizer/views/map/signal-spots.ts';
 import { trafficLanesOf } from '../../../visualizer/views/map/traffic-lanes.ts';
@@ -140,6 +144,19 @@ test('close-ups fill the pane beside an arterial, but not beside a grid that sho
   const area = closeUps.reduce((sum, { box }) => sum + box.width * box.height, 0);
   expect(area).toBeGreaterThan((size.width * size.height) / 2);
   expect(layOutFirstView(buildMapScene(createDistrict(9)), size, insets).closeUps).toEqual([]);
+});
+
+test('the first view keeps enlarged intersections and their outer streets clear of the panels', () => {
+  const size = { width: 1150, height: 730 };
+  const insets = { top: 72, bottom: 40, corner: 330 };
+  const scene = buildMapScene(createDistrict(4));
+  const { camera } = layOutFirstView(scene, size, insets);
+  for (const { centre, radius, isDetailed } of projectMap(scene, camera, size).sites.values()) {
+    const reachPx = radius + 0.9 * STUB_LENGTH_M * camera.scale;
+    expect(isDetailed).toBe(true);
+    expect(centre.y - reachPx).toBeGreaterThanOrEqual(insets.top);
+    expect(centre.y + reachPx).toBeLessThanOrEqual(size.height - insets.bottom);
+  }
 });
 
 test('vehicles on an approach beside a link stay on the arm of that approach', () => {

@@ -40,6 +40,7 @@ const MIN_CLOSE_UP_PX = 104;
 const GAP_PX = 8;
 /** Room around the outermost intersections for their symbols and labels. */
 const MARGIN_PX = 30;
+const WIDER_MARGINS_PX = Array.from({ length: 20 }, (_, k) => MARGIN_PX + 10 * k);
 /** Width of the zoom buttons at the right edge. */
 const TOOLS_PX = 46;
 /** The close-ups may shrink the map to this share of its size. */
@@ -66,9 +67,9 @@ export const layOutFirstView = (scene: MapScene, size: Size, insets: Insets): Fi
     height: Math.max(size.height / 3, size.height - insets.top - insets.bottom),
   };
   const extent = measureExtent(scene);
-  const fitInto = (area: Box): Camera => {
+  const fitInto = (area: Box, marginPx = MARGIN_PX): Camera => {
     const box = { ...area, width: Math.min(area.width, size.width - TOOLS_PX + MARGIN_PX / 2) };
-    const room = (pixels: number) => Math.max(pixels - 2 * MARGIN_PX, pixels / 2);
+    const room = (pixels: number) => Math.max(pixels - 2 * marginPx, pixels / 2);
     const scale = Math.min(room(box.width) / extent.width, room(box.height) / extent.height);
     const x = extent.x + (size.width / 2 - box.x - box.width / 2) / scale;
     return { at: { x, y: extent.y - (size.height / 2 - box.y - box.height / 2) / scale }, scale };
@@ -81,8 +82,15 @@ export const layOutFirstView = (scene: MapScene, size: Size, insets: Insets): Fi
     const isBeside = (size.width - extent.width * tall.scale) / 2 > insets.corner;
     return isBeside ? { camera: tall, closeUps: [] } : plain;
   }
-  const placed = [...projectMap(scene, camera, size).sites.values()];
-  if (placed.every(({ isDetailed }) => isDetailed)) return plain;
+  const place = (one: Camera) => [...projectMap(scene, one, size).sites.values()];
+  const isDetailed = (one: Camera) => place(one).every((placed) => placed.isDetailed);
+  if (isDetailed(camera)) {
+    // An enlarged intersection pushes its outer streets outwards, so the margin must hold its radius.
+    const holds = (marginPx: number) =>
+      place(fitInto(free, marginPx)).every(({ radius }) => radius <= marginPx);
+    const roomy = fitInto(free, WIDER_MARGINS_PX.find(holds));
+    return layouts.length > 1 && isDetailed(roomy) ? { camera: roomy, closeUps: [] } : plain;
+  }
   const need = (metres: number) =>
     Math.max(MIN_MAP_PX, metres * camera.scale * MIN_MAP_SHARE + 2 * MARGIN_PX);
   const [width, height] = [need(extent.width), need(extent.height)];
