@@ -78,6 +78,7 @@ import {
   isUnreliable,
   type UnseenDemand,
 } from './unseen-demand.ts';
+import { findUnfedGroups, type LinkUse, updateLinkUse } from './unused-links.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
 const SENSOR_TIMEOUT_MS = 3_500;
@@ -86,6 +87,8 @@ const FLOW_REPORT_INTERVAL_MS = 60_000;
 const SECONDS_PER_HOUR = 3600;
 /** Interval at which forecasts are sent to neighbours, in milliseconds. */
 const FORECAST_INTERVAL_MS = 2_000;
+/** An empty forecast is repeated at this interval, to show the neighbours that nobody is coming. */
+const EMPTY_FORECAST_INTERVAL_MS = 60_000;
 /**
  * Tolerance for jitter in the arrival of sensor readings, which nominally arrive once per second.
  */
@@ -126,6 +129,9 @@ export interface Context extends ArrivalsInput {
   readonly fullStreets: readonly FullStreet[];
   /** Time at which the last forecast was sent, or null if that forecast was empty. */
   readonly forecastSentMs: number | null;
+  /** Time at which the last empty forecast was sent. */
+  readonly emptyForecastSentMs: number | null;
+  readonly linkUse: LinkUse;
 }
 
 export type Events =
@@ -180,11 +186,14 @@ export const arrivalsMachine = setup({
         read,
         lamps,
       });
+      const neighbourhood = { intersection, links };
+      const unfed = findUnfedGroups(context.linkUse, neighbourhood);
       const loopDemand = updateLoopDemand(context.loopDemand, {
         intersection,
         frame: event,
         diagnosis,
         lamps,
+        unfed,
       });
       const greenUtilisation = updateGreenUtilisation(intersection, context.greenUtilisation, {
         expected,
@@ -223,7 +232,6 @@ export const arrivalsMachine = setup({
           enqueue.emit({ type: 'arrivals.lost', reason: 'all vehicle sensors have failed' });
         return;
       }
-      const neighbourhood = { intersection, links };
       const coming = expectedFromNeighbours(platoons, neighbourhood, { expected, read, at });
       const crossings = pedestrianLanes(read, estimator.groups);
       const completed = estimateUnseenDemand(intersection, context.unseen, {
@@ -233,6 +241,7 @@ export const arrivalsMachine = setup({
         utilisation: greenUtilisation,
         detected: addUnseenVehicles(expected.lanes, loopDemand, estimator.lanes),
         recalled: diagnosis.recalled,
+        unfed,
         isIdle: expected.lanes.length + crossings.length + coming.length === 0,
       });
       const { unseen } = completed;
@@ -263,22 +272,30 @@ export const arrivalsMachine = setup({
       const streets = forecastDepartures(neighbourhood, { expected, lamps });
       const full = findFullStreets(neighbourhood, expected);
       const hasContent = streets.length + full.length > 0;
-      enqueue.assign({ forecastSentMs: hasContent ? at : null });
-      if (!hasContent && forecastSentMs === null) return;
+      const isRepeatDue =
+        links.some(({ from }) => from === intersection.id) &&
+        at - (context.emptyForecastSentMs ?? Number.NEGATIVE_INFINITY) >=
+          EMPTY_FORECAST_INTERVAL_MS;
+      if (!hasContent && forecastSentMs === null && !isRepeatDue) return;
+      enqueue.assign(
+        hasContent ? { forecastSentMs: at } : { forecastSentMs: null, emptyForecastSentMs: at },
+      );
       enqueue.emit({
         type: 'wire.send',
         to: ALL,
         message: { type: 'arrivals.forecast', intersection: intersection.id, streets, full },
       });
     }),
-    storeForecast: assign(({ context: { intersection, links, platoons, fullStreets }, event }) => {
+    storeForecast: assign(({ context, event }) => {
       assertEvent(event, 'arrivals.forecast');
+      const { intersection, links, platoons, fullStreets, linkUse } = context;
       if (!intersection) return {};
       if (intersection.forecasts === false) return {};
       const { at, intersection: from } = event;
       const neighbourhood = { intersection, links };
       return {
         platoons: applyForecast(platoons, neighbourhood, { forecast: event, at }),
+        linkUse: updateLinkUse(linkUse, neighbourhood, event),
         fullStreets: applyFullStreets(fullStreets, neighbourhood, { from, full: event.full, at }),
       };
     }),
@@ -349,6 +366,8 @@ export const arrivalsMachine = setup({
     platoons: [],
     fullStreets: [],
     forecastSentMs: null,
+    emptyForecastSentMs: null,
+    linkUse: [],
   }),
   initial: 'blind',
   on: {

@@ -6,7 +6,8 @@
  * A program gives its critical signal groups about the same degree of saturation. A suspect
  * approach is therefore presumed to use as much of its filed green as the busiest working one. The
  * presumption is lower if the approaches that share its green are quiet too, because an empty street
- * is more likely than two failures.
+ * is more likely than two failures. For the same reason, it is divided by the number of silent
+ * approaches. An approach that its upstream neighbour confirms as unused is not suspect.
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -65,21 +66,26 @@ interface Measurements {
   readonly utilisation: GreenUtilisation;
   /** The signal groups whose sensors are known to have failed or to be missing. */
   readonly recalled: readonly string[];
+  /** The signal groups for which the upstream neighbours have announced nobody. */
+  readonly unfed: readonly string[];
 }
 
 /** Returns the presumed vehicles per second of each signal group on a suspect approach. */
 export const presumeBlindFlows = (
   intersection: Intersection,
   { elapsedS, active }: ApproachActivity,
-  { estimator, utilisation, recalled }: Measurements,
+  { estimator, utilisation, recalled, unfed }: Measurements,
 ): Map<string, number> => {
   const all = filedCapacitiesOf(intersection);
   const groupsOf = (approach: string) => all.filter((one) => one.approach === approach);
-  const isBlind = ({ approach }: FiledCapacity) =>
-    (elapsedS >= SUSPECT_AFTER_S && !active.includes(approach)) ||
-    groupsOf(approach).every(({ group }) => recalled.includes(group));
-  const blind = all.filter(isBlind);
+  const isAmong = (groups: readonly string[], { approach }: FiledCapacity) =>
+    groupsOf(approach).every(({ group }) => groups.includes(group));
+  const silent = all.filter((one) => elapsedS >= SUSPECT_AFTER_S && !active.includes(one.approach));
+  const blind = all.filter(
+    (one) => isAmong(recalled, one) || (silent.includes(one) && !isAmong(unfed, one)),
+  );
   if (blind.length === 0) return new Map();
+  const silentCount = new Set(silent.map(({ approach }) => approach)).size;
   const mainOf = ({ approach }: FiledCapacity) =>
     groupsOf(approach).reduce((best, one) => (one.perS > best.perS ? one : best));
   const saturationOf = (one: FiledCapacity) =>
@@ -94,7 +100,8 @@ export const presumeBlindFlows = (
       // Counted vehicles, because one that stands at green has a high utilisation.
       const loads = others.map(({ group, perS }) => flowOf(estimator, group) / perS);
       const limit = CONCURRENT_FACTOR * Math.max(...loads);
-      return [one.group, one.perS * (others.length > 0 ? Math.min(highest, limit) : highest)];
+      const flow = one.perS * (others.length > 0 ? Math.min(highest, limit) : highest);
+      return [one.group, isAmong(recalled, one) ? flow : flow / silentCount];
     }),
   );
 };

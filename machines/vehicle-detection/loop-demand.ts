@@ -11,7 +11,8 @@
  * flow during green. The assumed flow comes from the advance loops if they work. Otherwise the lane
  * is assumed to be as saturated under the filed program as the busiest lane that is measured. A
  * dead loop cannot be told from an unused lane, but several dead approaches are unlikely, so the
- * assumed flow is divided by the number of silent approaches.
+ * assumed flow is divided by the number of silent approaches. No flow is assumed on an approach that
+ * its upstream neighbour confirms as unused (`unused-links.ts`).
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -84,6 +85,8 @@ export interface LoopUpdate {
   readonly frame: SensorFrame;
   readonly diagnosis: Pick<Diagnosis, 'sensors' | 'forced'>;
   readonly lamps: Lamps;
+  /** The signal groups for which the upstream neighbours have announced nobody. */
+  readonly unfed: readonly string[];
 }
 
 /** One lane with its loops and their counts. */
@@ -120,7 +123,7 @@ export const updateLoopDemand = (previous: LoopDemand, update: LoopUpdate): Loop
   const queues = lanes.flatMap((lane): EstimatedQueue[] => {
     const queue = previous.queues.find((one) => one.lane === lane.lane) ?? emptyQueue(lane);
     if (!lane.stopLine) {
-      const flow = assumeFlow(lane, lanes, { intersection, periodS });
+      const flow = assumeFlow(lane, lanes, { ...update, periodS });
       return flow > 0 ? [simulateQueue(queue, flow, update)] : [];
     }
     if (!lacksAdvanceLoop(lane, lanes)) return [];
@@ -192,7 +195,7 @@ const lacksAdvanceLoop = (lane: LoopLane, lanes: readonly LoopLane[]): boolean =
 const assumeFlow = (
   lane: LoopLane,
   lanes: readonly LoopLane[],
-  { intersection, periodS }: { intersection: Intersection; periodS: number },
+  { intersection, unfed, periodS }: LoopUpdate & { readonly periodS: number },
 ): number => {
   const toFlow = (count: number) => (count >= EXPECTED_MIN ? (count * FLOW_MARGIN) / periodS : 0);
   const silent = lanes.filter(({ stopLine }) => !stopLine);
@@ -202,7 +205,7 @@ const assumeFlow = (
   }
   const shareOf = (one: LoopLane) => filedGreenShareOf(intersection, one);
   const suspects = silent.filter((one) => expectsTraffic(intersection, one));
-  if (!suspects.includes(lane)) return 0;
+  if (!suspects.includes(lane) || lane.groups.every((group) => unfed.includes(group))) return 0;
   const busiest = Math.max(...lanes.map((one) => one.departures / shareOf(one)));
   const flow = Math.min(toFlow(busiest * shareOf(lane)), shareOf(lane) / HEADWAY_S);
   return flow / new Set(suspects.map(({ approach }) => approach)).size;

@@ -78,6 +78,8 @@ interface Observation {
   readonly detected: TrafficEstimate['lanes'];
   /** Signal groups that have a lane without a working sensor. */
   readonly recalled: readonly string[];
+  /** Signal groups for which the upstream neighbours have announced nobody. */
+  readonly unfed: readonly string[];
   /** True if no vehicle or pedestrian is detected or announced. */
   readonly isIdle: boolean;
 }

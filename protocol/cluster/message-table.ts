@@ -519,7 +519,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node with sensors, or a gateway that relays the forecast from another district',
     to: 'every node',
     via: 'all',
-    when: 'Sent every two seconds while vehicles are departing or an approach has queue spillback. One final message is sent when neither condition holds any longer.',
+    when: 'Sent every two seconds while vehicles are departing or an approach has queue spillback. An empty message is sent when neither condition holds any longer. A node with outbound links repeats it once a minute.',
     fields: {
       intersection:
         'Id of the intersection from which the vehicles depart. The intersection may belong to another district if the district file lists it in `borders`.',

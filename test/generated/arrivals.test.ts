@@ -67,7 +67,8 @@ given('a node', `
       waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}, {group: r, greenS: 0, redS: 0, waitAtRedS: 0,
       stuckS: 0, barredS: 0, flow: 0}], lanes: [], steps: 0}; loopDemand = {observedS: 0, counts:
       [], queues: []}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs =
-      null; platoons = []; fullStreets = []; forecastSentMs = null
+      null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
+      linkUse = []
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -83,7 +84,7 @@ given('a node without lamps', `
       hasEstimate = false; estimator = {waits: [], waitsInside: [], groups: [], lanes: [], steps:
       0}; loopDemand = {observedS: 0, counts: [], queues: []}; greenUtilisation = {steps: 0, uses:
       []}; leader = null; flowsReportedMs = null; platoons = []; fullStreets = []; forecastSentMs =
-      null
+      null; emptyForecastSentMs = null; linkUse = []
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

@@ -186,6 +186,12 @@ describe('neighbours', () => {
     expect(forecasts(runner).slice(3)).toEqual([{ to: '*', message: { ...header, streets: [] } }]);
   });
 
+  test('receive an empty forecast once a minute while nobody departs', () => {
+    const runner = between();
+    steps(runner, 130);
+    expect(forecasts(runner)).toMatchObject(Array(3).fill({ message: { streets: [], full: [] } }));
+  });
+
   test.each([
     [undefined, true],
     [false, false],

@@ -4,8 +4,8 @@ import { planNextStage } from '../../../machines/signal-control/adaptive-planner
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
-import { MachineRunner } from '../machine-runner.ts';
+import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import { MachineRunner, receivedFrom } from '../machine-runner.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 
 type Values = Pick<LoopReading, 'passed' | 'occupancy' | 'gapS'>;
@@ -33,8 +33,8 @@ const B: Lamps = { a: 'red', b: 'green' };
 class Street {
   readonly runner;
 
-  constructor(intersection: Intersection = junction) {
-    this.runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  constructor(intersection: Intersection = junction, links: Link[] = []) {
+    this.runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links });
   }
 
   run(
@@ -111,6 +111,18 @@ describe('a stop-line loop that never reports', () => {
   test('is not suspect while the other loops count nothing either', () => {
     const street = new Street().run(120, A, () => [loop('a', EMPTY), loop('b', EMPTY)]);
     expect(street.expected.lanes).toEqual([]);
+  });
+
+  test('is not suspect until the neighbour upstream has sent a vehicle', () => {
+    const link = { from: 'up', to: junction.id, lengthM: 300, speedMps: 14 };
+    const street = new Street(junction, [{ ...link, fromGroups: ['a'], toGroups: ['b'] }]);
+    const queueAfter = (streets: { to: string; departS: number[] }[]) => {
+      const forecast = { type: 'arrivals.forecast' as const, intersection: 'up', full: [] };
+      street.runner.send(receivedFrom('n2', { ...forecast, streets }));
+      return street.run(60, A, busy).queueOn('b');
+    };
+    expect(queueAfter([])).toBe(0);
+    expect(queueAfter([{ to: junction.id, departS: [1] }])).toBeGreaterThanOrEqual(5);
   });
 
   test('gets the flow that its advance loop counts', () => {

@@ -6,8 +6,8 @@ import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Reading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
-import { MachineRunner, only } from '../machine-runner.ts';
+import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import { MachineRunner, only, receivedFrom } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
 
 /** Each approach has one lane and one signal group of the same name. */
@@ -60,13 +60,21 @@ class Site {
   readonly #source;
   #second = 0;
 
-  constructor(intersection: Intersection, source: Partial<SensorFrame> = {}) {
-    this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  constructor(intersection: Intersection, source: Partial<SensorFrame> = {}, links: Link[] = []) {
+    this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links });
     this.#source = { sensing: 'vehicles' as const, ...source };
   }
 
   show(lamps: Record<string, Lamp>): this {
     this.#runner.send({ type: 'lamps.shown', lamps });
+    return this;
+  }
+
+  /** Receives a forecast in which a neighbour announces these departures towards this site. */
+  announce(from: string, departS: number[]): this {
+    const streets = departS.length > 0 ? [{ to: crossroads.id, departS }] : [];
+    const forecast = { type: 'arrivals.forecast' as const, intersection: from, streets, full: [] };
+    this.#runner.send(receivedFrom('n2', forecast));
     return this;
   }
 
@@ -214,6 +222,32 @@ describe('an approach that has never reported a vehicle', () => {
   test('is presumed empty if the whole street is quiet', () => {
     const site = new Site(cross).show(MAIN_GREEN).run(330, mainStreet);
     expect([site.waiting('N'), site.waiting('S')]).toEqual([0, 0]);
+  });
+
+  test('is presumed half as busy if a second approach is silent too', () => {
+    const waiting = (readings: typeof mainStreet) =>
+      new Site(tee).show(MAIN_GREEN).run(360, readings).waiting('N');
+    expect(waiting((second) => stream('W', second)) / waiting(mainStreet)).toBeCloseTo(0.5, 1);
+  });
+
+  describe('and comes from a neighbour', () => {
+    const link = { from: 'up', to: tee.id, lengthM: 300, speedMps: 14, toGroups: ['N'] };
+    const known = { ...link, fromGroups: ['a'] };
+    const linked = (...links: Link[]) => new Site(tee, {}, links).show(MAIN_GREEN);
+
+    test('gets no green and raises no alarm while the neighbour sends nobody', () => {
+      const site = linked(known).announce('up', []).run(910, mainStreet);
+      expect([site.waiting('N'), only(site.events, 'sensors.failed')]).toEqual([0, []]);
+    });
+
+    test.each([
+      ['has sent a vehicle', () => linked(known).announce('up', [1]).announce('up', [])],
+      ['sends no forecasts', () => linked(known)],
+      ['cannot tell who enters the link', () => linked(link).announce('up', [])],
+      ['is one of two', () => linked(known, { ...known, from: 'other' }).announce('up', [])],
+    ])('is suspect if the neighbour %s', (_, createSite) => {
+      expect(createSite().run(330, mainStreet).waiting('N')).toBeGreaterThan(3);
+    });
   });
 
   test('raises an alarm after a quarter of an hour, which its first vehicle ends', () => {
