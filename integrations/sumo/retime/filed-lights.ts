@@ -92,7 +92,20 @@ const findReasonToKeep = (
   const checked = selectSafePhases({ ...light, programs: light.programs.slice(-1) });
   if (checked.phases.length === 0 || checked.phases.some((phase) => hasConflict(light, phase)))
     return 'it is invalid or shows conflicting greens; greenwave import lists them';
+  if (phases.some(({ state }) => hasMutualYield(light, state)))
+    return (
+      'two of its permissive movements yield to each other, so SUMO would refuse a new program; ' +
+      'rebuild the network with netconvert --tls.ignore-internal-junction-jam'
+    );
   return undefined;
+};
+
+/** SUMO accepts such a phase in a network, but not in an additional file. */
+const hasMutualYield = ({ signals, relation }: Light, state: string): boolean => {
+  const minor = signals.map(({ link }) => link).filter((link) => /[gos]/.test(state[link] ?? ''));
+  return minor.some((a) =>
+    minor.some((b) => a < b && relation(a, b).mustYield && relation(b, a).mustYield),
+  );
 };
 
 /** True if the import had to remove a green, or the protection of a turn across through traffic. */

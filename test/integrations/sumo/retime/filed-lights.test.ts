@@ -114,6 +114,16 @@ test.each([
   expect(listFiledLights(await readSumoNetwork([network]))[0]?.keptBecause).toEqual(reason);
 });
 
+test('a program is kept if SUMO would refuse it in an additional file', async () => {
+  const network = buildNetwork({
+    links: ['W>N l', 'E>N r', 'N>S s'],
+    foes: ['0>1', '1>0', '0-2', '1-2'],
+    program: '30 ggr, 3 yyr, 20 rrG, 3 rry',
+  });
+  const [light] = listFiledLights(await readSumoNetwork([network]));
+  expect(light?.keptBecause).toContain('--tls.ignore-internal-junction-jam');
+});
+
 describe('outputs', () => {
   const build = async (durationsS: number[]) => {
     const { roads, light } = await read(PLAIN);
