@@ -1,7 +1,8 @@
 /**
  * Generates held-out benchmark scenarios, which no controller was tuned for: random networks from
- * SUMO's `netgenerate`, with enough demand to congest their fixed-time programs. The same seed
- * generates the same scenarios on every host with the same SUMO version.
+ * SUMO's `netgenerate`, with enough demand to congest their fixed-time programs. Some have crossings
+ * and pedestrians. The same seed generates the same scenarios on every host with the same SUMO
+ * version.
  */
 import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
@@ -36,6 +37,15 @@ const LIGHTS_MIN = 4;
 /** Weight of fringe edges as trip origins and destinations, relative to inner edges. */
 const FRINGE_FACTOR = 10;
 const OD_PAIR_COUNT = 40;
+const WALKS_PER_LIGHT = 30;
+/** SUMO's default limit for sidewalks is 13.89 m/s, just below the speed of these streets. */
+const CROSSING_OPTIONS = [
+  '--sidewalks.guess',
+  '--sidewalks.guess.max-speed=14',
+  '--crossings.guess',
+  // Otherwise SUMO refuses the baseline programs at some junctions.
+  '--tls.ignore-internal-junction-jam',
+];
 /** Maximum number of attempts to generate a network, and to sample each origin-destination pair. */
 const ATTEMPTS_MAX = 100;
 
@@ -53,10 +63,14 @@ export const generateScenario = async (
   const { scenario, lights, ways } = await generateSignalisedNetwork(path, rng);
   const targetDelayS = rng.between(TARGET_DELAY_S.least, TARGET_DELAY_S.most);
   const departureFractions = Array.from({ length: 10_000 }, () => rng.next());
+  const walks = sampleWalks(scenario, lights * WALKS_PER_LIGHT, rng);
   let vehicles = Math.round(100 * Math.sqrt(lights));
   let previousTraffic = '';
   for (let growth = 0; growth < GROWTH_STEPS_MAX; growth += 1) {
-    const traffic = formatTrips(ways, departureFractions.slice(0, vehicles));
+    const traffic = formatRoutes([
+      ...listTrips(ways, departureFractions.slice(0, vehicles)),
+      ...walks,
+    ]);
     await writeFile(path('rou.xml'), traffic);
     const baseline = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
     const { meanDelayS, teleports } = await runBaselinePrograms(scenario, baseline);
@@ -128,7 +142,7 @@ const runNetgenerate = async (file: string, rng: Random): Promise<void> => {
     '13.9',
     ...(rng.chance(0.4) ? ['--random-lanenumber'] : []),
     ...(rng.chance(0.5) ? ['--turn-lanes', '1', '--turn-lanes.length', '50'] : []),
-    ...(rng.chance(0.3) ? ['--sidewalks.guess', '--crossings.guess'] : []),
+    ...(rng.chance(0.3) ? CROSSING_OPTIONS : []),
     '--tls.layout',
     rng.pick(['opposites', 'incoming']),
     '--tls.cycle.time',
@@ -189,20 +203,38 @@ const isRoutable = (
   return seen.has(to) && !next.get(from)?.has(to);
 };
 
-/**
- * Formats a route file with one trip per departure time. Each time is given as a fraction of the
- * period in which vehicles depart.
- */
-const formatTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): string => {
-  const starts = departureFractions.map((fraction, k) => ({
-    atS: fraction * DEPARTURE_PERIOD_S,
-    way: pairs[k % pairs.length],
-  }));
-  const lines = starts
+/** An element of a route file, with its departure time. */
+interface Departure {
+  readonly atS: number;
+  readonly xml: string;
+}
+
+/** Returns one trip for each departure time, which is given as a fraction of the period. */
+const listTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): Departure[] =>
+  departureFractions
+    .map((fraction, k) => ({ atS: fraction * DEPARTURE_PERIOD_S, pair: pairs[k % pairs.length] }))
     .sort((a, b) => a.atS - b.atS)
-    .map(({ atS, way: pair }, k) => {
+    .map(({ atS, pair }, k) => {
       const attributes = `from="${pair?.from}" to="${pair?.to}" departLane="best" departSpeed="max"`;
-      return `  <trip id="v${k}" depart="${atS.toFixed(1)}" ${attributes}/>\n`;
+      return { atS, xml: `<trip id="v${k}" depart="${atS.toFixed(1)}" ${attributes}/>` };
     });
+
+/** Samples short walks through signalised junctions. A network without crossings gets none. */
+const sampleWalks = ({ roads }: SumoScenario, count: number, rng: Random): Departure[] => {
+  if (![...roads.edges.values()].some(({ use }) => use === 'crossing')) return [];
+  const turns = roads.connections.filter(
+    ({ from, signal }) => signal && roads.edges.get(from)?.use === 'normal',
+  );
+  return Array.from({ length: count }, (_, k) => {
+    const atS = rng.between(0, DEPARTURE_PERIOD_S);
+    const { from, to } = rng.pick(turns);
+    const attributes = `id="p${k}" depart="${atS.toFixed(1)}" departPos="-10"`;
+    const walk = `<walk from="${from}" to="${to}" arrivalPos="10"/>`;
+    return { atS, xml: `<person ${attributes}>${walk}</person>` };
+  });
+};
+
+const formatRoutes = (departures: readonly Departure[]): string => {
+  const lines = departures.toSorted((a, b) => a.atS - b.atS).map(({ xml }) => `  ${xml}\n`);
   return `<routes>\n${lines.join('')}</routes>\n`;
 };

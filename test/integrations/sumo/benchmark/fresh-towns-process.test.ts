@@ -41,3 +41,15 @@ test.skipIf(!canRun)(
     expect(teleports).toBeLessThanOrEqual(2);
   },
 );
+
+test.skipIf(!canRun)(
+  'a generated scenario with crossings has pedestrians, and SUMO accepts its baseline programs',
+  { timeout: 120_000 },
+  async () => {
+    const file = await generateScenario(join(folder, 'crossings'), 'december', 'town-01');
+    const own = { control: 'sumo-actuated', seed: 1, teleportS: 300 } as const;
+    const { people, meanPeopleDelayS } = await runBaselinePrograms(await readScenario(file), own);
+    expect(people).toBeGreaterThan(100);
+    expect(meanPeopleDelayS).toBeGreaterThan(0);
+  },
+);
