@@ -154,7 +154,8 @@ export const mayBeInside = ({ noDepartureS, yields, clearingS = 0 }: LaneTrack):
  * Restarts the clearance time of a yielding vehicle at each oncoming departure, because it cannot
  * turn before there is a gap. If cross traffic started before it has left, the two could block each
  * other until the intersection is gridlocked. A queue of yielding vehicles can need longer. Up to
- * 3 s more were tried in SUMO's cologne3 scenario: they added 2 to 4 s of delay, without a clear benefit.
+ * 3 s more were tried in SUMO's cologne3 scenario: they added 2 to 4 s of delay, and did not prevent
+ * gridlock.
  */
 export const trackClearance = (
   track: LaneTrack,
