@@ -7,6 +7,7 @@
  * frame: the planner resumes at the first frame without one, and the plan if the frames stop.
  */
 import type { Stage } from '../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import { findNextCalledStage } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
@@ -26,12 +27,18 @@ export const findRequestedStage = ({
 
 /**
  * Returns the stage to switch to now under adaptive control, or null to extend the current green,
- * which has lasted `greenMs`. Long waits and transit priority take precedence over a request.
+ * which has lasted `greenMs`. Long waits and transit priority take precedence over a request, and
+ * over a discharging queue.
  */
 export const chooseAdaptiveStage = (view: TrafficView, greenMs: number): Stage | null => {
   const { intersection, stage, expected, transit = [] } = view;
   const requested = findRequestedStage(view);
-  if (!requested || expected.overdue.length > 0 || transit.length > 0) return planNextStage(view);
+  if (expected.overdue.length > 0 || transit.length > 0) return planNextStage(view);
+  if (!requested) {
+    const next = planNextStage(view);
+    const isCut = next && expected.discharging?.some((id) => !greenGroupsOf(next).includes(id));
+    return isCut ? null : next;
+  }
   if (requested.id !== stage.id) return requested;
   return greenMs >= maxGreenMs(intersection, stage) ? findNextCalledStage(view) : null;
 };

@@ -12,7 +12,8 @@
  * while its sensor has failed or is silent. An operator can override a sensor (`forced-sensors.ts`).
  *
  * For adaptive control, the estimate also has the vehicles that the sensors probably miss
- * (`unseen-demand.ts`, `loop-demand.ts`). Parked vehicles are left out.
+ * (`unseen-demand.ts`, `loop-demand.ts`). Parked vehicles are left out. With loops, it also protects
+ * the green of saturated lanes (`standing-queues.ts`).
  *
  * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
  * each neighbour and the links with spillback. It uses the same messages from its neighbours to
@@ -71,6 +72,12 @@ import {
   findFullStreets,
   findInternallyBlockedGroups,
 } from './spillback.ts';
+import {
+  findDischargingGroups,
+  initialStandingQueues,
+  type StandingQueues,
+  updateStandingQueues,
+} from './standing-queues.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
 import {
   estimateUnseenDemand,
@@ -105,6 +112,7 @@ export interface Context extends ArrivalsInput {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
   readonly loopDemand: LoopDemand;
+  readonly standing: StandingQueues;
   readonly greenUtilisation: GreenUtilisation;
   /** The stopped vehicles that have left green unused, and may be parked. */
   readonly standstills: readonly Standstill[];
@@ -245,7 +253,12 @@ export const arrivalsMachine = setup({
         isIdle: expected.lanes.length + crossings.length + coming.length === 0,
       });
       const { unseen } = completed;
-      enqueue.assign({ unseen });
+      const standing = updateStandingQueues(intersection, context.standing, { read, lamps });
+      const discharging = findDischargingGroups(intersection, standing, estimator);
+      const fallsBack = isUnreliable(intersection, unseen) || standing.fallbackS > 0;
+      enqueue.assign({ unseen, standing });
+      if (standing.fallbackS > context.standing.fallbackS)
+        enqueue.emit({ type: 'phases.doubted', forS: standing.fallbackS });
       for (const one of listSilenceEvents(intersection, context.unseen.activity, unseen.activity))
         enqueue.emit(one);
       const lanes = [
@@ -265,7 +278,8 @@ export const arrivalsMachine = setup({
         inside: expected.inside + completed.inside,
         stuck: [...new Set(blocked)],
         ...(coming.length > 0 && { coming }),
-        ...(isUnreliable(intersection, unseen) && { isUnreliable: true }),
+        ...(discharging.length > 0 && { discharging }),
+        ...(fallsBack && { isUnreliable: true }),
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
@@ -329,6 +343,7 @@ export const arrivalsMachine = setup({
     resetEstimate: assign(({ context: { intersection } }) => ({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       loopDemand: initialLoopDemand,
+      standing: initialStandingQueues,
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
       flowsReportedMs: null,
       hasEstimate: false,
@@ -368,6 +383,7 @@ export const arrivalsMachine = setup({
     forecastSentMs: null,
     emptyForecastSentMs: null,
     linkUse: [],
+    standing: initialStandingQueues,
   }),
   initial: 'blind',
   on: {

@@ -769,6 +769,8 @@ export const facts = {
     isUnreliable: Type.Optional(Type.Boolean()),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
+    /** The signal groups whose green the planner must not end, because a queue still discharges. */
+    discharging: Type.Optional(Type.Array(text)),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,
     stuck: Type.Array(text),
@@ -1003,8 +1005,9 @@ export const facts = {
     endedBy: Type.Optional(Type.Enum(['gapOut', 'maxOut'])),
   }),
   /**
-   * For several minutes, queues were much longer than adaptive control predicted. The intersection
-   * falls back to its imported fixed-time program for `forS` seconds.
+   * For several minutes, queues were much longer than adaptive control predicted, or a saturated
+   * lane got too little green. The intersection falls back to its imported fixed-time program for
+   * at most `forS` seconds.
    */
   'phases.doubted': Type.Object({ forS: Type.Number() }),
 } as const;

@@ -1,0 +1,139 @@
+/**
+ * Follows the queue at each stop-line loop until a gap ends it, to protect saturated lanes under
+ * adaptive control. Pure helper functions for `arrivals.ts`.
+ *
+ * Loops count only the front of a long queue. The planner therefore expects every queue to clear
+ * soon, and loses capacity to frequent stage changes. Two rules limit that loss by what the program
+ * would do. A long queue that still discharges keeps its green for as long as the program would give
+ * it. If a queue does not clear, and still gets a clearly smaller share of green than the program
+ * gives it, the program takes over.
+ *
+ * Rejected alternative: assuming more vehicles the longer a queue stands. In SUMO's pasubio
+ * scenario, it moved the delay between approaches without reducing it.
+ */
+import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { filedCapacitiesOf } from './filed-capacity.ts';
+import { COVERED_OCCUPANCY } from './loop-counts.ts';
+import type { EstimatorState } from './traffic-estimate.ts';
+
+export interface StandingQueues {
+  readonly queues: readonly StandingQueue[];
+  /** The longest time for which the program still runs, in seconds. */
+  readonly fallbackS: number;
+  /** Time in fallback since a lane was last saturated. */
+  readonly clearS: number;
+}
+
+interface StandingQueue {
+  readonly loop: string;
+  readonly groups: readonly string[];
+  /** The time, the green time and the departures since the queue formed. */
+  readonly ageS: number;
+  readonly greenS: number;
+  readonly departures: number;
+  /** The departures in the current green, and the time since the last of them. */
+  readonly discharged: number;
+  readonly stalledS: number;
+}
+
+export const initialStandingQueues: StandingQueues = { queues: [], fallbackS: 0, clearS: 0 };
+
+/** A longer gap ends a queue. It spans one missed or slow vehicle. */
+const GAP_S = 4.5;
+/** A queue discharges if this many vehicles have left in this green, the last one this recently. */
+const DISCHARGING = { vehicles: 2, withinS: 5 };
+/** A younger queue is left to the planner. Holding every green added a tenth to moderate delays. */
+const LONG_AFTER_S = 70;
+/** A queue of this age has outlasted a green, because nobody waits at red for more than 180 s. */
+const SATURATED_AFTER_S = 200;
+/** A queue that needs more green for each vehicle is blocked, so more green would not help it. */
+const BLOCKED_HEADWAY_S = 4;
+/** A lane is underserved below this fraction of the program's share of green. */
+const UNDERSERVED_SHARE = 0.8;
+/**
+ * The program runs until no lane has been saturated for `clearS`. An overloaded program may never
+ * get there, so adaptive control is retried after `maxS`. Each retry lengthens the queues again.
+ */
+const FALLBACK = { clearS: 300, maxS: 1800 };
+
+/** Returns the state after one sensor update. */
+export const updateStandingQueues = (
+  intersection: Intersection,
+  previous: StandingQueues,
+  { read: { readings, stepS, requestedStage }, lamps }: { read: SensorFrame; lamps: Lamps },
+): StandingQueues => {
+  const { control = 'adaptive' } = intersection;
+  if (control !== 'adaptive' || requestedStage !== undefined) return initialStandingQueues;
+  const queues = readings.flatMap((reading) => {
+    if (reading.kind !== 'loop' || reading.place !== 'stopLine') return [];
+    const queue = previous.queues.find(({ loop }) => loop === reading.loop);
+    const hasGreen = reading.groups.some((group) => isGreen(lamps[group]));
+    return advanceQueue(queue, reading, { hasGreen, stepS }) ?? [];
+  });
+  const saturated = queues.filter(({ ageS }) => ageS >= SATURATED_AFTER_S);
+  if (previous.fallbackS === 0) {
+    const fallsBack = saturated.some((queue) => isBetterUnderProgram(intersection, queue));
+    return { queues, fallbackS: fallsBack ? FALLBACK.maxS : 0, clearS: 0 };
+  }
+  const fallbackS = previous.fallbackS - stepS;
+  const clearS = saturated.length > 0 ? 0 : previous.clearS + stepS;
+  const continues = fallbackS > 0 && clearS < FALLBACK.clearS;
+  return continues ? { queues, fallbackS, clearS } : initialStandingQueues;
+};
+
+/** A queue forms when a vehicle stops on the loop at red. Returns undefined without a queue. */
+const advanceQueue = (
+  queue: StandingQueue | undefined,
+  { loop, groups, occupancy, passed, gapS }: LoopReading,
+  { hasGreen, stepS }: { hasGreen: boolean; stepS: number },
+): StandingQueue | undefined => {
+  if (!queue) {
+    if (hasGreen || occupancy < COVERED_OCCUPANCY) return undefined;
+    return { loop, groups, ageS: 0, greenS: 0, departures: 0, discharged: 0, stalledS: 0 };
+  }
+  if (occupancy === 0 && gapS > GAP_S) return undefined;
+  const aged = { ...queue, ageS: queue.ageS + stepS, departures: queue.departures + passed };
+  if (!hasGreen) return { ...aged, discharged: 0, stalledS: 0 };
+  return {
+    ...aged,
+    greenS: queue.greenS + stepS,
+    discharged: queue.discharged + passed,
+    stalledS: passed > 0 ? 0 : queue.stalledS + stepS,
+  };
+};
+
+/** The times of an actuated program are only nominal, so it is never expected to do better. */
+const isBetterUnderProgram = (
+  intersection: Intersection,
+  { groups, ageS, greenS, departures }: StandingQueue,
+): boolean => {
+  const [program] = intersection.programs ?? [];
+  if (!program || program.actuated) return false;
+  if (greenS >= departures * BLOCKED_HEADWAY_S) return false;
+  return filedCapacitiesOf(intersection).some(
+    ({ group, greenShare }) =>
+      groups.includes(group) && greenS / ageS < UNDERSERVED_SHARE * greenShare,
+  );
+};
+
+/** Returns the signal groups whose green must continue for a discharging queue. */
+export const findDischargingGroups = (
+  intersection: Intersection,
+  { queues }: StandingQueues,
+  { groups: states }: EstimatorState,
+): string[] => {
+  const discharging = queues.flatMap(({ groups, ageS, discharged, stalledS }) =>
+    ageS >= LONG_AFTER_S && discharged >= DISCHARGING.vehicles && stalledS < DISCHARGING.withinS
+      ? groups
+      : [],
+  );
+  return filedCapacitiesOf(intersection)
+    .filter(({ group, greenS: filedGreenS }) => {
+      if (!discharging.includes(group)) return false;
+      const greenS = states.find((one) => one.group === group)?.greenS ?? 0;
+      return greenS > 0 && greenS < filedGreenS;
+    })
+    .map(({ group }) => group);
+};

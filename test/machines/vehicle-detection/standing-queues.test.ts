@@ -1,0 +1,146 @@
+/** Tests how adaptive control with loops protects the green of a saturated lane. */
+import { describe, expect, test } from 'vitest';
+import { chooseAdaptiveStage } from '../../../machines/signal-control/stage-request.ts';
+import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
+import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import { MachineRunner, only } from '../machine-runner.ts';
+import { junction, traffic } from '../signal-control/traffic-estimates.ts';
+
+/** The program gives each signal group 27 s of green in a cycle of 60 s. */
+const program = {
+  id: 'day',
+  offsetS: 0,
+  steps: junction.stages.map(({ id }) => ({ stage: id, greenS: 27, splitS: 30 })),
+};
+const timed: Intersection = {
+  ...junction,
+  groups: junction.groups.map((group) => ({
+    ...group,
+    movements: [{ link: 0, from: group.id, to: 'exit' }],
+  })),
+  programs: [program],
+};
+
+type Values = Pick<LoopReading, 'passed' | 'occupancy' | 'gapS'>;
+const STANDING = (): Values => ({ passed: 0, occupancy: 1, gapS: 0 });
+const FLOWING = (second: number): Values => ({ passed: second % 2, occupancy: 0.5, gapS: 0.5 });
+const EMPTY = (second: number): Values => ({ passed: 0, occupancy: 0, gapS: second + 1 });
+
+/** The stop-line loop of signal group `a`. */
+class Lane {
+  readonly #runner;
+  readonly #source;
+
+  constructor(intersection = timed, source: Partial<SensorFrame> = {}) {
+    this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+    this.#source = source;
+  }
+
+  run(seconds: number, a: 'green' | 'red', valuesAt: (second: number) => Values): this {
+    this.#runner.send({ type: 'lamps.shown', lamps: { a, b: 'red' } });
+    const site = { loop: 'a', distanceM: 2, lanes: ['a'], groups: ['a'] };
+    for (let second = 0; second < seconds; second += 1) {
+      const reading: LoopReading = {
+        kind: 'loop',
+        place: 'stopLine',
+        ...site,
+        ...valuesAt(second),
+      };
+      const frame = { sensing: 'loops' as const, stepS: 1, readings: [reading], ...this.#source };
+      this.#runner.pass(1000);
+      this.#runner.send({ type: 'sensors.read', ...frame });
+    }
+    return this;
+  }
+
+  /** Runs four cycles of 60 s, each of which begins with its green. */
+  cycle(greenS: number, atGreen: (second: number) => Values = FLOWING): this {
+    this.run(1, 'red', STANDING);
+    for (let k = 0; k < 4; k += 1)
+      this.run(greenS, 'green', atGreen).run(60 - greenS, 'red', STANDING);
+    return this;
+  }
+
+  get events() {
+    return this.#runner.emitted.map(({ event }) => event);
+  }
+
+  get expected() {
+    return only(this.events, 'arrivals.expected').at(-1);
+  }
+}
+
+describe('a queue that discharges', () => {
+  const discharging = (redS = 70) =>
+    new Lane().run(redS, 'red', STANDING).run(10, 'green', FLOWING);
+
+  test('is left to the planner if it formed recently', () => {
+    expect(discharging(30).expected?.discharging).toBeUndefined();
+  });
+
+  test('keeps its green until the green of the program is over', () => {
+    const lane = discharging();
+    expect(lane.run(16, 'green', FLOWING).expected?.discharging).toEqual(['a']);
+    expect(lane.run(1, 'green', FLOWING).expected?.discharging).toBeUndefined();
+  });
+
+  test('keeps it across one missed vehicle', () => {
+    expect(discharging().run(4, 'green', EMPTY).expected?.discharging).toEqual(['a']);
+  });
+
+  test('ends with a gap, and later arrivals do not renew it', () => {
+    const lane = discharging().run(5, 'green', EMPTY).run(6, 'green', FLOWING);
+    expect(lane.expected?.discharging).toBeUndefined();
+  });
+
+  test('loses its green when it is blocked', () => {
+    expect(discharging().run(5, 'green', STANDING).expected?.discharging).toBeUndefined();
+  });
+
+  test.each([
+    [{}, 'B'],
+    [{ discharging: ['a'] }, undefined],
+    [{ discharging: ['a'], overdue: ['b'] }, 'B'],
+    [{ discharging: ['a'], requestedStage: 'B' }, 'B'],
+  ])('overrules only the planner: %j', (rest, next) => {
+    const expected = traffic([], [0, 0, 0], rest);
+    const view = { intersection: timed, stage: timed.stages[0] as Stage, expected, walks: [] };
+    expect(chooseAdaptiveStage(view, 10_000)?.id).toBe(next);
+  });
+});
+
+describe('a queue that never clears', () => {
+  test('starts a reported fallback if the program gives it more green', () => {
+    const { expected, events } = new Lane().cycle(16);
+    expect(expected?.isUnreliable).toBe(true);
+    expect(only(events, 'phases.doubted')).toMatchObject([{ forS: 1800 }]);
+  });
+
+  test('ends the fallback five minutes after it has cleared', () => {
+    const lane = new Lane().cycle(16).run(300, 'green', EMPTY);
+    expect(lane.expected?.isUnreliable).toBe(true);
+    expect(lane.run(10, 'green', EMPTY).expected?.isUnreliable).toBeUndefined();
+  });
+
+  test('ends the fallback after half an hour if the program does not clear it either', () => {
+    const lane = new Lane().cycle(16).run(1750, 'green', FLOWING);
+    expect(lane.expected?.isUnreliable).toBe(true);
+    expect(lane.run(30, 'green', FLOWING).expected?.isUnreliable).toBeUndefined();
+  });
+
+  test.each([
+    ['gets about as much green', () => new Lane().cycle(26)],
+    ['is blocked', () => new Lane().cycle(16, STANDING)],
+    ['has no program', () => new Lane({ ...timed, programs: [] }).cycle(16)],
+    [
+      'has an actuated program',
+      () => new Lane({ ...timed, programs: [{ ...program, actuated: true }] }).cycle(16),
+    ],
+    ['is under actuated control', () => new Lane({ ...timed, control: 'actuated' }).cycle(16)],
+    ['has an external controller', () => new Lane(timed, { requestedStage: 'A' }).cycle(16)],
+  ])('starts none if it %s', (_, createLane) => {
+    const { expected, events } = createLane();
+    expect([expected?.isUnreliable, only(events, 'phases.doubted')]).toEqual([undefined, []]);
+  });
+});
