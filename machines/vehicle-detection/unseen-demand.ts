@@ -62,8 +62,8 @@ export const initialUnseenDemand: UnseenDemand = {
  * explain. It proves the tracker of a busy street that rests in green, on which no queues form.
  */
 const HIGH_FLOW = 0.3;
-/** The estimated flow, as a share of the program's capacity, from which it has little to spare. */
-const NEAR_CAPACITY = 0.7;
+/** The estimated flow, as a share of capacity, at which a node stays on its program, or returns. */
+const NEAR_CAPACITY = { staying: 0.7, returning: 0.9 };
 /** Fewer detected vehicles say nothing about a flow. */
 const FLOW_VEHICLES_MIN = 10;
 /** After a queue has overflowed, the program counts as overloaded for this long. */
@@ -147,7 +147,7 @@ export const estimateUnseenDemand = (
 
 /**
  * Returns the detection rate after one sensor update. With connected vehicles, an intersection near
- * capacity stays on its program, because there the errors of an estimate cost more than it gains.
+ * capacity runs its program, because there the errors of an estimate cost more than it gains.
  */
 const assessDetection = (
   intersection: Intersection,
@@ -156,9 +156,9 @@ const assessDetection = (
 ): DetectionRate => {
   const { read } = observation;
   const detection = updateDetectionRate(intersection, previous, read);
-  const isLeaving =
-    read.connectedOnly && previous.level === 'poor' && detection.level === 'partial';
-  return isLeaving && hasFlow(intersection, observation, NEAR_CAPACITY * detectionRateOf(detection))
+  if (!read.connectedOnly || detection.level !== 'partial') return detection;
+  const share = previous.level === 'poor' ? NEAR_CAPACITY.staying : NEAR_CAPACITY.returning;
+  return hasFlow(intersection, observation, share * detectionRateOf(detection))
     ? { ...detection, level: 'poor' }
     : detection;
 };

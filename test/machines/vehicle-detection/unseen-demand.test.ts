@@ -206,6 +206,13 @@ describe('a source of connected vehicles', () => {
     for (let k = 0; k < 10; k += 1) site.run(pauseS, () => []).queue(1, PART_OF_A_QUEUE);
     expect(site.expected?.isUnreliable).toBe(isUnreliable);
   });
+
+  test('returns the signals to the program when the traffic reaches its capacity', () => {
+    const site = new Site(tee, CONNECTED).run(1, mainStreet);
+    for (let k = 0; k < 10; k += 1) site.run(120, () => []).queue(1, PART_OF_A_QUEUE);
+    expect(site.expected?.isUnreliable).toBeUndefined();
+    expect(site.run(300, mainStreet).expected?.isUnreliable).toBe(true);
+  });
 });
 
 describe('an approach that has never reported a vehicle', () => {
