@@ -765,7 +765,7 @@ export const facts = {
     coming: Type.Optional(expectedLanes),
     /** The stage that an external controller has requested in the sensor frame. */
     requestedStage: Type.Optional(text),
-    /** True if the sensors detect too little for adaptive control, so that the program runs. */
+    /** True if the program should run: the sensors detect too little, or a lane is underserved. */
     isUnreliable: Type.Optional(Type.Boolean()),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
