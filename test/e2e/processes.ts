@@ -4,7 +4,8 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -202,8 +203,8 @@ export class Sandbox {
         await process.ended(20_000).catch(() => process.signal('SIGKILL'));
       }),
     );
-    // Retry the deletion, because a helper process for I/O may still be writing its parent's output
-    // to disk.
-    rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    // Child processes may still be creating files. Unlike `rmSync`, `rm` lists a directory again
+    // when it retries.
+    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 });
   }
 }

@@ -2,36 +2,45 @@
  * Tests the sequence diagram in a real browser: filters, selection by mouse and keyboard, and the
  * causes and effects of messages.
  */
-import type { Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { BrowserFixture, open, selectMessage, waitForLeader } from './chromium.ts';
+import { formatTimestamp } from '../../../visualizer/view-model/format.ts';
+import { BrowserFixture, type OpenedPage, open, selectMessage, waitForLeader } from './chromium.ts';
 
 const fixture = new BrowserFixture();
 
-/**
- * Encodes the simulation's actions for the URL: 20 % packet loss, after which the leader is killed.
- */
-const encodeActions = (latencyMsMax: number) =>
-  encodeURIComponent(
-    JSON.stringify([
-      { atMs: 7_000, deed: { kind: 'weather', lossRatio: 0.2, latencyMsMax } },
-      { atMs: 8_000, deed: { kind: 'kill', node: 'n1' } },
-    ]),
-  );
-const openMessages = () =>
-  open(fixture.browser, `${fixture.url}?seed=5&t=10000&done=${encodeActions(20)}#view=messages`);
+/** The simulation's actions for the URL: 20 % packet loss, after which the leader is killed. */
+const ACTIONS = encodeURIComponent(
+  JSON.stringify([
+    { atMs: 7_000, deed: { kind: 'weather', lossRatio: 0.2, latencyMsMax: 20 } },
+    { atMs: 8_000, deed: { kind: 'kill', node: 'n1' } },
+  ]),
+);
+
+/** Opens the view, and waits until the simulation has paused at `atMs`, so that nothing moves. */
+const openMessages = async (atMs = 10_000): Promise<OpenedPage> => {
+  const url = `${fixture.url}?seed=5&t=${atMs}&done=${ACTIONS}#view=messages`;
+  const opened = await open(fixture.browser, url);
+  await opened.page.locator('.clock', { hasText: formatTimestamp(atMs) }).waitFor();
+  return opened;
+};
 
 const exchanges = (page: Page, type: string) => page.locator(`[data-type="${type}"]`);
 const details = (page: Page) => page.getByRole('complementary', { name: 'Selected message' });
+
+const waitForWinningClaim = async (page: Page): Promise<Locator> => {
+  const hasText = `from ${await waitForLeader(page, 'n1')} (the leader) to all`;
+  const claim = exchanges(page, 'election.claim').filter({ hasText }).first();
+  await claim.waitFor({ state: 'attached' });
+  return claim;
+};
 
 test('the diagram of an election shows vote requests, lost messages and the effects of votes', async () => {
   const { page, errors } = await openMessages();
   const leader = await waitForLeader(page, 'n1');
   await page.locator('.node-heads .leader', { hasText: leader }).waitFor();
   await page.locator('.lifeline[data-node=n1] .ends').waitFor({ state: 'attached' });
-  const claims = exchanges(page, 'election.claim');
-  const won = claims.filter({ hasText: `from ${leader} (the leader) to all` }).first();
-  await won.waitFor({ state: 'attached' });
+  const won = await waitForWinningClaim(page);
   expect(await page.locator('.message .lost').count()).toBeGreaterThan(0);
 
   await selectMessage(page, (await won.getAttribute('data-exchange')) ?? '');
@@ -76,31 +85,30 @@ test('messages can be filtered by type and selected with the keyboard', async ()
   expect(errors).toEqual([]);
 }, 120_000);
 
+/** Returns the key and the send time of a vote request that won the election. */
+const findWinningClaim = async (): Promise<{ key: string; sentAtMs: number }> => {
+  const { page } = await openMessages();
+  const key = (await (await waitForWinningClaim(page)).getAttribute('data-exchange')) ?? '';
+  await selectMessage(page, key);
+  const [minutes, seconds] = (await details(page).locator('time').innerText()).split(':');
+  await page.close();
+  return { key, sentAtMs: Math.round((Number(minutes) * 60 + Number(seconds)) * 1000) };
+};
+
 test('the effects of a message in transit appear as time advances', async () => {
-  const url = `${fixture.url}?seed=5&t=9050&done=${encodeActions(100)}#view=messages`;
-  const { page, errors } = await open(fixture.browser, url);
-  const drawing = page.getByRole('group', { name: /^Messages/ });
-  await page.locator('.clock', { hasText: '00:09.050' }).waitFor();
-  // Selects the last message. The caller polls this until all messages have been drawn.
-  const countInTransit = async () => {
-    await drawing.focus();
-    await page.keyboard.press('Escape');
-    await page.keyboard.press('ArrowUp');
-    return details(page)
-      .getByText(/In transit to n\d/)
-      .count();
-  };
-  await expect.poll(countInTransit, { timeout: 20_000 }).toBe(1);
+  // Any new message type changes the random latencies and losses, so the time cannot be a constant.
+  const { key, sentAtMs } = await findWinningClaim();
+  const { page, errors } = await openMessages(sentAtMs);
+  await selectMessage(page, key);
+  const inTransit = details(page).getByText(/In transit to n\d/);
+  await inTransit.waitFor();
   await details(page).getByText('None in this journal.').waitFor();
-  const effect = details(page).getByText(/^sends replica/);
-  for (let k = 0; k < 40 && (await effect.count()) === 0; k += 1) {
+  for (let k = 0; k < 40 && (await inTransit.count()) > 0; k += 1) {
     await page.keyboard.press('ArrowRight');
     await page.waitForTimeout(50);
   }
-  await effect.first().waitFor();
-  await details(page)
-    .getByText(/In transit to/)
-    .waitFor({ state: 'detached' });
+  await inTransit.waitFor({ state: 'detached' });
+  await details(page).getByText('sends election.vote to').first().waitFor();
   expect(await page.getByRole('button', { name: 'Resume', exact: true }).isVisible()).toBe(true);
   expect(errors).toEqual([]);
-}, 60_000);
+}, 120_000);
