@@ -102,15 +102,16 @@ export const convertLight = (
     programs: program ? [program] : [],
   };
   // Small differences from the SUMO program matter only if its timing is to be kept. A lost
-  // timetable is expected if the operator sets times.
+  // timetable is expected if the operator sets times, but none of those concerns pedestrians.
   const hasTimes = (options.amberS ?? options.redClearanceS ?? options.minGreenS) !== undefined;
+  const isUnexpected = !isValid && (!hasTimes || schedule.lacksPedestrianClearance);
   const messages = [
     ...(keepsProgram ? [KEEPS_PROGRAM] : []),
     ...yellowTraps.map(
       ([turn, oncoming]) =>
         `has a yellow trap: the permissive green of ${turn} ends while ${oncoming} stays green`,
     ),
-    ...(overrides.asFiled || (!isValid && !hasTimes) ? schedule.messages : []),
+    ...(overrides.asFiled || isUnexpected ? schedule.messages : []),
   ];
   const place = `${light.id} program ${stepped?.id}`;
   return {

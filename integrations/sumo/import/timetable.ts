@@ -43,6 +43,8 @@ export interface Schedule {
   readonly timetable: Timetable;
   /** False if the greens of the timetable are too short for the times of the signal groups. */
   readonly isValid: boolean;
+  /** True if the timetable is invalid because the program's pedestrian clearance is too short. */
+  readonly lacksPedestrianClearance?: boolean;
   /** The differences from the SUMO program. */
   readonly messages: readonly string[];
 }
@@ -74,7 +76,11 @@ export const buildSchedule = (
   const [problem] = checkTimetable({ ...rules, groups: timedGroups }, timetable);
   if (problem) {
     const message = `cannot be run with its exact timing because ${problem.message}; its stages are run instead`;
-    return { groups, timetable, isValid: false, messages: [message] };
+    const crossing = groups.find(({ id, kind }) => kind === 'pedestrian' && id === problem.path[1]);
+    const lacksPedestrianClearance =
+      crossing !== undefined && !overrides.asFiled && hasShortfall(course, crossing, rules);
+    const messages = [lacksPedestrianClearance ? describeMissingClearance(crossing) : message];
+    return { groups, timetable, isValid: false, lacksPedestrianClearance, messages };
   }
   return {
     groups: timedGroups,
@@ -83,6 +89,13 @@ export const buildSchedule = (
     messages: describeChanges(course, rules),
   };
 };
+
+const hasShortfall = ({ shown }: ProgramGreens, group: Group, rules: Rules): boolean =>
+  shown.some((one) => one.group === group.id && computeShortfallS(one.gaps, group, rules) > 0);
+
+const describeMissingClearance = ({ id, amberS }: Group): string =>
+  `has no room for walk and ${amberS} s of pedestrian clearance at ${id}, so its cycle becomes ` +
+  'longer; greenwave import --as-filed keeps the program’s clearance';
 
 const spanOf = ({ parts, isEndless }: GreenInterval) => ({
   fromS: parts[0]?.fromS ?? 0,

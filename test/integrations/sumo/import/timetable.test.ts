@@ -120,6 +120,24 @@ describe('the timetable of a program', () => {
     expect(longer.timetable?.cycleS).toBe(48);
   });
 
+  test('is omitted with a warning if pedestrians cannot cross in time, also when options set times', async () => {
+    const list: Phase[] = [
+      [20, 'GGGrr'],
+      [3, 'yyyrr'],
+      [5, 'rrrGr'],
+      [4, 'rrrrr'],
+    ];
+    for (const overrides of [{}, { minGreenS: 5 }]) {
+      const { timetable, lit, messages } = await importEast(list, overrides);
+      expect(timetable).toBeUndefined();
+      expect(messages).toEqual([
+        `has no room for walk and ${lit(3).amberS} s of pedestrian clearance at N-ped, so its cycle ` +
+          'becomes longer; greenwave import --as-filed keeps the program’s clearance',
+      ]);
+    }
+    expect((await importEast(list, { asFiled: true })).timetable?.cycleS).toBe(32);
+  });
+
   test('ends a pedestrian green early enough for pedestrians to finish crossing', async () => {
     const list: Phase[] = [
       [20, 'GGGrr'],
