@@ -75,6 +75,7 @@ import {
 import {
   findDischargingGroups,
   initialStandingQueues,
+  prefersProgram,
   type StandingQueues,
   updateStandingQueues,
 } from './standing-queues.ts';
@@ -255,7 +256,7 @@ export const arrivalsMachine = setup({
       const { unseen } = completed;
       const standing = updateStandingQueues(intersection, context.standing, { read, lamps });
       const discharging = findDischargingGroups(intersection, standing, estimator);
-      const fallsBack = isUnreliable(intersection, unseen) || standing.fallbackS > 0;
+      const fallsBack = isUnreliable(intersection, unseen) || prefersProgram(standing);
       enqueue.assign({ unseen, standing });
       if (standing.fallbackS > context.standing.fallbackS)
         enqueue.emit({ type: 'phases.doubted', forS: standing.fallbackS });

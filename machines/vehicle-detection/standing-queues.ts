@@ -8,8 +8,13 @@
  * it. If a queue does not clear, and still gets a clearly smaller share of green than the program
  * gives it, the program takes over.
  *
- * Rejected alternative: assuming more vehicles the longer a queue stands. In SUMO's pasubio
- * scenario, it moved the delay between approaches without reducing it.
+ * Where stage changes are slow, that fallback comes too late: a program near capacity never clears
+ * the queues that it takes over. Such an intersection runs its program until the loops have shown
+ * spare capacity.
+ *
+ * Rejected alternatives, all tried in SUMO's pasubio scenario: assuming more vehicles the longer a
+ * queue stands, which only moved the delay between approaches; longer greens in place of the
+ * fallback; and falling back at every saturated lane.
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -24,6 +29,8 @@ export interface StandingQueues {
   readonly fallbackS: number;
   /** Time in fallback since a lane was last saturated. */
   readonly clearS: number;
+  /** Time without a saturated lane. Only set where adaptive control needs spare capacity. */
+  readonly spareS?: number;
 }
 
 interface StandingQueue {
@@ -58,11 +65,23 @@ const UNDERSERVED_SHARE = 0.8;
  */
 const FALLBACK = { clearS: 300, maxS: 1800 };
 
+/** A stage change is slow if it takes more than twice as long as advance loops see ahead. */
+const SLOW_INTERGREEN_S = 10;
+/** This time without a saturated lane shows spare capacity. */
+const SPARE_AFTER_S = 900;
+
+/** True if the program should run instead of adaptive control. */
+export const prefersProgram = ({ fallbackS, spareS = SPARE_AFTER_S }: StandingQueues): boolean =>
+  fallbackS > 0 || spareS < SPARE_AFTER_S;
+
 /** Returns the state after one sensor update. */
 export const updateStandingQueues = (
   intersection: Intersection,
   previous: StandingQueues,
-  { read: { readings, stepS, requestedStage }, lamps }: { read: SensorFrame; lamps: Lamps },
+  {
+    read: { sensing, readings, stepS, requestedStage },
+    lamps,
+  }: { read: SensorFrame; lamps: Lamps },
 ): StandingQueues => {
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive' || requestedStage !== undefined) return initialStandingQueues;
@@ -73,6 +92,10 @@ export const updateStandingQueues = (
     return advanceQueue(queue, reading, { hasGreen, stepS }) ?? [];
   });
   const saturated = queues.filter(({ ageS }) => ageS >= SATURATED_AFTER_S);
+  if (sensing === 'loops' && needsSpareCapacity(intersection)) {
+    const spareS = saturated.length > 0 ? 0 : (previous.spareS ?? 0) + stepS;
+    return { queues, fallbackS: 0, clearS: 0, spareS: Math.min(spareS, SPARE_AFTER_S) };
+  }
   if (previous.fallbackS === 0) {
     const fallsBack = saturated.some((queue) => isBetterUnderProgram(intersection, queue));
     return { queues, fallbackS: fallsBack ? FALLBACK.maxS : 0, clearS: 0 };
@@ -81,6 +104,19 @@ export const updateStandingQueues = (
   const clearS = saturated.length > 0 ? 0 : previous.clearS + stepS;
   const continues = fallbackS > 0 && clearS < FALLBACK.clearS;
   return continues ? { queues, fallbackS, clearS } : initialStandingQueues;
+};
+
+/**
+ * True if an intersection has a fixed-time program and slow stage changes, as when one light controls
+ * several junctions. With crossings, a long intergreen may just span a pedestrian phase.
+ */
+const needsSpareCapacity = ({ programs, groups, intergreensS = {} }: Intersection): boolean => {
+  const [program] = programs ?? [];
+  if (!program?.timetable || program.actuated) return false;
+  if (groups.some(({ kind }) => kind === 'pedestrian')) return false;
+  return Object.values(intergreensS).some((row) =>
+    Object.values(row).some((seconds) => seconds > SLOW_INTERGREEN_S),
+  );
 };
 
 /** A queue forms when a vehicle stops on the loop at red. Returns undefined without a queue. */

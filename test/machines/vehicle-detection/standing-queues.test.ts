@@ -144,3 +144,35 @@ describe('a queue that never clears', () => {
     expect([expected?.isUnreliable, only(events, 'phases.doubted')]).toEqual([undefined, []]);
   });
 });
+
+describe('an intersection with slow stage changes', () => {
+  const greens = { a: [{ fromS: 0, untilS: 18 }], b: [{ fromS: 30, untilS: 57 }] };
+  const exact = { ...program, timetable: { cycleS: 60, greens } };
+  const slow: Intersection = { ...timed, programs: [exact], intergreensS: { a: { b: 12 } } };
+
+  test('runs its program for the first 15 minutes, without an alarm', () => {
+    const lane = new Lane(slow).run(899, 'green', FLOWING);
+    expect(lane.expected?.isUnreliable).toBe(true);
+    expect(lane.run(1, 'green', FLOWING).expected?.isUnreliable).toBeUndefined();
+    expect(only(lane.events, 'phases.doubted')).toEqual([]);
+  });
+
+  test('returns to it at a saturated lane, until 15 minutes after that has cleared', () => {
+    const lane = new Lane(slow).run(900, 'green', FLOWING).cycle(26);
+    expect(lane.expected?.isUnreliable).toBe(true);
+    expect(lane.run(900, 'green', EMPTY).expected?.isUnreliable).toBe(true);
+    expect(lane.run(10, 'green', EMPTY).expected?.isUnreliable).toBeUndefined();
+  });
+
+  test.each<[string, Partial<Intersection>, Partial<SensorFrame>]>([
+    ['intergreens of only 10 s', { intergreensS: { a: { b: 10 } } }, {}],
+    ['an actuated program', { programs: [{ ...exact, actuated: true }] }, {}],
+    ['no timetable', { programs: [program] }, {}],
+    ['a crossing', { groups: slow.groups.map((one) => (one.id === 'b' ? { ...one, kind: 'pedestrian' } : one)) }, {}],
+    ['a vehicle tracker', {}, { sensing: 'vehicles', readings: [] }],
+  ])('starts under adaptive control if it has %s', (_, changes, source) => {
+    const { expected } = new Lane({ ...slow, ...changes }, source).run(10, 'green', FLOWING);
+    expect(expected).toBeDefined();
+    expect(expected?.isUnreliable).toBeUndefined();
+  });
+});
