@@ -253,9 +253,10 @@ const addServedLane = (
 };
 
 /**
- * Detector output attributes. The period is longer than any run, so the detectors write no output.
+ * Detector output attributes. The output is discarded, but its period matters: SUMO keeps every
+ * vehicle that has passed a loop in the period, and searches that list in each step.
  */
-const OUTPUT_ATTRIBUTES = 'period="1000000" file="NUL"';
+const OUTPUT_ATTRIBUTES = 'period="60" file="NUL"';
 
 /** Formats the additional file that defines these detectors. */
 export const formatDetectorsFile = (

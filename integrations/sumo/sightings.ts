@@ -37,9 +37,7 @@ export const createSightingSensor = (
   // If connected-vehicle sensors are simulated, they have already subscribed to each vehicle's
   // upcoming traffic lights.
   const isSubscribed = sensing === 'vehicles';
-  let signalsByLink:
-    | ReadonlyMap<string, Pick<VehicleObservation, 'intersection' | 'group'>>
-    | undefined;
+  let lightsById: ReadonlyMap<string, MatchedLight> | undefined;
   let pendingIds: readonly string[] = [];
   return {
     begin: (present) => (isSubscribed ? [] : present.map(vehicleSubscription.on)),
@@ -50,25 +48,23 @@ export const createSightingSensor = (
     },
     observe: (observations, departed) => {
       if (!isSubscribed) pendingIds = departed;
-      signalsByLink ??= indexSignals(lights());
+      lightsById ??= new Map(lights().map((one) => [one.light, one]));
       const sightings: VehicleObservation[] = [];
       for (const [id, { signalsAhead, speedMps }] of vehicleSubscription.in(observations)) {
         const [next] = signalsAhead;
-        const signal = next && signalsByLink.get(`${next.link} ${next.light}`);
-        if (!next || !signal) continue;
+        const light = next && lightsById.get(next.light);
+        const group = next && light?.heads[next.link]?.group;
+        if (!next || !light || group === undefined) continue;
         const distanceM = Math.max(0, next.distanceM);
-        sightings.push({ vehicle: id, ...signal, distanceM, speedMps });
+        sightings.push({
+          vehicle: id,
+          intersection: light.intersection,
+          group,
+          distanceM,
+          speedMps,
+        });
       }
       return sightings;
     },
   };
 };
-
-const indexSignals = (lights: readonly MatchedLight[]) =>
-  new Map(
-    lights.flatMap(({ light, intersection, heads }) =>
-      heads.flatMap((head, link) =>
-        head ? [[`${link} ${light}`, { intersection, group: head.group }] as const] : [],
-      ),
-    ),
-  );

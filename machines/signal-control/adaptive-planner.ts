@@ -54,8 +54,13 @@ export const planNextStage = (input: TrafficView): Stage | null => {
   const { table, currentIndex } = indexStages(view);
   const overdue = findOverdueStage(table, view);
   if (overdue !== undefined) return overdue === view.stage ? null : overdue;
-  const candidate = findBestPlan(table, buildQueueSnapshot(table, view), currentIndex);
-  return candidate?.endS === 0 ? (table.stages[candidate.stageIndex] as Stage) : null;
+  let next: Stage | null = null;
+  for (const plan of searchPlans(table, buildQueueSnapshot(table, view), currentIndex)) {
+    // Any plan that beats all immediate changes extends the green, so the best one is not needed.
+    if (plan?.endS !== 0) return null;
+    next = table.stages[plan.stageIndex] as Stage;
+  }
+  return next;
 };
 
 /**
@@ -103,9 +108,18 @@ const findBestPlan = (
   table: StageTable,
   snapshot: QueueSnapshot,
   currentIndex: number,
-): Candidate | null => {
+): Candidate | null => [...searchPlans(table, snapshot, currentIndex)].at(-1) ?? null;
+
+/**
+ * Yields each plan that is better than all earlier ones, ordered by the end of the current green.
+ * Null stands for holding the green.
+ */
+function* searchPlans(
+  table: StageTable,
+  snapshot: QueueSnapshot,
+  currentIndex: number,
+): Generator<Candidate | null> {
   let bestCost = Number.POSITIVE_INFINITY;
-  let best: Candidate | null = null;
   for (const endS of CANDIDATE_ENDS_S) {
     const baseRollout = simulateCurrentGreen(snapshot, currentIndex, endS);
     for (const stageIndex of table.choices) {
@@ -114,12 +128,12 @@ const findBestPlan = (
       const cost = computeCost(simulatePlan(table, candidate, bestCost), bestCost);
       if (cost >= bestCost - EPSILON) continue;
       bestCost = cost;
-      best = candidate;
+      yield candidate;
     }
   }
   const holdCost = simulateCurrentGreen(snapshot, currentIndex, HORIZON_S).costAt(HORIZON_S);
-  return holdCost < bestCost - EPSILON ? null : best;
-};
+  if (holdCost < bestCost - EPSILON) yield null;
+}
 
 /**
  * Uses the arrivals forecast by neighbouring intersections only if serving them cannot delay any

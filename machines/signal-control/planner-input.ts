@@ -7,6 +7,7 @@
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
+import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import {
   changeMs,
   findContinuingGroups,
@@ -235,11 +236,11 @@ const buildServiceLevels = (
 /** All expected vehicles by lane, ordered from the stop line upstream. */
 class Queues {
   readonly lanes: number;
-  readonly starts: Int32Array;
-  readonly etaS: Float64Array;
-  readonly weight: Float64Array;
-  readonly group: Int32Array;
-  readonly headwayS: Float64Array;
+  readonly starts = [0];
+  readonly etaS: number[] = [];
+  readonly weight: number[] = [];
+  readonly group: number[] = [];
+  readonly headwayS: number[] = [];
   /**
    * If a vehicle's turning movement is unknown, the vehicle has a set of candidate signal groups,
    * and a green for any of them serves it. This field lists those sets. The planner's table of
@@ -248,7 +249,7 @@ class Queues {
   readonly sets: number[][] = [];
 
   constructor({ groups }: StageTable, { intersection, expected, walks, transit }: TrafficView) {
-    const rates = new Map(intersection.lanes?.map(({ id, saturationVph }) => [id, saturationVph]));
+    const lanesById = lanesByIdOf(intersection);
     const pedestrianRows = walks.map((group) => ({
       lane: '',
       vehicles: [{ groups: [group], etaS: 0, waitedS: 0 }],
@@ -258,17 +259,6 @@ class Queues {
       ...pedestrianRows,
     ];
     this.lanes = rows.length;
-    this.starts = new Int32Array(rows.length + 1);
-    this.headwayS = new Float64Array(rows.length);
-    rows.forEach(({ lane, vehicles }, k) => {
-      this.starts[k + 1] = (this.starts[k] as number) + vehicles.length;
-      const rate = rates.get(lane);
-      this.headwayS[k] = rate ? 3600 / rate : HEADWAY_S;
-    });
-    const count = this.starts[rows.length] as number;
-    this.etaS = new Float64Array(count);
-    this.weight = new Float64Array(count);
-    this.group = new Int32Array(count);
     const columns = new Map<string, number>();
     const columnOf = (ids: readonly string[]): number => {
       if (ids.length === 1) return groups.get(ids[0] as string) ?? 0;
@@ -280,13 +270,16 @@ class Queues {
       this.sets.push(ids.flatMap((id) => groups.get(id) ?? []));
       return column;
     };
-    rows
-      .flatMap(({ vehicles }) => vehicles)
-      .forEach(({ etaS, waitedS, groups: ids, weight = 1 }, k) => {
-        this.etaS[k] = etaS;
-        this.weight[k] = weight * (1 + WAIT_WEIGHT_PER_S * waitedS);
-        this.group[k] = columnOf(ids);
-      });
+    for (const { lane, vehicles } of rows) {
+      for (const { etaS, waitedS, groups: ids, weight = 1 } of vehicles) {
+        this.etaS.push(etaS);
+        this.weight.push(weight * (1 + WAIT_WEIGHT_PER_S * waitedS));
+        this.group.push(columnOf(ids));
+      }
+      const rate = lanesById.get(lane)?.saturationVph;
+      this.headwayS.push(rate ? 3600 / rate : HEADWAY_S);
+      this.starts.push(this.etaS.length);
+    }
   }
 }
 

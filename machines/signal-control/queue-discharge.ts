@@ -36,7 +36,7 @@ export class Discharge {
   constructor(snapshot: QueueSnapshot, from?: Discharge) {
     this.#snapshot = snapshot;
     const { lanes, starts } = snapshot.queues;
-    this.#first = from ? from.#first.slice() : Array.from(starts.subarray(0, lanes));
+    this.#first = from ? from.#first.slice() : starts.slice(0, lanes);
     this.#lastDepartureS = from ? from.#lastDepartureS.slice() : this.#first.map(() => LONG_AGO_S);
     if (from) this.delay = from.delay;
   }

@@ -15,6 +15,7 @@ import {
   createTrack,
   distribute,
   finishStep,
+  groupByLane,
   type LaneContext,
   type LaneStep,
   type LaneTrack,
@@ -33,11 +34,10 @@ export const trackLanes = (
 ): LaneTrack[] => {
   const loops = readings.filter((reading) => reading.kind === 'loop');
   const areas = readings.filter((reading) => reading.kind === 'lane');
-  const lanes = [...new Set([...loops, ...areas].flatMap((reading) => reading.lanes))].sort();
+  const byLane = groupByLane([...loops, ...areas]);
   const previousTracks = new Map(before.map((track) => [track.lane, track]));
-  const steps = lanes.map((lane): LaneStep => {
-    const laneReadings = [...loops, ...areas].filter((reading) => reading.lanes.includes(lane));
-    const groups = [...(findNearestReading(laneReadings)?.groups ?? [])];
+  const steps = [...byLane.keys()].sort().map((lane): LaneStep => {
+    const groups = [...(findNearestReading(byLane.get(lane) ?? [])?.groups ?? [])];
     const previous = previousTracks.get(lane) ?? createTrack(lane, groups);
     return { lane, groups, previous, stepS, ...surroundings };
   });

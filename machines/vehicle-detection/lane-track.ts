@@ -186,6 +186,17 @@ export const createTrack = (lane: string, groups: readonly string[]): LaneTrack 
   departed: 0,
 });
 
+/** Returns the readings that cover each lane. */
+export const groupByLane = <T extends { readonly lanes: readonly string[] }>(
+  readings: readonly T[],
+): ReadonlyMap<string, readonly T[]> => {
+  const byLane = new Map<string, T[]>();
+  for (const reading of readings) {
+    for (const lane of reading.lanes) byLane.set(lane, [...(byLane.get(lane) ?? []), reading]);
+  }
+  return byLane;
+};
+
 /** Advances the vehicles at free-flow speed by one sensor update interval. */
 export const advanceVehicles = (cars: readonly TrackedVehicle[], stepS: number): TrackedVehicle[] =>
   cars.map(({ etaS, waitedS }) => ({ etaS: etaS - stepS, waitedS }));
@@ -194,12 +205,20 @@ export const advanceVehicles = (cars: readonly TrackedVehicle[], stepS: number):
 export const finishStep = (
   step: LaneStep,
   observation: Pick<LaneTrack, 'cars' | 'isStopped' | 'arrived'> &
-    Partial<LaneTrack> & { departures: number },
+    Partial<Pick<LaneTrack, 'fullS' | 'counts' | 'sharedVehicles'>> & { departures: number },
 ): LaneTrack => {
   const { lane, groups, previous, stepS, lamps } = step;
-  const { departures, cars, ...rest } = observation;
+  const {
+    departures,
+    cars,
+    isStopped,
+    arrived,
+    fullS = 0,
+    counts = [],
+    sharedVehicles = [],
+  } = observation;
   const hasGreen = groups.some((group) => isGreen(lamps[group]));
-  const isIdle = observation.isStopped && departures === 0 && hasGreen;
+  const isIdle = isStopped && departures === 0 && hasGreen;
   const idleS = isIdle ? previous.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
   // If a vehicle does not move while one of its lane's signal groups is green, it is waiting for a
@@ -208,10 +227,11 @@ export const finishStep = (
   const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : previous.candidateGroups;
   return {
     ...previous,
-    fullS: 0,
-    counts: [],
-    sharedVehicles: [],
-    ...rest,
+    fullS,
+    counts,
+    sharedVehicles,
+    isStopped,
+    arrived,
     lane,
     groups,
     idleS,

@@ -19,10 +19,12 @@ import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-rea
 import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
+import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import {
   assignGroup,
   COUNT_DECAY_S,
   createTrack,
+  groupByLane,
   type LaneTrack,
   NO_DEPARTURE_S,
 } from './lane-track.ts';
@@ -147,10 +149,10 @@ const listLanes = (
   counts: ReadonlyMap<string, number>,
 ): LoopLane[] => {
   const countOf = ({ loop }: LoopReading) => counts.get(loop) ?? 0;
+  const byLane = groupByLane(loops);
+  const loopsOf = (lane: string) => byLane.get(lane) ?? [];
   const perLane = (place: LoopReading['place'], lane: string) =>
-    sum(loops, (one) =>
-      one.place === place && one.lanes.includes(lane) ? countOf(one) / one.lanes.length : 0,
-    );
+    sum(loopsOf(lane), (one) => (one.place === place ? countOf(one) / one.lanes.length : 0));
   const stopLines = loops.filter(({ place }) => place === 'stopLine');
   const failed = (frame.failed ?? []).filter((one) => !one.lanes.includes(one.sensor));
   const excluded = new Set([
@@ -163,12 +165,14 @@ const listLanes = (
     ),
   );
   return [...groupsByLane].map(([lane, groups]) => {
-    const fed = loops.find((one) => one.place === 'advance' && one.lanes.includes(lane))?.lanes;
+    const fed = loopsOf(lane).find((one) => one.place === 'advance')?.lanes;
     return {
       lane,
       groups,
-      approach: intersection.lanes?.find(({ id }) => id === lane)?.approach ?? lane,
-      stopLine: stopLines.find((one) => one.lanes.includes(lane) && countOf(one) > SILENT_COUNT),
+      approach: lanesByIdOf(intersection).get(lane)?.approach ?? lane,
+      stopLine: loopsOf(lane).find(
+        (one) => one.place === 'stopLine' && countOf(one) > SILENT_COUNT,
+      ),
       departures: perLane('stopLine', lane),
       arrivals: perLane('advance', lane),
       fedDepartures: sum(fed ?? [lane], (one) => perLane('stopLine', one)) / (fed?.length ?? 1),

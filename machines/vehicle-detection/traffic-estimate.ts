@@ -9,6 +9,7 @@ import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import { trackLanes } from './lane-counts.ts';
 import { assignGroup, type LaneTrack, mayBeInside, QUEUE_M, turnShare } from './lane-track.ts';
 
@@ -143,11 +144,10 @@ export const estimateTraffic = (
   previous: EstimatorState,
   { read, lamps }: { read: SensorFrame; lamps: Lamps },
 ): { estimator: EstimatorState; expected: TrafficEstimate } => {
-  const speeds = new Map(intersection.lanes?.map(({ id, speedMps }) => [id, speedMps]));
+  const lanesById = lanesByIdOf(intersection);
   const speedOf = (lane: string) =>
-    Math.max((speeds.get(lane) ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
-  const approaches = new Map(intersection.lanes?.map(({ id, approach }) => [id, approach]));
-  const approachOf = (lane: string) => approaches.get(lane);
+    Math.max((lanesById.get(lane)?.speedMps ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
+  const approachOf = (lane: string) => lanesById.get(lane)?.approach;
   const identifiesVehicles = read.sensing === 'vehicles';
   const observation = identifiesVehicles
     ? observeVehicles(previous, read, speedOf)
@@ -161,11 +161,20 @@ export const estimateTraffic = (
     const { group } = state;
     const first =
       (crossings.get(group) ?? 0) > 0 ? WAITING_PEDESTRIANS : observation.firsts.get(group);
-    const after = nextGroupState(state, { first, lamp: lamps[group] ?? 'red', stepS: read.stepS });
+    const after = advanceGroupTimers(state, {
+      first,
+      lamp: lamps[group] ?? 'red',
+      stepS: read.stepS,
+    });
     const arrived = (observation.arrived.get(group) ?? 0) / read.stepS;
     const hasMissingVehicle =
       after.redS > 0 && (state.hasMissingVehicle === true || missed.has(group));
-    return { ...after, hasMissingVehicle, flow: state.flow + (arrived - state.flow) / steps };
+    return {
+      group,
+      ...after,
+      flow: state.flow + (arrived - state.flow) / steps,
+      hasMissingVehicle,
+    };
   });
   const selectGroups = (matches: (state: GroupState) => boolean) =>
     groups.filter(matches).map(({ group }) => group);
@@ -332,10 +341,12 @@ const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: numb
   return distanceM / freeMps + startS;
 };
 
-const nextGroupState = (
-  state: GroupState,
+type GroupTimers = Pick<GroupState, 'greenS' | 'redS' | 'waitAtRedS' | 'stuckS' | 'barredS'>;
+
+const advanceGroupTimers = (
+  state: GroupTimers,
   observation: { first: FirstVehicle | undefined; lamp: Lamps[string]; stepS: number },
-): GroupState => {
+): GroupTimers => {
   const { first, lamp, stepS } = observation;
   const stuckS = Math.max(0, state.stuckS - stepS);
   const barredS = Math.max(0, state.barredS - stepS);
@@ -343,10 +354,10 @@ const nextGroupState = (
   if (lamp !== 'green' && lamp !== 'greenPermissive') {
     const waitAtRedS = isStopped ? state.waitAtRedS + stepS : first ? state.waitAtRedS : 0;
     const redS = isLit(lamp) ? state.redS : state.redS + stepS;
-    return { ...state, greenS: 0, redS, waitAtRedS, stuckS, barredS };
+    return { greenS: 0, redS, waitAtRedS, stuckS, barredS };
   }
   const greenS = state.greenS + stepS;
-  const lit = { ...state, greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
+  const lit = { greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
   if (!first?.isNear) return lit;
   if (!isStopped) return lamp === 'green' ? { ...lit, stuckS: 0 } : lit;
   if (greenS < STUCK_AFTER_S) return lit;

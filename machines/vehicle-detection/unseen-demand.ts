@@ -104,7 +104,6 @@ export const estimateUnseenDemand = (
     stepS,
   });
   const isPartial = missesVehicles(detection);
-  const step = { lamps, estimator, stepS };
   const isTrusted =
     detection.level === 'complete' ||
     (!isPartial && (!hasProgram(intersection) || hasFlow(intersection, observation, HIGH_FLOW)));
@@ -112,7 +111,9 @@ export const estimateUnseenDemand = (
     ? NO_FLOWS
     : estimateUnseenFlows(intersection, estimator, { rate: detectionRateOf(detection), stepS });
   const missed = advanceUnseenQueues(intersection, previous.missed, {
-    ...step,
+    lamps,
+    estimator,
+    stepS,
     flows: missedFlows,
     detected,
     filled: isPartial
@@ -122,13 +123,16 @@ export const estimateUnseenDemand = (
   const lanes = isPartial || isIdle ? missed.lanes : detected;
   const blindFlows = isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation);
   const blind = advanceUnseenQueues(intersection, previous.blind, {
-    ...step,
+    lamps,
+    estimator,
+    stepS,
     flows: blindFlows,
     detected: lanes,
     filled: lanes,
   });
   const { turns, inside } = advanceUnseenTurns(intersection, previous.turns, {
-    ...step,
+    lamps,
+    stepS,
     flows: isPartial ? missedFlows : blindFlows,
   });
   const unseen = {

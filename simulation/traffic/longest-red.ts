@@ -20,7 +20,7 @@ export interface RoadUser {
 }
 
 interface Wait {
-  readonly signalKey: string;
+  readonly signal: Signal;
   readonly sinceS: number;
   /**
    * The number of greens that the signal group had shown when this road user last waited at red. A
@@ -33,14 +33,15 @@ interface Wait {
 interface Signal {
   readonly intersection: string;
   readonly group: string;
-  readonly isGreen: boolean;
-  readonly greens: number;
+  isGreen: boolean;
+  greens: number;
   /** How long at least one road user has been waiting during the current red interval. */
-  readonly waitedS: number;
+  waitedS: number;
 }
 
 export class RedWaitTracker {
-  readonly #signals = new Map<string, Signal>();
+  readonly #signals: Signal[] = [];
+  readonly #byIntersection = new Map<string, Map<string, Signal>>();
   #waits: ReadonlyMap<string, Wait> = new Map();
   #nowS = 0;
   longestS = 0;
@@ -64,45 +65,61 @@ export class RedWaitTracker {
     stepS: number,
   ): void {
     this.#nowS += stepS;
-    const occupiedSignals = new Set<string>();
-    for (const { intersection, group, isStopped } of roadUsers) {
-      const signalKey = `${intersection} ${group}`;
-      if (isStopped) occupiedSignals.add(signalKey);
-      if (this.#signals.has(signalKey)) continue;
-      this.#signals.set(signalKey, { intersection, group, isGreen: false, greens: 0, waitedS: 0 });
+    const occupied = new Set<Signal>();
+    for (const roadUser of roadUsers) {
+      const signal = this.#signalOf(roadUser);
+      if (roadUser.isStopped) occupied.add(signal);
     }
-    for (const [signalKey, before] of this.#signals) {
-      const isLit = isGreen(lampsOf(before.intersection)[before.group]);
-      const greens = before.greens + (isLit && !before.isGreen ? 1 : 0);
-      const waitedS = !isLit && occupiedSignals.has(signalKey) ? before.waitedS + stepS : 0;
-      this.#signals.set(signalKey, { ...before, isGreen: isLit, greens, waitedS });
-      if (waitedS <= this.longestS) continue;
-      this.longestS = waitedS;
-      this.place = signalKey;
+    for (const signal of this.#signals) {
+      const isLit = isGreen(lampsOf(signal.intersection)[signal.group]);
+      if (isLit && !signal.isGreen) signal.greens += 1;
+      signal.isGreen = isLit;
+      signal.waitedS = !isLit && occupied.has(signal) ? signal.waitedS + stepS : 0;
+      if (signal.waitedS <= this.longestS) continue;
+      this.longestS = signal.waitedS;
+      this.place = formatSignal(signal);
     }
-    this.#waits = new Map(roadUsers.flatMap((roadUser) => this.#updateWait(roadUser, stepS)));
+    const waits = new Map<string, Wait>();
+    for (const roadUser of roadUsers) {
+      const wait = this.#updateWait(roadUser, stepS);
+      if (wait) waits.set(roadUser.id, wait);
+    }
+    this.#waits = waits;
+  }
+
+  /** Returns a road user's signal, which is tracked from its first use. */
+  #signalOf({ intersection, group }: RoadUser): Signal {
+    const groups = this.#byIntersection.get(intersection) ?? new Map<string, Signal>();
+    const known = groups.get(group);
+    if (known) return known;
+    const signal = { intersection, group, isGreen: false, greens: 0, waitedS: 0 };
+    this.#byIntersection.set(intersection, groups.set(group, signal));
+    this.#signals.push(signal);
+    return signal;
   }
 
   /**
    * Updates the waiting time of a road user who is stopped at a red signal, or who already stopped
    * at the same signal in an earlier cycle.
    */
-  #updateWait({ id, intersection, group, isStopped }: RoadUser, stepS: number): [string, Wait][] {
-    const signalKey = `${intersection} ${group}`;
-    const { isGreen: isLit, greens } = this.#signals.get(signalKey) as Signal;
-    const previous = this.#waits.get(id);
-    const before = previous?.signalKey === signalKey ? previous : undefined;
-    if (!isStopped || isLit) return before ? [[id, before]] : [];
-    if (!before) return [[id, { signalKey, sinceS: this.#nowS - stepS, greens, reds: 1 }]];
+  #updateWait(roadUser: RoadUser, stepS: number): Wait | undefined {
+    const signal = this.#signalOf(roadUser);
+    const { greens } = signal;
+    const previous = this.#waits.get(roadUser.id);
+    const before = previous?.signal === signal ? previous : undefined;
+    if (!roadUser.isStopped || signal.isGreen) return before;
+    if (!before) return { signal, sinceS: this.#nowS - stepS, greens, reds: 1 };
     const reds = before.reds + (greens > before.greens ? 1 : 0);
     if (reds > 1) {
       if (before.reds === 1) this.inLine += 1;
       const waitedS = this.#nowS - before.sinceS;
       if (waitedS > this.longestInLineS) {
         this.longestInLineS = waitedS;
-        this.longestInLineAt = signalKey;
+        this.longestInLineAt = formatSignal(signal);
       }
     }
-    return [[id, { ...before, greens, reds }]];
+    return { signal, sinceS: before.sinceS, greens, reds };
   }
 }
+
+const formatSignal = ({ intersection, group }: Signal): string => `${intersection} ${group}`;

@@ -204,8 +204,8 @@ test('the detector file lists each detector with its lane and position, and disa
   const text = formatDetectorsFile(sites, []);
   expect(text.split('\n')).toEqual([
     '<additional>',
-    '  <inductionLoop id="greenwave~stopLine~west~south_0" lane="south_0" pos="187" length="1" friendlyPos="true" period="1000000" file="NUL"/>',
-    '  <inductionLoop id="greenwave~advance~west~south_0" lane="south_0" pos="120.55" friendlyPos="true" period="1000000" file="NUL"/>',
+    '  <inductionLoop id="greenwave~stopLine~west~south_0" lane="south_0" pos="187" length="1" friendlyPos="true" period="60" file="NUL"/>',
+    '  <inductionLoop id="greenwave~advance~west~south_0" lane="south_0" pos="120.55" friendlyPos="true" period="60" file="NUL"/>',
     '</additional>',
     '',
   ]);
