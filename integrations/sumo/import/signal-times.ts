@@ -66,9 +66,14 @@ export const computeGroupTimes = (
   const greenPhases = programs.flatMap(({ phases }) =>
     phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
   );
+  // A green can span several phases. A short one among them does not lower its minimum.
+  const shortestGreens = programs.flatMap((program) =>
+    findIntervals(withShortestPhases(program), (state) => state[link]?.toLowerCase() === 'g'),
+  );
+  const statesShortMinimum = greenPhases.some(({ minS = 0 }) => minS > 0 && minS < MIN_GREEN_S);
   const defaultMinGreenS = Math.min(
     MIN_GREEN_S,
-    ...greenPhases.flatMap(({ minS = 0 }) => (minS > 0 ? minS : [])),
+    ...(statesShortMinimum ? shortestGreens.map(({ seconds }) => roundToMs(seconds)) : []),
   );
   const minGreenS = Math.max(
     overrides.minGreenS ?? defaultMinGreenS,
@@ -87,6 +92,11 @@ export const computeGroupTimes = (
     ...(lengthM > 0 && { crossingLengthM: Math.min(lengthM, CROSSING_M_MAX) }),
   };
 };
+
+const withShortestPhases = (program: SumoProgram): SumoProgram => ({
+  ...program,
+  phases: program.phases.map((phase) => ({ ...phase, durationS: phase.minS || phase.durationS })),
+});
 
 /**
  * Computes amber and red clearance; for a crossing, the pedestrian clearance and the buffer. The

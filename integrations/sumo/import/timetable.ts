@@ -95,7 +95,7 @@ const hasShortfall = ({ shown }: ProgramGreens, group: Group, rules: Rules): boo
 
 const describeMissingClearance = ({ id, amberS }: Group): string =>
   `has no room for walk and ${amberS} s of pedestrian clearance at ${id}, so its cycle becomes ` +
-  'longer; greenwave import --as-filed keeps the program’s clearance';
+  'longer; --as-filed keeps the program’s clearance';
 
 const spanOf = ({ parts, isEndless }: GreenInterval) => ({
   fromS: parts[0]?.fromS ?? 0,

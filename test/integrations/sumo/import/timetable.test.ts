@@ -72,6 +72,23 @@ describe('the timetable of a program', () => {
     expect(lit(3)).toMatchObject({ minGreenS: 5 });
   });
 
+  test.each([
+    { firstS: 14, lastS: 1, minGreenS: 5 },
+    { firstS: 2, lastS: 1, minGreenS: 3 },
+  ])(
+    'gives a green of two phases with minDur $firstS and $lastS a minimum of $minGreenS s',
+    async ({ firstS, lastS, minGreenS }) => {
+      const { lit } = await importEast([
+        [30, 'GGGrr', `minDur="${firstS}"`],
+        [1, 'GGGrr', `minDur="${lastS}"`],
+        [3, 'yyyrr'],
+        [9, 'rrrGr'],
+        [3, 'rrryr'],
+      ]);
+      expect(lit(0).minGreenS).toBe(minGreenS);
+    },
+  );
+
   test('is omitted if a green is shorter than the minimum set by the file or by an option', async () => {
     const list: Phase[] = [
       [6, 'GGGrr', 'minDur="8"'],
@@ -132,7 +149,7 @@ describe('the timetable of a program', () => {
       expect(timetable).toBeUndefined();
       expect(messages).toEqual([
         `has no room for walk and ${lit(3).amberS} s of pedestrian clearance at N-ped, so its cycle ` +
-          'becomes longer; greenwave import --as-filed keeps the program’s clearance',
+          'becomes longer; --as-filed keeps the program’s clearance',
       ]);
     }
     expect((await importEast(list, { asFiled: true })).timetable?.cycleS).toBe(32);
