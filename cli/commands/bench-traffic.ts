@@ -18,6 +18,7 @@ import type { AnyControl } from '../../integrations/sumo/study/study-run.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import {
+  asFiledOption,
   assertComparable,
   districtOption,
   lightsOption,
@@ -41,7 +42,7 @@ import {
   toRequestOptions,
 } from '../options/request-options.ts';
 import { parseSense, senseOption } from '../options/sense-option.ts';
-import { formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
+import { formatAsFiled, formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
 import { reportOption } from '../report/report.ts';
 import { runReportedStudy } from '../study/reported-study.ts';
 import type { Configuration } from '../study/run-study.ts';
@@ -136,6 +137,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
     DRIVE_DEFAULTS.redClearanceS,
   )
   .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
+  .addOption(asFiledOption())
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
@@ -264,6 +266,7 @@ const formatCaption = (settings: ReturnType<typeof summariseSettings>): string =
   const overrides = Object.entries(ambersS).map(([name, value]) => ` (${name}: ${value} s)`);
   return (
     `amber ${formatTimeSetting(amberS)}${overrides.join('')}, red clearance ` +
-    `${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}`
+    `${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}` +
+    formatAsFiled(settings)
   );
 };

@@ -28,6 +28,7 @@ import {
   selectCorridor,
 } from '../../visualizer/diagrams/diagrams.ts';
 import {
+  asFiledOption,
   assertComparable,
   districtOption,
   lightsOption,
@@ -126,6 +127,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     DRIVE_DEFAULTS.redClearanceS,
   )
   .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
+  .addOption(asFiledOption())
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',

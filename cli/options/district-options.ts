@@ -1,4 +1,4 @@
-/** `--district` and `--lights`, with which `drive` and `bench-traffic` run an edited district or a pilot. */
+/** The options that select the district of `drive` and `bench-traffic`: edited, partial or as filed. */
 import { type Command, Option } from 'commander';
 import type { DriveOptions } from '../../integrations/sumo/drive/drive-options.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -7,11 +7,12 @@ import { commaSeparatedList } from './list-option.ts';
 interface DistrictArguments {
   readonly district?: string;
   readonly lights?: readonly string[];
+  readonly asFiled?: true;
 }
 
 type DistrictOptions = Pick<
   DriveOptions,
-  'districtFile' | 'lights' | 'control' | 'redClearanceS' | 'minGreenS'
+  'districtFile' | 'lights' | 'control' | 'redClearanceS' | 'minGreenS' | 'keepClearanceTimes'
 >;
 
 export const districtOption = (): Option =>
@@ -27,18 +28,26 @@ export const lightsOption = (): Option =>
     'control only these traffic lights, as in a pilot; the others keep SUMO’s program (default: all)',
   ).argParser(commaSeparatedList());
 
+export const asFiledOption = (): Option =>
+  new Option(
+    '--as-filed',
+    'keep the network’s pedestrian clearances and minimum reds even if they are too short, so ' +
+      'that a comparison with the filed program has equal conditions',
+  );
+
 const isGiven = (command: Command, name: string): boolean =>
   ![undefined, 'default'].includes(command.getOptionValueSource(name));
 
 /** Returns the library's options. With a district file, the command's defaults do not apply. */
 export const toDistrictOptions = (command: Command): DistrictOptions => {
-  const { district, lights } = command.opts<DistrictArguments>();
-  if (district === undefined) return { lights };
+  const { district, lights, asFiled: keepClearanceTimes } = command.opts<DistrictArguments>();
+  if (district === undefined) return { lights, keepClearanceTimes };
   const given = (name: string) =>
     isGiven(command, name) ? command.getOptionValue(name) : undefined;
   return {
     districtFile: district,
     lights,
+    keepClearanceTimes,
     control: given('control'),
     redClearanceS: given('redClearance'),
     minGreenS: given('minGreen'),
@@ -47,7 +56,7 @@ export const toDistrictOptions = (command: Command): DistrictOptions => {
 
 /** Returns the settings to print with the results, where they differ from those of a plain run. */
 export const summariseDistrictOptions = (command: Command) => {
-  const { district, lights } = command.opts<DistrictArguments>();
+  const { district, lights, asFiled } = command.opts<DistrictArguments>();
   const hasOwnControl = command.getOptionValueSource('control') === 'default';
   return {
     ...(district !== undefined && {
@@ -58,6 +67,7 @@ export const summariseDistrictOptions = (command: Command) => {
       minGreenS: 'district',
     }),
     ...(lights && { lights }),
+    ...(asFiled && { asFiled }),
   };
 };
 

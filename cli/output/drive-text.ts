@@ -30,7 +30,11 @@ interface DistrictSettings {
   readonly redClearanceS: number | string;
   readonly minGreenS: number | string;
   readonly lights?: readonly string[];
+  readonly asFiled?: true;
 }
+
+export const formatAsFiled = ({ asFiled }: Pick<DistrictSettings, 'asFiled'>): string =>
+  asFiled ? ', pedestrian clearance and minimum red as filed' : '';
 
 export const formatTimeSetting = (seconds: number | string): string =>
   typeof seconds === 'number' ? `${seconds} s` : `from the ${seconds}`;
@@ -105,7 +109,8 @@ export const formatDriveOutcome = (
   const weighing = settings.weigh === 'people' ? ', weighing people' : '';
   return [
     `${controlName}${weighing}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
-      `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}`,
+      `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}` +
+      formatAsFiled(settings),
     ...(settings.lights ? [`controlled lights: ${settings.lights.join(', ')}`] : []),
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,

@@ -45,6 +45,11 @@ export const describeControl = (
       districtFile === undefined
         ? [...times, minGreen].join(', ')
         : `As filed before, and as in ${basename(districtFile)} after`,
+    'Pedestrian clearance and minimum red':
+      districtFile === undefined &&
+      (options.keepClearanceTimes || options.control === 'fixed'
+        ? 'As filed'
+        : 'Lengthened where too short, but not in the filed program'),
     Detection: `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`,
     'Controlled lights': options.lights?.join(', '),
     Controller: options.controller,

@@ -28,7 +28,7 @@ export interface DriveOptions extends RequestOptions {
   /**
    * The path of a district file to run instead of an import of the network. Its offsets count from
    * SUMO time 0. Traffic lights that it omits keep SUMO's program. `control`, if given, replaces
-   * the file's control modes; `amberS`, `redClearanceS` and `minGreenS` are refused.
+   * the file's control modes; the options that change signal times are refused.
    */
   readonly districtFile?: string | undefined;
   /** The ids of the traffic lights to control. The others keep SUMO's program. Default: all. */
@@ -46,6 +46,11 @@ export interface DriveOptions extends RequestOptions {
   readonly redClearanceS?: number | 'network' | undefined;
   /** The minimum green time. Default: 5. */
   readonly minGreenS?: number | undefined;
+  /**
+   * Keeps the programs' pedestrian clearances, ambers and minimum reds even where they are short, so
+   * that a comparison with those programs has equal conditions. Default: false.
+   */
+  readonly keepClearanceTimes?: boolean | undefined;
   /**
    * The time that a vehicle may be stuck before SUMO teleports it; 0 disables this. Default: 300.
    */

@@ -43,6 +43,7 @@ export const prepareDrive = async (
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
+    asFiled: options.keepClearanceTimes,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
   };
   const imported = importScenarioDistrict(

@@ -28,6 +28,7 @@ export interface SignalSettings {
   readonly amber?: number | undefined;
   readonly redClearance: number | 'network';
   readonly minGreen: number;
+  readonly asFiled?: boolean | undefined;
   readonly forecasts: boolean;
 }
 
@@ -81,7 +82,7 @@ export const importScenarioDistrict = (
 
 const importWithSettings = (
   scenario: Scenario,
-  { control, sensing, amber, redClearance: clearance, minGreen }: SignalSettings,
+  { control, sensing, amber, redClearance: clearance, minGreen, asFiled }: SignalSettings,
   lightsMax: number,
 ) => {
   // These modes start from the program, whose greens may be shorter than the default minimum.
@@ -89,7 +90,7 @@ const importWithSettings = (
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
     // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
-    ...(control === 'fixed' && { asFiled: true }),
+    ...((asFiled || control === 'fixed') && { asFiled: true }),
     ...(clearance !== 'network' &&
       (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
     ...((!runsProgram || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
@@ -104,6 +105,7 @@ const IMPORT_OPTIONS = [
   ['amberS', '--amber'],
   ['redClearanceS', '--red-clearance'],
   ['minGreenS', '--min-green'],
+  ['keepClearanceTimes', '--as-filed'],
 ] as const;
 
 const loadDistrictFile = (
@@ -111,7 +113,7 @@ const loadDistrictFile = (
   scenario: Scenario,
   { signals, ...options }: GivenOptions & { readonly signals: SignalIndex },
 ): { district: DistrictFile; warnings: readonly Warning[] } => {
-  const ignored = IMPORT_OPTIONS.filter(([option]) => options[option] !== undefined);
+  const ignored = IMPORT_OPTIONS.filter(([option]) => (options[option] ?? false) !== false);
   if (ignored.length > 0) {
     const flags = ignored.map(([, flag]) => flag).join(' and ');
     throw new OperatorError(

@@ -10,6 +10,7 @@ import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/bas
 import { generateScenario } from '../../../../integrations/sumo/benchmark/random-scenario.ts';
 import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
+import { Process } from '../../../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 
 const canRun = isInstalled && hasSumo('netgenerate', process.env);
@@ -51,5 +52,23 @@ test.skipIf(!canRun)(
     const { people, meanPeopleDelayS } = await runBaselinePrograms(await readScenario(file), own);
     expect(people).toBeGreaterThan(100);
     expect(meanPeopleDelayS).toBeGreaterThan(0);
+  },
+);
+
+test.skipIf(!canRun)(
+  'with --as-filed, nodes that run a program with short pedestrian clearances have its delay',
+  { timeout: 180_000 },
+  async () => {
+    const file = await generateScenario(join(folder, 'as-filed'), 'december', 'town-01');
+    const compare = async (...args: string[]) => {
+      const options = ['--seeds', '1..1', '--until', '300', '--sense', 'vehicles,connected=5%'];
+      const drive = new Process(['drive', file, ...options, '--json', ...args], folder);
+      expect(await drive.ended(120_000)).toBe(0);
+      return JSON.parse(drive.stdout.trim().split('\n').at(-1) ?? '');
+    };
+    const { settings, means } = await compare('--as-filed');
+    expect(settings.asFiled).toBe(true);
+    expect(means[1].meanDelayS).toBe(means[0].meanDelayS);
+    expect((await compare()).means[1].meanDelayS).not.toBe(means[0].meanDelayS);
   },
 );
