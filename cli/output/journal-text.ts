@@ -51,7 +51,7 @@ const formatLocalEvent = (event: Fact): string | undefined => {
     case 'phases.doubted':
       return pc.yellow(
         'traffic is waiting longer than predicted; falling back to ' +
-          `the local program for up to ${event.forS / 60} min`,
+          `the local program for ${event.forS / 60} min`,
       );
     case 'contract.changed':
       return event.changes.length > 0

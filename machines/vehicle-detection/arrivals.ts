@@ -258,8 +258,6 @@ export const arrivalsMachine = setup({
       const discharging = findDischargingGroups(intersection, standing, estimator);
       const fallsBack = isUnreliable(intersection, unseen) || prefersProgram(standing);
       enqueue.assign({ unseen, standing });
-      if (standing.fallbackS > context.standing.fallbackS)
-        enqueue.emit({ type: 'phases.doubted', forS: standing.fallbackS });
       for (const one of listSilenceEvents(intersection, context.unseen.activity, unseen.activity))
         enqueue.emit(one);
       const lanes = [

@@ -5,16 +5,12 @@
  * Loops count only the front of a long queue. The planner therefore expects every queue to clear
  * soon, and loses capacity to frequent stage changes. Two rules limit that loss by what the program
  * would do. A long queue that still discharges keeps its green for as long as the program would give
- * it. If a queue does not clear, and still gets a clearly smaller share of green than the program
- * gives it, the program takes over.
+ * it. Where stage changes are slow, the program runs until the loops have shown spare capacity,
+ * because a program near capacity never clears the queues that it takes over.
  *
- * Where stage changes are slow, that fallback comes too late: a program near capacity never clears
- * the queues that it takes over. Such an intersection runs its program until the loops have shown
- * spare capacity.
- *
- * Rejected alternatives, all tried in SUMO's pasubio scenario: assuming more vehicles the longer a
- * queue stands, which only moved the delay between approaches; longer greens in place of the
- * fallback; and falling back at every saturated lane.
+ * Rejected alternatives: assuming more vehicles the longer a queue stands, which only moved the delay
+ * between approaches; greens longer than the program's, which increased it; and falling back at any
+ * intersection with an underserved lane, which gridlocked a grid whose program was overloaded.
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -25,10 +21,6 @@ import type { EstimatorState } from './traffic-estimate.ts';
 
 export interface StandingQueues {
   readonly queues: readonly StandingQueue[];
-  /** The longest time for which the program still runs, in seconds. */
-  readonly fallbackS: number;
-  /** Time in fallback since a lane was last saturated. */
-  readonly clearS: number;
   /** Time without a saturated lane. Only set where adaptive control needs spare capacity. */
   readonly spareS?: number;
 }
@@ -36,16 +28,14 @@ export interface StandingQueues {
 interface StandingQueue {
   readonly loop: string;
   readonly groups: readonly string[];
-  /** The time, the green time and the departures since the queue formed. */
+  /** The time since the queue formed. */
   readonly ageS: number;
-  readonly greenS: number;
-  readonly departures: number;
   /** The departures in the current green, and the time since the last of them. */
   readonly discharged: number;
   readonly stalledS: number;
 }
 
-export const initialStandingQueues: StandingQueues = { queues: [], fallbackS: 0, clearS: 0 };
+export const initialStandingQueues: StandingQueues = { queues: [] };
 
 /** A longer gap ends a queue. It spans one missed or slow vehicle. */
 const GAP_S = 4.5;
@@ -55,24 +45,14 @@ const DISCHARGING = { vehicles: 2, withinS: 5 };
 const LONG_AFTER_S = 70;
 /** A queue of this age has outlasted a green, because nobody waits at red for more than 180 s. */
 const SATURATED_AFTER_S = 200;
-/** A queue that needs more green for each vehicle is blocked, so more green would not help it. */
-const BLOCKED_HEADWAY_S = 4;
-/** A lane is underserved below this fraction of the program's share of green. */
-const UNDERSERVED_SHARE = 0.8;
-/**
- * The program runs until no lane has been saturated for `clearS`. An overloaded program may never
- * get there, so adaptive control is retried after `maxS`. Each retry lengthens the queues again.
- */
-const FALLBACK = { clearS: 300, maxS: 1800 };
-
 /** A stage change is slow if it takes more than twice as long as advance loops see ahead. */
 const SLOW_INTERGREEN_S = 10;
 /** This time without a saturated lane shows spare capacity. */
 const SPARE_AFTER_S = 900;
 
 /** True if the program should run instead of adaptive control. */
-export const prefersProgram = ({ fallbackS, spareS = SPARE_AFTER_S }: StandingQueues): boolean =>
-  fallbackS > 0 || spareS < SPARE_AFTER_S;
+export const prefersProgram = ({ spareS = SPARE_AFTER_S }: StandingQueues): boolean =>
+  spareS < SPARE_AFTER_S;
 
 /** Returns the state after one sensor update. */
 export const updateStandingQueues = (
@@ -91,19 +71,10 @@ export const updateStandingQueues = (
     const hasGreen = reading.groups.some((group) => isGreen(lamps[group]));
     return advanceQueue(queue, reading, { hasGreen, stepS }) ?? [];
   });
-  const saturated = queues.filter(({ ageS }) => ageS >= SATURATED_AFTER_S);
-  if (sensing === 'loops' && needsSpareCapacity(intersection)) {
-    const spareS = saturated.length > 0 ? 0 : (previous.spareS ?? 0) + stepS;
-    return { queues, fallbackS: 0, clearS: 0, spareS: Math.min(spareS, SPARE_AFTER_S) };
-  }
-  if (previous.fallbackS === 0) {
-    const fallsBack = saturated.some((queue) => isBetterUnderProgram(intersection, queue));
-    return { queues, fallbackS: fallsBack ? FALLBACK.maxS : 0, clearS: 0 };
-  }
-  const fallbackS = previous.fallbackS - stepS;
-  const clearS = saturated.length > 0 ? 0 : previous.clearS + stepS;
-  const continues = fallbackS > 0 && clearS < FALLBACK.clearS;
-  return continues ? { queues, fallbackS, clearS } : initialStandingQueues;
+  if (sensing !== 'loops' || !needsSpareCapacity(intersection)) return { queues };
+  const isSaturated = queues.some(({ ageS }) => ageS >= SATURATED_AFTER_S);
+  const spareS = isSaturated ? 0 : (previous.spareS ?? 0) + stepS;
+  return { queues, spareS: Math.min(spareS, SPARE_AFTER_S) };
 };
 
 /**
@@ -127,31 +98,16 @@ const advanceQueue = (
 ): StandingQueue | undefined => {
   if (!queue) {
     if (hasGreen || occupancy < COVERED_OCCUPANCY) return undefined;
-    return { loop, groups, ageS: 0, greenS: 0, departures: 0, discharged: 0, stalledS: 0 };
+    return { loop, groups, ageS: 0, discharged: 0, stalledS: 0 };
   }
   if (occupancy === 0 && gapS > GAP_S) return undefined;
-  const aged = { ...queue, ageS: queue.ageS + stepS, departures: queue.departures + passed };
+  const aged = { ...queue, ageS: queue.ageS + stepS };
   if (!hasGreen) return { ...aged, discharged: 0, stalledS: 0 };
   return {
     ...aged,
-    greenS: queue.greenS + stepS,
     discharged: queue.discharged + passed,
     stalledS: passed > 0 ? 0 : queue.stalledS + stepS,
   };
-};
-
-/** The times of an actuated program are only nominal, so it is never expected to do better. */
-const isBetterUnderProgram = (
-  intersection: Intersection,
-  { groups, ageS, greenS, departures }: StandingQueue,
-): boolean => {
-  const [program] = intersection.programs ?? [];
-  if (!program || program.actuated) return false;
-  if (greenS >= departures * BLOCKED_HEADWAY_S) return false;
-  return filedCapacitiesOf(intersection).some(
-    ({ group, greenShare }) =>
-      groups.includes(group) && greenS / ageS < UNDERSERVED_SHARE * greenShare,
-  );
 };
 
 /** Returns the signal groups whose green must continue for a discharging queue. */

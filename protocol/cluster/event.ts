@@ -1005,9 +1005,8 @@ export const facts = {
     endedBy: Type.Optional(Type.Enum(['gapOut', 'maxOut'])),
   }),
   /**
-   * For several minutes, queues were much longer than adaptive control predicted, or a saturated
-   * lane got too little green. The intersection falls back to its imported fixed-time program for
-   * at most `forS` seconds.
+   * For several minutes, queues were much longer than adaptive control predicted. The intersection
+   * falls back to its imported fixed-time program for `forS` seconds.
    */
   'phases.doubted': Type.Object({ forS: Type.Number() }),
 } as const;

@@ -307,7 +307,8 @@ const runSteps = async (
     if (districts.violations.length > 0) break;
     showChanged();
     faultEffects.recordLeaders(stepS);
-    fallback.sample(districts.all);
+    // The nodes get their first sensor readings at the end of the first step.
+    if (k > 0) fallback.sample(districts.all);
     const endMs = originMs + (k + 1) * stepS * 1000;
     // While SUMO computes a step, the simulated nodes run in parallel, up to the time at which they
     // need that step's sensor readings. The nodes do not run during the final step, so the

@@ -55,10 +55,10 @@ class Lane {
   }
 
   /** Runs four cycles of 60 s, each of which begins with its green. */
-  cycle(greenS: number, atGreen: (second: number) => Values = FLOWING): this {
+  cycle(greenS: number): this {
     this.run(1, 'red', STANDING);
     for (let k = 0; k < 4; k += 1)
-      this.run(greenS, 'green', atGreen).run(60 - greenS, 'red', STANDING);
+      this.run(greenS, 'green', FLOWING).run(60 - greenS, 'red', STANDING);
     return this;
   }
 
@@ -110,39 +110,10 @@ describe('a queue that discharges', () => {
   });
 });
 
-describe('a queue that never clears', () => {
-  test('starts a reported fallback if the program gives it more green', () => {
-    const { expected, events } = new Lane().cycle(16);
-    expect(expected?.isUnreliable).toBe(true);
-    expect(only(events, 'phases.doubted')).toMatchObject([{ forS: 1800 }]);
-  });
-
-  test('ends the fallback five minutes after it has cleared', () => {
-    const lane = new Lane().cycle(16).run(300, 'green', EMPTY);
-    expect(lane.expected?.isUnreliable).toBe(true);
-    expect(lane.run(10, 'green', EMPTY).expected?.isUnreliable).toBeUndefined();
-  });
-
-  test('ends the fallback after half an hour if the program does not clear it either', () => {
-    const lane = new Lane().cycle(16).run(1750, 'green', FLOWING);
-    expect(lane.expected?.isUnreliable).toBe(true);
-    expect(lane.run(30, 'green', FLOWING).expected?.isUnreliable).toBeUndefined();
-  });
-
-  test.each([
-    ['gets about as much green', () => new Lane().cycle(26)],
-    ['is blocked', () => new Lane().cycle(16, STANDING)],
-    ['has no program', () => new Lane({ ...timed, programs: [] }).cycle(16)],
-    [
-      'has an actuated program',
-      () => new Lane({ ...timed, programs: [{ ...program, actuated: true }] }).cycle(16),
-    ],
-    ['is under actuated control', () => new Lane({ ...timed, control: 'actuated' }).cycle(16)],
-    ['has an external controller', () => new Lane(timed, { requestedStage: 'A' }).cycle(16)],
-  ])('starts none if it %s', (_, createLane) => {
-    const { expected, events } = createLane();
-    expect([expected?.isUnreliable, only(events, 'phases.doubted')]).toEqual([undefined, []]);
-  });
+test('a queue that never clears starts no fallback, because the program may be overloaded too', () => {
+  const { expected } = new Lane().cycle(16);
+  expect(expected).toBeDefined();
+  expect(expected?.isUnreliable).toBeUndefined();
 });
 
 describe('an intersection with slow stage changes', () => {
@@ -167,10 +138,16 @@ describe('an intersection with slow stage changes', () => {
   test.each<[string, Partial<Intersection>, Partial<SensorFrame>]>([
     ['intergreens of only 10 s', { intergreensS: { a: { b: 10 } } }, {}],
     ['an actuated program', { programs: [{ ...exact, actuated: true }] }, {}],
+    ['actuated control', { control: 'actuated' }, {}],
+    ['an external controller', {}, { requestedStage: 'A' }],
     ['no timetable', { programs: [program] }, {}],
-    ['a crossing', { groups: slow.groups.map((one) => (one.id === 'b' ? { ...one, kind: 'pedestrian' } : one)) }, {}],
+    [
+      'a crossing',
+      { groups: slow.groups.map((one) => (one.id === 'b' ? { ...one, kind: 'pedestrian' } : one)) },
+      {},
+    ],
     ['a vehicle tracker', {}, { sensing: 'vehicles', readings: [] }],
-  ])('starts under adaptive control if it has %s', (_, changes, source) => {
+  ])('does not start on its program if it has %s', (_, changes, source) => {
     const { expected } = new Lane({ ...slow, ...changes }, source).run(10, 'green', FLOWING);
     expect(expected).toBeDefined();
     expect(expected?.isUnreliable).toBeUndefined();
