@@ -10,7 +10,7 @@
  *
  * Rejected alternatives: assuming more vehicles the longer a queue stands, which only moved the delay
  * between approaches; greens longer than the program's, which increased it; and falling back at any
- * intersection with an underserved lane, which gridlocked a grid whose program was overloaded.
+ * intersection with an underserved lane, which increased delay where the program was overloaded.
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
