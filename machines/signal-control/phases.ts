@@ -208,7 +208,6 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   const { intersection, plan, forecasts, orders } = context;
   if (!intersection) return null;
   const state = {
-    program: null,
     ...context,
     intersection,
     plan: followsPlan(intersection) ? plan : planFromProgram(intersection),
@@ -224,7 +223,6 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
     intersection.control === 'fixed' || isDoubted || isUnplanned || isLeftOnProgram;
   const program = runsOwnProgram ? ownProgramOf(intersection) : null;
   const ignoresSensors = isFixed || (isDoubted && !program);
-  if (!program && !ignoresSensors) return state;
   return { ...state, program, ...(ignoresSensors && { expected: null }) };
 };
 

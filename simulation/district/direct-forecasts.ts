@@ -16,11 +16,11 @@ const encodeDirectly: typeof encode = (message, sender) => {
   if (message.type !== 'arrivals.forecast') return encode(message, sender);
   const { id: from, group, incarnation, counter, timestamp } = sender;
   const placeholder = new Uint8Array(1);
-  const received = { from, group, incarnation, bytes: placeholder.length, ...message };
+  const header = { from, group, incarnation, bytes: placeholder.length };
   const life = `${from} ${incarnation}`;
   forecasts.set(placeholder, {
     intersection: message.intersection,
-    decoded: { message: received, counter, timestamp, life },
+    decoded: { message: { ...message, ...header }, counter, timestamp, life },
   });
   return placeholder;
 };

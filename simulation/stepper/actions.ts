@@ -114,7 +114,7 @@ const applyAssign = (step: Step, assignment: unknown, params: unknown): void => 
       ? assignment(actionArgs, params)
       : evaluateFields(assignment as Fields, actionArgs, params);
   const isSame = !changes || isContainedIn(context as Fields, changes);
-  const next = isSame ? context : { ...(context as Fields), ...changes };
+  const next = isSame ? context : Object.assign({}, context, changes);
   step.snapshot = createNextSnapshot(step.snapshot, next, step.active);
 };
 
