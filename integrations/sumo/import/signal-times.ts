@@ -183,18 +183,25 @@ export const lowerMinGreen = (
 
 /**
  * Returns a link's minimum green (`minDur`) in actuated programs. Engineers chose this value, so it
- * is a hard lower limit. SUMO ignores `minDur` in static programs.
+ * is a hard lower limit. SUMO ignores `minDur` in static programs. A green of several phases has the
+ * largest of their minimums; their sum would include time that is meant for other links.
  */
 const findActuatedMinGreenS = (programs: readonly SumoProgram[], link: number): number => {
-  const actuated = programs.filter(({ type }) => type !== 'static');
-  const greens = actuated.flatMap(({ phases }) =>
-    phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
-  );
-  return greens.length === 0 ? 0 : Math.min(...greens.map(({ minS = 0 }) => minS));
+  const isGreen = (state: string) => state[link]?.toLowerCase() === 'g';
+  const minimumsS = programs
+    .filter(({ type }) => type !== 'static')
+    .flatMap((program) =>
+      program.phases.every(({ state }) => isGreen(state))
+        ? program.phases.map(({ minS = 0 }) => minS)
+        : findIntervals(program, isGreen).map(({ largestMinS }) => largestMinS),
+    );
+  return minimumsS.length === 0 ? 0 : Math.min(...minimumsS);
 };
 
 interface StateInterval {
   readonly seconds: number;
+  /** The largest `minDur` of its phases. */
+  readonly largestMinS: number;
   /** The SUMO state string of the phase that precedes this interval. */
   readonly before: string;
 }
@@ -212,8 +219,12 @@ const findIntervals = (
     const { state: before } = at(start - 1);
     if (!predicate(phase.state) || predicate(before)) return [];
     let seconds = 0;
-    for (let k = start; predicate(at(k).state); k++) seconds += at(k).durationS;
-    return [{ seconds, before }];
+    let largestMinS = 0;
+    for (let k = start; predicate(at(k).state); k++) {
+      seconds += at(k).durationS;
+      largestMinS = Math.max(largestMinS, at(k).minS ?? 0);
+    }
+    return [{ seconds, largestMinS, before }];
   });
 
 const maxDurationS = (intervals: readonly StateInterval[]): number =>

@@ -73,18 +73,24 @@ describe('the timetable of a program', () => {
   });
 
   test.each([
-    { firstS: 14, lastS: 1, minGreenS: 5 },
-    { firstS: 2, lastS: 1, minGreenS: 3 },
+    { type: 'static', firstS: 14, lastS: 1, minGreenS: 5 },
+    { type: 'static', firstS: 2, lastS: 1, minGreenS: 3 },
+    { type: 'actuated', firstS: 14, lastS: 1, minGreenS: 14 },
+    { type: 'actuated', firstS: 2, lastS: 1, minGreenS: 3 },
   ])(
-    'gives a green of two phases with minDur $firstS and $lastS a minimum of $minGreenS s',
-    async ({ firstS, lastS, minGreenS }) => {
-      const { lit } = await importEast([
-        [30, 'GGGrr', `minDur="${firstS}"`],
-        [1, 'GGGrr', `minDur="${lastS}"`],
-        [3, 'yyyrr'],
-        [9, 'rrrGr'],
-        [3, 'rrryr'],
-      ]);
+    'gives a green of two $type phases with minDur $firstS and $lastS a minimum of $minGreenS s',
+    async ({ type, firstS, lastS, minGreenS }) => {
+      const { lit } = await importEast(
+        [
+          [30, 'GGGrr', `minDur="${firstS}"`],
+          [1, 'GGGrr', `minDur="${lastS}"`],
+          [3, 'yyyrr'],
+          [9, 'rrrGr'],
+          [3, 'rrryr'],
+        ],
+        { asFiled: true },
+        type,
+      );
       expect(lit(0).minGreenS).toBe(minGreenS);
     },
   );
