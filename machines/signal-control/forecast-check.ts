@@ -4,6 +4,9 @@
  * long, its model of the sensors, lanes or driver behaviour is wrong. The intersection then falls
  * back to the program that was imported with the network and retries adaptive control later. Pure
  * helper functions for `phases.ts`.
+ *
+ * Predictions are discarded when an exit is blocked. The model is not at fault then, and a fixed-time
+ * program would go on feeding the full links.
  */
 import { predictResidualQueue } from './adaptive-planner.ts';
 import type { TrafficView } from './planner-input.ts';
@@ -53,6 +56,8 @@ export const checkForecast = (
   view: TrafficView,
   at: number,
 ): ForecastCheck => {
+  if (view.expected.stuck.length > 0)
+    return check.forecasts.length === 0 ? check : { ...check, forecasts: [] };
   const last = check.forecasts.at(-1);
   if (isInFallback(check, at) || (last && at - last.atMs < SAMPLE_INTERVAL_MS)) return check;
   const [due, ...later] = check.forecasts;

@@ -15,7 +15,12 @@ import {
 } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
-import { type TransitArrival, type WeightedLane, weighVehicles } from './vehicle-weights.ts';
+import {
+  type TransitArrival,
+  type WeightedLane,
+  weighLane,
+  weighVehicles,
+} from './vehicle-weights.ts';
 
 /** The traffic situation from which a plan is computed. */
 export interface TrafficView {
@@ -270,10 +275,12 @@ class Queues {
       this.sets.push(ids.flatMap((id) => groups.get(id) ?? []));
       return column;
     };
-    for (const { lane, vehicles } of rows) {
+    for (const row of rows) {
+      const { lane, vehicles } = row;
+      const laneWeight = weighLane(row);
       for (const { etaS, waitedS, groups: ids, weight = 1 } of vehicles) {
         this.etaS.push(etaS);
-        this.weight.push(weight * (1 + WAIT_WEIGHT_PER_S * waitedS));
+        this.weight.push(laneWeight * weight * (1 + WAIT_WEIGHT_PER_S * waitedS));
         this.group.push(columnOf(ids));
       }
       const rate = lanesById.get(lane)?.saturationVph;

@@ -1,7 +1,7 @@
 /**
  * Determines how much each vehicle's delay counts in the adaptive planner: once, once for each
- * occupant, or many times for a transit vehicle with priority. Pure helper functions for
- * `planner-input.ts`.
+ * occupant, or many times for a transit vehicle with priority. All count more on a link that is
+ * filling up. Pure helper functions for `planner-input.ts`.
  *
  * A priority call adds a virtual vehicle behind the traffic that precedes it, so priority works
  * with every kind of sensor, and the planner also discharges the queue ahead of the vehicle.
@@ -23,6 +23,11 @@ const PRIORITY_WEIGHT = 30;
  * so that the planner does not count on its crossing during amber.
  */
 const TRANSIT_ETA_S_MIN = 2;
+/**
+ * The weight of a lane rises linearly from 1 at this storage ratio to `full` on a full link. On an
+ * overloaded grid, values of `full` from 4 to 11 gave about the same delay.
+ */
+const STORAGE_WEIGHT = { fromRatio: 0.3, full: 5 };
 
 /** A transit vehicle that has called for priority. */
 export interface TransitArrival {
@@ -33,8 +38,7 @@ export interface TransitArrival {
 type Lane = TrafficEstimate['lanes'][number];
 type WeightedVehicle = Lane['vehicles'][number] & { readonly weight?: number };
 
-export interface WeightedLane {
-  readonly lane: string;
+export interface WeightedLane extends Omit<Lane, 'vehicles'> {
   /** A vehicle without `weight` counts once. */
   readonly vehicles: readonly WeightedVehicle[];
 }
@@ -47,8 +51,14 @@ export const weighVehicles = (
 ): readonly WeightedLane[] =>
   transit.reduce(insertTransitVehicle, weigh === 'people' ? lanes.map(weighOccupants) : lanes);
 
-const weighOccupants = ({ lane, vehicles }: Lane): WeightedLane => ({
-  lane,
+/** Returns the factor for the weights of all vehicles on a lane. */
+export const weighLane = ({ storageRatio = 0 }: WeightedLane): number => {
+  const { fromRatio, full } = STORAGE_WEIGHT;
+  return 1 + (full - 1) * Math.max(0, (storageRatio - fromRatio) / (1 - fromRatio));
+};
+
+const weighOccupants = ({ vehicles, ...lane }: Lane): WeightedLane => ({
+  ...lane,
   vehicles: vehicles.map((vehicle) => ({ ...vehicle, weight: vehicle.occupants ?? 1 })),
 });
 
@@ -65,7 +75,7 @@ const insertTransitVehicle = (
     .filter(({ vehicle }) => vehicle.groups.includes(group) && vehicle.etaS <= etaS)
     .sort((a, b) => b.vehicle.etaS - a.vehicle.etaS || b.index - a.index);
   if (!ahead) return [...lanes, { lane: '', vehicles: [added] }];
-  const { lane, vehicles } = ahead.lane;
+  const { vehicles } = ahead.lane;
   const joined = [...vehicles.slice(0, ahead.index + 1), added, ...vehicles.slice(ahead.index + 1)];
-  return lanes.map((other) => (other === ahead.lane ? { lane, vehicles: joined } : other));
+  return lanes.map((other) => (other === ahead.lane ? { ...other, vehicles: joined } : other));
 };

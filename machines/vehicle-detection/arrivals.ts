@@ -13,7 +13,8 @@
  *
  * For adaptive control, the estimate also has the vehicles that the sensors probably miss
  * (`unseen-demand.ts`, `loop-demand.ts`). Parked vehicles are left out. With loops, it also protects
- * the green of saturated lanes (`standing-queues.ts`).
+ * the green of saturated lanes (`standing-queues.ts`). In congestion, it marks the links that are
+ * filling up (`queue-storage.ts`) and shares blocked exits (`shared-exits.ts`).
  *
  * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
  * each neighbour and the links with spillback. It uses the same messages from its neighbours to
@@ -63,8 +64,15 @@ import {
   forecastDepartures,
   type Platoon,
 } from './platoon-forecast.ts';
+import { addStorageRatios, limitDischarging } from './queue-storage.ts';
 import { findRecallCalls, lacksVehicleSensors, recallVehicles } from './recall.ts';
 import { crossingSensor, diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
+import {
+  findHeldBackGroups,
+  initialSharedExits,
+  type SharedExits,
+  updateSharedExits,
+} from './shared-exits.ts';
 import {
   applyFullStreets,
   type FullStreet,
@@ -114,6 +122,7 @@ export interface Context extends ArrivalsInput {
   readonly estimator: EstimatorState;
   readonly loopDemand: LoopDemand;
   readonly standing: StandingQueues;
+  readonly exits: SharedExits;
   readonly greenUtilisation: GreenUtilisation;
   /** The stopped vehicles that have left green unused, and may be parked. */
   readonly standstills: readonly Standstill[];
@@ -255,18 +264,26 @@ export const arrivalsMachine = setup({
       });
       const { unseen } = completed;
       const standing = updateStandingQueues(intersection, context.standing, { read, lamps });
-      const discharging = findDischargingGroups(intersection, standing, estimator);
+      const tracks = estimator.lanes;
+      const exits = updateSharedExits(intersection, context.exits, { read, tracks, lamps });
       const fallsBack = isUnreliable(intersection, unseen) || prefersProgram(standing);
-      enqueue.assign({ unseen, standing });
+      enqueue.assign({ unseen, standing, exits });
       for (const one of listSilenceEvents(intersection, context.unseen.activity, unseen.activity))
         enqueue.emit(one);
       const lanes = [
-        ...completed.lanes,
+        ...addStorageRatios(completed.lanes, neighbourhood, standing),
         ...crossings,
         ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
       ];
+      const heldBack = findHeldBackGroups(intersection, exits);
+      const discharging = limitDischarging(
+        findDischargingGroups(intersection, standing, estimator),
+        neighbourhood,
+        lanes,
+      ).filter((group) => !heldBack.includes(group));
       const blocked = [
-        ...withoutDischarging(expected.stuck, loopDemand, { tracks: estimator.lanes, lamps }),
+        ...heldBack,
+        ...withoutDischarging(expected.stuck, loopDemand, { tracks, lamps }),
         ...findBlockedGroups(context.fullStreets, neighbourhood, at),
         ...findInternallyBlockedGroups(intersection, expected, lamps),
       ];
@@ -343,6 +360,7 @@ export const arrivalsMachine = setup({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       loopDemand: initialLoopDemand,
       standing: initialStandingQueues,
+      exits: initialSharedExits,
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
       flowsReportedMs: null,
       hasEstimate: false,
@@ -382,6 +400,7 @@ export const arrivalsMachine = setup({
     forecastSentMs: null,
     emptyForecastSentMs: null,
     linkUse: [],
+    exits: initialSharedExits,
     standing: initialStandingQueues,
   }),
   initial: 'blind',

@@ -5,6 +5,7 @@
  * spillback, and gives the time to other traffic. Pure helper functions for `arrivals.ts`.
  *
  * Any other blocked exit is detected when the first vehicle of a queue does not move at green.
+ * `queue-storage.ts` acts earlier, to prevent spillback.
  *
  * Rejected alternatives: estimating the remaining storage capacity of a link from the vehicles sent
  * into it, which ignores vehicles that park or turn off; and gating, which reduces the weight of
@@ -12,7 +13,7 @@
  * delay by between -7 % and +6 %, with no overall gain.
  */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
+import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
 import { VEHICLE_SPACE_M } from './lane-track.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
@@ -37,6 +38,9 @@ const FULL_SHARE = 0.9;
  */
 const REPORT_VALIDITY_MS = 5_000;
 
+/** Returns the length of a link on which vehicles can queue, in metres. */
+export const storageLengthOf = ({ lengthM }: Link): number => Math.max(0, lengthM - INSIDE_M);
+
 /** Returns the upstream intersections that are affected by spillback from this intersection. */
 export const findFullStreets = (
   { intersection, links }: Neighbourhood,
@@ -47,12 +51,12 @@ export const findFullStreets = (
   const stopped = new Map(
     lanes.map(({ lane, vehicles }) => [lane, vehicles.filter(({ waitedS }) => waitedS > 0).length]),
   );
-  const isFull = ({ lengthM, toGroups }: Neighbourhood['links'][number]): boolean => {
-    const servingGroups = groups.filter((group) => toGroups?.includes(group.id));
+  const isFull = (link: Link): boolean => {
+    const servingGroups = groups.filter((group) => link.toGroups?.includes(group.id));
     const approachLanes = new Set(
       servingGroups.flatMap(({ movements = [] }) => movements.map(({ from }) => from)),
     );
-    const room = (approachLanes.size * Math.max(0, lengthM - INSIDE_M)) / VEHICLE_SPACE_M;
+    const room = (approachLanes.size * storageLengthOf(link)) / VEHICLE_SPACE_M;
     const occupied = [...approachLanes].reduce((sum, lane) => sum + (stopped.get(lane) ?? 0), 0);
     return room >= 1 && occupied >= FULL_SHARE * room;
   };

@@ -27,6 +27,7 @@ export interface StandingQueues {
 
 interface StandingQueue {
   readonly loop: string;
+  readonly lanes: readonly string[];
   readonly groups: readonly string[];
   /** The time since the queue formed. */
   readonly ageS: number;
@@ -93,12 +94,12 @@ const needsSpareCapacity = ({ programs, groups, intergreensS = {} }: Intersectio
 /** A queue forms when a vehicle stops on the loop at red. Returns undefined without a queue. */
 const advanceQueue = (
   queue: StandingQueue | undefined,
-  { loop, groups, occupancy, passed, gapS }: LoopReading,
+  { loop, lanes, groups, occupancy, passed, gapS }: LoopReading,
   { hasGreen, stepS }: { hasGreen: boolean; stepS: number },
 ): StandingQueue | undefined => {
   if (!queue) {
     if (hasGreen || occupancy < COVERED_OCCUPANCY) return undefined;
-    return { loop, groups, ageS: 0, discharged: 0, stalledS: 0 };
+    return { loop, lanes, groups, ageS: 0, discharged: 0, stalledS: 0 };
   }
   if (occupancy === 0 && gapS > GAP_S) return undefined;
   const aged = { ...queue, ageS: queue.ageS + stepS };

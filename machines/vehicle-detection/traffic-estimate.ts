@@ -93,7 +93,7 @@ const JAMMED_MPS = 4;
  * The first vehicle in a queue is assumed to be blocked if it is still stopped after this many
  * seconds of green.
  */
-const STUCK_AFTER_S = 6;
+export const STUCK_AFTER_S = 6;
 /**
  * Seconds for which a signal group is treated as blocked after its first vehicle fails to move
  * during a permissive green (`BARRED_S`) or a protected green (`STUCK_S`).

@@ -90,6 +90,8 @@ const flowFields = {
 const expectedLanes = Type.Array(
   Type.Object({
     lane: text,
+    /** The share of the link from a neighbouring intersection that the vehicles fill, up to 1. */
+    storageRatio: Type.Optional(Type.Number()),
     vehicles: Type.Array(
       Type.Object({
         groups: Type.Array(text),
@@ -765,7 +767,7 @@ export const facts = {
     coming: Type.Optional(expectedLanes),
     /** The stage that an external controller has requested in the sensor frame. */
     requestedStage: Type.Optional(text),
-    /** True if the program should run: the sensors detect too little, or a lane is underserved. */
+    /** True if the program should run: the sensors detect too little, or capacity is short. */
     isUnreliable: Type.Optional(Type.Boolean()),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),

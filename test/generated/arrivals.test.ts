@@ -68,7 +68,7 @@ given('a node', `
       stuckS: 0, barredS: 0, flow: 0}], lanes: [], steps: 0}; loopDemand = {observedS: 0, counts:
       [], queues: []}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs =
       null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
-      linkUse = []; standing = {queues: []}
+      linkUse = []; exits = {stopped: [], blocked: []}; standing = {queues: []}
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -84,7 +84,8 @@ given('a node without lamps', `
       hasEstimate = false; estimator = {waits: [], waitsInside: [], groups: [], lanes: [], steps:
       0}; loopDemand = {observedS: 0, counts: [], queues: []}; greenUtilisation = {steps: 0, uses:
       []}; leader = null; flowsReportedMs = null; platoons = []; fullStreets = []; forecastSentMs =
-      null; emptyForecastSentMs = null; linkUse = []; standing = {queues: []}
+      null; emptyForecastSentMs = null; linkUse = []; exits = {stopped: [], blocked: []}; standing =
+      {queues: []}
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

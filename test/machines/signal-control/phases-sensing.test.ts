@@ -125,6 +125,14 @@ describe('when traffic waits longer than predicted', () => {
     expect(findViolations(site)).toEqual([]);
   });
 
+  test('the controller stays adaptive if a blocked exit explains the queue', () => {
+    const site = new SensedIntersection('adaptive', { ...junction, programs: [own] });
+    site.runner.send(time(0));
+    site.drive(900, (k) => ({ ...stoppedQueue(k), stuck: k % 60 < 8 ? ['a'] : [] }));
+    expect(fallbacksOf(site)).toEqual([]);
+    expect(site.modes.at(-1)).toBe('adaptive');
+  });
+
   test.each([
     ['its own program', { ...junction, programs: [own] }, 'fixed'],
     ['free operation, if it has no program or plan,', junction, 'free'],

@@ -10,6 +10,7 @@ import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/bas
 import { generateScenario } from '../../../../integrations/sumo/benchmark/random-scenario.ts';
 import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
+import { performRun } from '../../../../integrations/sumo/study/study-run.ts';
 import { Process } from '../../../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 
@@ -40,6 +41,20 @@ test.skipIf(!canRun)(
     const { meanDelayS, teleports } = await runBaselinePrograms(await readScenario(one), own);
     expect(meanDelayS).toBeGreaterThan(40);
     expect(teleports).toBeLessThanOrEqual(2);
+  },
+);
+
+test.skipIf(!canRun)(
+  'adaptive control keeps the queues of an overloaded grid from locking around a block',
+  { tags: 'long', timeout: 600_000 },
+  async () => {
+    const file = await generateScenario(join(folder, 'grid'), 'evaluation 2026-12-27', 'town-02');
+    for (const sensing of ['vehicles', 'loops,missed=10%'] as const) {
+      const options = { control: 'adaptive', sensing, seed: 2, keepClearanceTimes: true } as const;
+      const { figures } = await performRun({ file, options });
+      expect(figures.teleports).toBeLessThanOrEqual(2);
+      expect(figures.longestRedS).toBeLessThanOrEqual(180);
+    }
   },
 );
 
