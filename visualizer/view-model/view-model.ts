@@ -221,7 +221,8 @@ export class ViewModel implements SourceListener {
     this.#isStale = false;
     const { value: mode } = this.mode;
     const isLive = mode.kind === 'live';
-    const t = isLive ? this.endMs : mode.atMs;
+    // A simulation needs some time to reach the position of a shared link.
+    const t = isLive ? this.endMs : Math.min(mode.atMs, this.endMs);
     this.#playbackFrame.value = { t, district: history.at(t), history, isLive };
   }
 }

@@ -2,6 +2,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
 import { launchBrowser, type StaticSite, serveStatic } from '../../../tools/bench/browser.ts';
+import { formatTimestamp } from '../../../visualizer/view-model/format.ts';
 
 /**
  * Default timeout for waits. It is generous because test machines are busy, and a wait ends as soon
@@ -61,6 +62,14 @@ export const open = async (browser: Browser, url: string): Promise<OpenedPage> =
   });
   await page.goto(url);
   return { page, errors };
+};
+
+/** Opens a link to a simulation, and waits until it has paused at the link's time. */
+export const openPaused = async (browser: Browser, url: string): Promise<OpenedPage> => {
+  const opened = await open(browser, url);
+  const hasText = formatTimestamp(Number(new URL(url).searchParams.get('t')));
+  await opened.page.locator('.clock', { hasText }).waitFor({ timeout: 2 * WAIT_MS });
+  return opened;
 };
 
 /** Waits until the web UI shows a leader other than `not`, and returns its id. */

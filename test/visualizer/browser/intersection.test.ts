@@ -6,14 +6,17 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { serialiseJournal } from '../../../visualizer/sources/file-source.ts';
 import { findSeriousViolations } from './axe.ts';
-import { BrowserFixture, open, waitForLeader } from './chromium.ts';
+import { BrowserFixture, open, openPaused, waitForLeader } from './chromium.ts';
 
 const fixture = new BrowserFixture();
 
 const findPicker = (page: Page) => page.getByLabel('Intersection to show');
 
 test('the keyboard leads from the map to the view, whose address opens it again', async () => {
-  const { page, errors } = await open(fixture.browser, `${fixture.url}?district=arterial&t=45000`);
+  const { page, errors } = await openPaused(
+    fixture.browser,
+    `${fixture.url}?district=arterial&t=45000`,
+  );
   await waitForLeader(page);
   await page.locator('.map canvas[tabindex]').focus();
   for (const key of ['n', 'n', 'Enter']) await page.keyboard.press(key);
@@ -31,7 +34,10 @@ test('the keyboard leads from the map to the view, whose address opens it again'
 });
 
 test('a large simulation, whose journal has no forecasts, is asked for them', async () => {
-  const { page, errors } = await open(fixture.browser, `${fixture.url}?district=town25&t=8000`);
+  const { page, errors } = await openPaused(
+    fixture.browser,
+    `${fixture.url}?district=town25&t=8000`,
+  );
   await waitForLeader(page);
   await page.keyboard.press('i');
   await page.locator('.timing-plot .likely').first().waitFor();

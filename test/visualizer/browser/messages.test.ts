@@ -5,7 +5,14 @@
 import type { Locator, Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { formatTimestamp } from '../../../visualizer/view-model/format.ts';
-import { BrowserFixture, type OpenedPage, open, selectMessage, waitForLeader } from './chromium.ts';
+import {
+  BrowserFixture,
+  type OpenedPage,
+  open,
+  openPaused,
+  selectMessage,
+  waitForLeader,
+} from './chromium.ts';
 
 const fixture = new BrowserFixture();
 
@@ -17,13 +24,8 @@ const ACTIONS = encodeURIComponent(
   ]),
 );
 
-/** Opens the view, and waits until the simulation has paused at `atMs`, so that nothing moves. */
-const openMessages = async (atMs = 10_000): Promise<OpenedPage> => {
-  const url = `${fixture.url}?seed=5&t=${atMs}&done=${ACTIONS}#view=messages`;
-  const opened = await open(fixture.browser, url);
-  await opened.page.locator('.clock', { hasText: formatTimestamp(atMs) }).waitFor();
-  return opened;
-};
+const openMessages = (atMs = 10_000): Promise<OpenedPage> =>
+  openPaused(fixture.browser, `${fixture.url}?seed=5&t=${atMs}&done=${ACTIONS}#view=messages`);
 
 const exchanges = (page: Page, type: string) => page.locator(`[data-type="${type}"]`);
 const details = (page: Page) => page.getByRole('complementary', { name: 'Selected message' });
@@ -83,6 +85,24 @@ test('messages can be filtered by type and selected with the keyboard', async ()
   await page.keyboard.press('Escape');
   await details(page).waitFor({ state: 'detached' });
   expect(errors).toEqual([]);
+}, 120_000);
+
+test('a filter for one type also hides the types that first appear later', async () => {
+  const { page } = await openPaused(fixture.browser, `${fixture.url}?seed=5&t=300#view=messages`);
+  const filter = page.getByRole('toolbar', { name: 'Message types' });
+  const votes = filter.getByRole('button', { name: /^election.vote/ });
+  await filter.getByRole('button', { name: /^membership.announce/ }).dblclick();
+  expect(await votes.count()).toBe(0);
+  await page.getByRole('button', { name: 'Resume', exact: true }).click();
+  expect(await votes.getAttribute('aria-pressed')).toBe('false');
+  await votes.click();
+  await exchanges(page, 'election.vote').first().waitFor({ state: 'attached' });
+}, 120_000);
+
+test('the clock shows the progress of a simulation towards the time of a link', async () => {
+  const { page } = await open(fixture.browser, `${fixture.url}?seed=5&t=900000#view=messages`);
+  const shown = await page.locator('.clock', { hasText: ':' }).innerText();
+  expect(shown).not.toBe(formatTimestamp(900_000));
 }, 120_000);
 
 /** Returns the key and the send time of a vote request that won the election. */

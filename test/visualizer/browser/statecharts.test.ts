@@ -4,7 +4,14 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { BrowserFixture, open, WAIT_MS, waitForActiveState, waitForLeader } from './chromium.ts';
+import {
+  BrowserFixture,
+  open,
+  openPaused,
+  WAIT_MS,
+  waitForActiveState,
+  waitForLeader,
+} from './chromium.ts';
 
 const fixture = new BrowserFixture();
 
@@ -49,7 +56,7 @@ test('the leader’s statechart highlights its active state, and rewinding shows
 }, 120_000);
 
 test('the keyboard selects a machine and zooms its statechart, and the context is shown in live mode', async () => {
-  const { page, errors } = await open(
+  const { page, errors } = await openPaused(
     fixture.browser,
     `${fixture.url}?district=shared&seed=5&t=20000`,
   );
@@ -75,7 +82,7 @@ test('the keyboard selects a machine and zooms its statechart, and the context i
 }, 120_000);
 
 test('a statechart opens fitted to the pane, and a key zooms to its active state', async () => {
-  const { page, errors } = await open(
+  const { page, errors } = await openPaused(
     fixture.browser,
     `${fixture.url}?district=shared&t=3000#view=charts`,
   );

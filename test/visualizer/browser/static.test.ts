@@ -9,7 +9,14 @@ import {
   encodeEconoliteEvents,
   encodeEconoliteHeader,
 } from '../../../integrations/event-log/writing/econolite-bytes.ts';
-import { BrowserFixture, open, readIntersections, rewindTo, waitForLeader } from './chromium.ts';
+import {
+  BrowserFixture,
+  open,
+  openPaused,
+  readIntersections,
+  rewindTo,
+  waitForLeader,
+} from './chromium.ts';
 
 /**
  * Limit on the gzipped size of everything that is loaded before the simulation starts. It is meant
@@ -181,9 +188,8 @@ test('the simulation shows traffic, the slider raises demand, and the time-space
   timeout: 120_000,
 }, async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=60000`;
-  const { page, errors } = await open(fixture.browser, url);
+  const { page, errors } = await openPaused(fixture.browser, url);
   const traffic = page.getByRole('region', { name: 'Traffic' });
-  // The simulation starts at time 0 and catches up to the requested time after the page has opened.
   await page.waitForFunction(
     () => Number(document.querySelector('.traffic')?.getAttribute('data-inside')) > 10,
   );
@@ -207,7 +213,7 @@ test('the time-space diagram of the arterial shows a strip for each intersection
   timeout: 120_000,
 }, async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=300000#view=time-space`;
-  const { page, errors } = await open(fixture.browser, url);
+  const { page, errors } = await openPaused(fixture.browser, url);
   const up = page.locator('.band-words [data-way=eastbound]');
   await page.locator('[data-way=eastbound][data-shown-s]').waitFor();
   const [planned, shown] = await Promise.all(
@@ -234,12 +240,11 @@ test('the measures view of an intersection shows arrivals on green, green durati
   timeout: 120_000,
 }, async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=200000#view=measures`;
-  const { page, errors } = await open(fixture.browser, url);
+  const { page, errors } = await openPaused(fixture.browser, url);
   const east = page.locator('[data-approach="from the east (a2)"]');
   await east.locator('.arrival.good').first().waitFor();
   await page.waitForFunction(() => document.querySelectorAll('.delay').length > 4);
   expect(await page.locator('.approach').count()).toBe(4);
-  // The simulation is still catching up, and only greens that have ended are counted.
   await east.getByText(/\d+ greens/).waitFor();
   expect(await east.innerText()).toMatch(/\d+ % arrivals on green · mean delay \d+ s · \d+ greens/);
   await page.getByRole('combobox', { name: 'Intersection' }).selectOption('a3');

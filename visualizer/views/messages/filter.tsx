@@ -1,26 +1,25 @@
 /** A toolbar that selects the message types to display. */
-import type { Signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
+import {
+  isTypeShown,
+  selectAllExcept,
+  selectOnly,
+  type TypeSelection,
+  toggleType,
+} from './type-selection.ts';
 
 interface Props {
   readonly counts: ReadonlyMap<string, number>;
-  readonly hidden: Signal<ReadonlySet<string>>;
+  readonly selection: TypeSelection;
+  readonly onChange: (selection: TypeSelection) => void;
   /** The message types that are hidden by default. */
   readonly routine: readonly string[];
 }
 
-export const MessageFilter = ({ counts, hidden, routine }: Props) => {
+export const MessageFilter = ({ counts, selection, onChange, routine }: Props) => {
   const types = [...counts.keys()].sort();
   const [isExpanded, setExpanded] = useState(false);
-  const isHidden = (type: string) => hidden.value.has(type);
-  const toggle = (type: string) => {
-    const next = new Set(hidden.value);
-    if (!next.delete(type)) next.add(type);
-    hidden.value = next;
-  };
-  const showOnly = (type: string) => {
-    hidden.value = new Set([...routine, ...types].filter((other) => other !== type));
-  };
+  const isShown = (type: string) => isTypeShown(selection, type);
   return (
     <div
       class={`messages-filter ${isExpanded ? 'expanded' : ''}`}
@@ -31,19 +30,11 @@ export const MessageFilter = ({ counts, hidden, routine }: Props) => {
         type="button"
         class="filter"
         title="Show all messages except heartbeats and clock synchronisation"
-        onClick={() => {
-          hidden.value = new Set(routine);
-        }}
+        onClick={() => onChange(selectAllExcept(routine))}
       >
         Hide routine
       </button>
-      <button
-        type="button"
-        class="filter"
-        onClick={() => {
-          hidden.value = new Set();
-        }}
-      >
+      <button type="button" class="filter" onClick={() => onChange(selectAllExcept([]))}>
         All
       </button>
       <span class="bar" />
@@ -53,18 +44,17 @@ export const MessageFilter = ({ counts, hidden, routine }: Props) => {
         aria-expanded={isExpanded}
         onClick={() => setExpanded(!isExpanded)}
       >
-        {types.filter((type) => !isHidden(type)).length} of {types.length} types{' '}
-        {isExpanded ? '▴' : '▾'}
+        {types.filter(isShown).length} of {types.length} types {isExpanded ? '▴' : '▾'}
       </button>
       {types.map((type) => (
         <button
           key={type}
           type="button"
           class="filter"
-          aria-pressed={!isHidden(type)}
+          aria-pressed={isShown(type)}
           title="Double-click to show only this type"
-          onClick={() => toggle(type)}
-          onDblClick={() => showOnly(type)}
+          onClick={() => onChange(toggleType(selection, type))}
+          onDblClick={() => onChange(selectOnly(type))}
         >
           {type} <span class="faint">{counts.get(type)}</span>
         </button>

@@ -18,6 +18,7 @@ import { buildSequenceScene, type SequenceScene } from './scene.ts';
 import { Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import { TimeColumn } from './time-column.tsx';
+import { selectAllExcept } from './type-selection.ts';
 import './messages.css';
 
 /** Heartbeat and clock synchronisation messages, which outnumber all others by hundreds to one. */
@@ -34,7 +35,7 @@ const ROUTINE_TYPES: readonly string[] = [
 ];
 
 /** This state is at module level so that it persists when the user switches views. */
-const hidden = signal<ReadonlySet<string>>(new Set(ROUTINE_TYPES));
+const types = signal(selectAllExcept(ROUTINE_TYPES));
 const selectedKey = signal<string | undefined>(undefined);
 
 export const MessagesPane = ({ model }: PaneProps) => {
@@ -55,7 +56,7 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
   const { width } = useSize(containerRef);
   const key = selectedKey.value;
   const scene = buildSequenceScene(playback, {
-    hidden: hidden.value,
+    types: types.value,
     selectedKey: key,
     node: model.selection.value.node,
     widthPx: width,
@@ -70,7 +71,14 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
   return (
     <div class="messages">
       <div class="messages-main">
-        <MessageFilter counts={scene.counts} hidden={hidden} routine={ROUTINE_TYPES} />
+        <MessageFilter
+          counts={scene.counts}
+          selection={types.value}
+          onChange={(next) => {
+            types.value = next;
+          }}
+          routine={ROUTINE_TYPES}
+        />
         <DiagramArea
           containerRef={containerRef}
           isDrawn={width > 0}

@@ -10,6 +10,7 @@ import { type Columns, countFittingColumns, layOutColumns } from './columns.ts';
 import { collectExchanges, countMessagesByType, type Exchange } from './exchange.ts';
 import { createPresenceTracker, type PresenceChange } from './presence.ts';
 import { layOutRows, type Rows } from './rows.ts';
+import { isTypeShown, type TypeSelection } from './type-selection.ts';
 
 /** Limits on how far back the journal is scanned for messages, in time and in lines. */
 const WINDOW_MS = 60_000;
@@ -41,7 +42,7 @@ export interface SequenceScene {
 }
 
 export interface SceneOptions {
-  readonly hidden: ReadonlySet<string>;
+  readonly types: TypeSelection;
   readonly selectedKey: string | undefined;
   readonly node: string | undefined;
   readonly widthPx: number;
@@ -56,7 +57,7 @@ export const buildSequenceScene = (
   const before = history.at(fromMs);
   const { columns, omittedCount } = pickColumns(district, lines, options);
   const visibleNodes = new Set(columns);
-  const includesType = (type: string) => !options.hidden.has(type);
+  const includesType = (type: string) => isTypeShown(options.types, type);
   const exchanges = collectExchanges({ district: before, lines, untilMs: t, includesType })
     .filter(({ from }) => visibleNodes.has(from))
     .slice(-MAX_DISPLAYED_MESSAGES)
