@@ -11,10 +11,8 @@
  * its signal groups are put on recall. A group that is served only on call gets a call at every red
  * while its sensor has failed or is silent. An operator can override a sensor (`forced-sensors.ts`).
  *
- * For adaptive control, the estimate also has the vehicles that the sensors probably miss
- * (`unseen-demand.ts`, `loop-demand.ts`). Parked vehicles are left out. With loops, it also protects
- * the green of saturated lanes (`standing-queues.ts`). In congestion, it marks the links that are
- * filling up (`queue-storage.ts`) and shares blocked exits (`shared-exits.ts`).
+ * Parked vehicles are left out, and those that the sensors probably miss are added
+ * (`estimate-completion.ts`).
  *
  * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
  * each neighbour and the links with spillback. It uses the same messages from its neighbours to
@@ -35,6 +33,7 @@ import {
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { listSilenceEvents } from './blind-approaches.ts';
 import { missesVehicles } from './detection-rate.ts';
+import { type CompletionState, completeEstimate } from './estimate-completion.ts';
 import {
   extractForcedSensors,
   type ForcedSensor,
@@ -48,52 +47,22 @@ import {
   initialGreenUtilisation,
   updateGreenUtilisation,
 } from './green-utilisation.ts';
-import {
-  addUnseenVehicles,
-  initialLoopDemand,
-  type LoopDemand,
-  updateLoopDemand,
-  withoutDischarging,
-} from './loop-demand.ts';
+import { initialLoopDemand, type LoopDemand, updateLoopDemand } from './loop-demand.ts';
 import { removeParkedVehicles, type Standstill } from './parked-vehicles.ts';
-import { findNewPedestrianCalls, pedestrianLanes } from './pedestrian-demand.ts';
+import { findNewPedestrianCalls } from './pedestrian-demand.ts';
 import {
   advancePlatoons,
   applyForecast,
-  expectedFromNeighbours,
   forecastDepartures,
   type Platoon,
 } from './platoon-forecast.ts';
-import { addStorageRatios, limitDischarging } from './queue-storage.ts';
-import { findRecallCalls, lacksVehicleSensors, recallVehicles } from './recall.ts';
+import { findRecallCalls, lacksVehicleSensors } from './recall.ts';
 import { crossingSensor, diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
-import {
-  findHeldBackGroups,
-  initialSharedExits,
-  type SharedExits,
-  updateSharedExits,
-} from './shared-exits.ts';
-import {
-  applyFullStreets,
-  type FullStreet,
-  findBlockedGroups,
-  findFullStreets,
-  findInternallyBlockedGroups,
-} from './spillback.ts';
-import {
-  findDischargingGroups,
-  initialStandingQueues,
-  prefersProgram,
-  type StandingQueues,
-  updateStandingQueues,
-} from './standing-queues.ts';
+import { initialSharedExits } from './shared-exits.ts';
+import { applyFullStreets, type FullStreet, findFullStreets } from './spillback.ts';
+import { initialStandingQueues } from './standing-queues.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
-import {
-  estimateUnseenDemand,
-  initialUnseenDemand,
-  isUnreliable,
-  type UnseenDemand,
-} from './unseen-demand.ts';
+import { initialUnseenDemand } from './unseen-demand.ts';
 import { findUnfedGroups, type LinkUse, updateLinkUse } from './unused-links.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
@@ -117,16 +86,13 @@ export interface ArrivalsInput {
   readonly links: readonly Link[];
 }
 
-export interface Context extends ArrivalsInput {
+export interface Context extends ArrivalsInput, CompletionState {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
   readonly loopDemand: LoopDemand;
-  readonly standing: StandingQueues;
-  readonly exits: SharedExits;
   readonly greenUtilisation: GreenUtilisation;
   /** The stopped vehicles that have left green unused, and may be parked. */
   readonly standstills: readonly Standstill[];
-  readonly unseen: UnseenDemand;
   readonly leader: string | null;
   /**
    * Time of the last flow report to the leader, or of the first readings if no report has been sent
@@ -250,52 +216,30 @@ export const arrivalsMachine = setup({
           enqueue.emit({ type: 'arrivals.lost', reason: 'all vehicle sensors have failed' });
         return;
       }
-      const coming = expectedFromNeighbours(platoons, neighbourhood, { expected, read, at });
-      const crossings = pedestrianLanes(read, estimator.groups);
-      const completed = estimateUnseenDemand(intersection, context.unseen, {
+      const { estimate, state } = completeEstimate(neighbourhood, context, {
+        at,
         read,
         lamps,
+        expected,
         estimator,
-        utilisation: greenUtilisation,
-        detected: addUnseenVehicles(expected.lanes, loopDemand, estimator.lanes),
+        loopDemand,
+        greenUtilisation,
+        platoons,
+        fullStreets: context.fullStreets,
         recalled: diagnosis.recalled,
+        called,
         unfed,
-        isIdle: expected.lanes.length + crossings.length + coming.length === 0,
       });
-      const { unseen } = completed;
-      const standing = updateStandingQueues(intersection, context.standing, { read, lamps });
-      const tracks = estimator.lanes;
-      const exits = updateSharedExits(intersection, context.exits, { read, tracks, lamps });
-      const fallsBack = isUnreliable(intersection, unseen) || prefersProgram(standing);
-      enqueue.assign({ unseen, standing, exits });
-      for (const one of listSilenceEvents(intersection, context.unseen.activity, unseen.activity))
-        enqueue.emit(one);
-      const lanes = [
-        ...addStorageRatios(completed.lanes, neighbourhood, standing),
-        ...crossings,
-        ...recallVehicles(intersection, estimator.groups, [...diagnosis.recalled, ...called]),
-      ];
-      const heldBack = findHeldBackGroups(intersection, exits);
-      const discharging = limitDischarging(
-        findDischargingGroups(intersection, standing, estimator),
-        neighbourhood,
-        lanes,
-      ).filter((group) => !heldBack.includes(group));
-      const blocked = [
-        ...heldBack,
-        ...withoutDischarging(expected.stuck, loopDemand, { tracks, lamps }),
-        ...findBlockedGroups(context.fullStreets, neighbourhood, at),
-        ...findInternallyBlockedGroups(intersection, expected, lamps),
-      ];
+      enqueue.assign(state);
+      const silences = listSilenceEvents(
+        intersection,
+        context.unseen.activity,
+        state.unseen.activity,
+      );
+      for (const one of silences) enqueue.emit(one);
       enqueue.emit({
         type: 'arrivals.expected',
-        ...expected,
-        lanes,
-        inside: expected.inside + completed.inside,
-        stuck: [...new Set(blocked)],
-        ...(coming.length > 0 && { coming }),
-        ...(discharging.length > 0 && { discharging }),
-        ...(fallsBack && { isUnreliable: true }),
+        ...estimate,
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
