@@ -9,6 +9,7 @@
  * later. A vehicle that departs from an unexpected lane is removed from the lane it was assigned
  * to. A vehicle that never reaches its stop line is reassigned to a lane with a stopped vehicle.
  */
+import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
   advanceVehicles,
@@ -187,16 +188,31 @@ const reconcileLanes = (
 
 /** Loop occupancy at or above which a vehicle is considered stopped on the loop. */
 export const COVERED_OCCUPANCY = 0.95;
-/**
- * A lane is considered to have no queue once its stop-line loop has been unoccupied for this many
- * seconds.
- */
+/** Overdue vehicles are discarded once the stop-line loop has been unoccupied for this long. */
 const EMPTY_S = 3;
+/** Fewer overdue vehicles may all have changed lanes or turned off. This many are a queue. */
+const QUEUE_MIN = 4;
 /**
  * If a vehicle is stopped on the advance loop for this many seconds, the queue is assumed to reach
  * that loop.
  */
 const FULL_S = 3;
+
+/**
+ * Returns how many vehicles an unoccupied stop-line loop may discard in one sensor update. The loop
+ * is also unoccupied if it misses the first vehicle of a queue, or if that vehicle stops short of it.
+ * A counted queue is therefore kept at red, and loses one vehicle per second of green.
+ *
+ * Rejected alternative: assuming a queue on any busy lane whose loop stays free at red. It raised
+ * the delay more, and did not prevent jams.
+ */
+const limitMissing = (
+  { groups, lamps, stepS }: LaneStep,
+  cars: readonly TrackedVehicle[],
+): number => {
+  if (cars.filter(({ etaS }) => etaS === 0).length < QUEUE_MIN) return cars.length;
+  return groups.some((group) => isGreen(lamps[group])) ? Math.max(1, Math.round(stepS)) : 0;
+};
 
 interface LaneBalance {
   readonly track: LaneTrack;
@@ -236,8 +252,9 @@ const trackLoopLane = (
   const isStopped = (stopLine?.occupancy ?? 0) >= COVERED_OCCUPANCY;
   if (isStopped && cars[0]?.etaS !== 0) cars.unshift({ etaS: 0, waitedS: stepS });
   const isEmpty = stopLine !== undefined && stopLine.occupancy === 0 && stopLine.gapS > EMPTY_S;
+  const missingMax = limitMissing(step, cars);
   let missing = 0;
-  while (isEmpty && cars[0] && cars[0].waitedS > EMPTY_S) {
+  while (isEmpty && missing < missingMax && cars[0] && cars[0].waitedS > EMPTY_S) {
     cars.shift();
     missing += 1;
   }

@@ -116,6 +116,10 @@ describe.each([
       one.kind === 'loop' ? [{ ...one, passed: 0, occupancy: 0, gapS: 100 }] : [],
     );
     const sensing = { sensing: empty.length > 0 ? ('loops' as const) : ('lanes' as const) };
+    const departing = empty.map((one) =>
+      one.kind === 'loop' && one.place === 'stopLine' ? { ...one, passed: 1, gapS: 0 } : one,
+    );
+    street.read(6, departing, sensing);
     expect(street.read(20, empty, sensing)).toEqual([]);
     street.order([name, true]);
     expect(street.read(5, empty)).toEqual(['a']);

@@ -113,3 +113,23 @@ test('a lane never holds more vehicles than fit between its loops, regardless of
   );
   expect(vehiclesAfter(sideBySide, steps, 'red')[0]).toBe(10);
 });
+
+describe('a counted queue that the stop-line loop does not detect', () => {
+  const queueAfter = (vehicles: number, seconds: number, lamp: Lamp) => {
+    const silence = Array.from({ length: seconds }, (): Counted => ({}));
+    return vehiclesAfter(apart, [{ came: [vehicles, 0] }, ...silence], lamp)[0];
+  };
+
+  test('is kept at red, because its first vehicle may have been missed', () => {
+    expect(queueAfter(8, 60, 'red')).toBe(8);
+  });
+
+  test('loses one vehicle per second of green once it is overdue, and then ends', () => {
+    const queues = [9, 10, 11, 12, 15].map((seconds) => queueAfter(8, seconds, 'green'));
+    expect(queues).toEqual([8, 7, 6, 5, 0]);
+  });
+
+  test('is discarded at red if its few vehicles may all have turned off', () => {
+    expect(queueAfter(3, 12, 'red')).toBe(0);
+  });
+});
