@@ -153,9 +153,9 @@ const describeChange = (
   if (!isSignificant(change)) {
     const reason =
       change.margin === undefined
-        ? 'One seed cannot show whether the difference is chance.'
-        : 'The difference is not statistically significant.';
-    return `${subject} is ${from} before and ${to} after. ${reason}`;
+        ? 'but one seed cannot show whether that is chance'
+        : 'which is not a statistically significant difference';
+    return `${subject} is ${from} before and ${to} after, ${reason}.`;
   }
   const size = percent
     ? `, by ${formatNumber(Math.abs(percent.mean), 1)} ± ${formatNumber(percent.margin ?? 0, 1)} %`

@@ -61,8 +61,8 @@ test.each([
   // The differences are −9, −10 and −11 s, so the margin is 4.303 / √3 s.
   [[40, 50, 60], [31, 40, 49], 'falls from 50.0 s to 40.0 s, by 20.0 ± 5.0 %'],
   [[31, 40, 49], [40, 50, 60], 'rises from 40.0 s to 50.0 s'],
-  [[40, 50, 60], [45, 30, 55], '43.3 s after. The difference is not statistically significant'],
-  [[50], [20], 'One seed cannot show'],
+  [[40, 50, 60], [45, 30, 55], '43.3 s after, which is not a statistically significant'],
+  [[50], [20], 'one seed cannot show'],
   [[0, 0], [0, 0], 'stays at 0.0 s'],
 ])('delays of %j before and %j after are reported as “%s”', (before, after, finding) => {
   const text = renderText(createRuns(before), createRuns(after));
