@@ -6,7 +6,13 @@
  */
 import { flattenRings } from './nema.ts';
 import { formatProgramFile } from './program-file.ts';
-import { isYellow, orderPhases, type SumoPhase, type SumoProgram } from './signal-programs.ts';
+import {
+  ACTUATED_TYPES,
+  isYellow,
+  orderPhases,
+  type SumoPhase,
+  type SumoProgram,
+} from './signal-programs.ts';
 import type { SumoNetwork } from './sumo-network.ts';
 
 export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated', 'filed'] as const;
@@ -18,8 +24,6 @@ export const isBaselineControl = (control: string): control is BaselineControl =
 /** Minimum and maximum duration of an actuated green (`minDur`, `maxDur`). */
 const MIN_DURATION_S = 5;
 const MAX_DURATION_S = 50;
-/** The types of program whose actuation `filed` keeps when it changes their safety times. */
-const ACTUATED_TYPES = ['actuated', 'delay_based'];
 
 /** The control mode of a benchmark baseline, with its amber and red clearance times. */
 export interface BaselineTiming {

@@ -183,3 +183,6 @@ export const orderPhases = (program: SumoProgram): SumoProgram => {
 /** Replaces the states of a signal that is off, which traffic passes, by the equivalent greens. */
 export const withOffAsGreen = (state: string): string =>
   state.replaceAll('O', 'G').replaceAll('o', 'g');
+
+/** The types of program that run each phase for a time between `minDur` and `maxDur`. */
+export const ACTUATED_TYPES: readonly string[] = ['actuated', 'delay_based'];

@@ -5,7 +5,7 @@
  * A gap with another stage in it says nothing about clearance. If control skips that stage, the
  * pair gets the red time that the program shows after the first group or before the second,
  * whichever is longer. An assumed conflict always keeps the whole gap, because it may be the travel
- * time between two junctions.
+ * time between two junctions. For an actuated program, that is the gap with its stages at `minDur`.
  */
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS } from '../../../protocol/district/signal-rules.ts';
@@ -54,7 +54,8 @@ export const computeIntergreens = (
     const filedS = Math.min(...own.map(({ gapS }) => gapS));
     const { redAmberS = 0 } = starting;
     if (own.some(({ isAssumed }) => isAssumed)) {
-      return Math.max(filedS, redAmberS, isVehicle(ending.id) ? ending.amberS : defaultS);
+      const shortestS = Math.min(...own.map(({ gapS, extensionS }) => gapS - extensionS));
+      return Math.max(shortestS, redAmberS, isVehicle(ending.id) ? ending.amberS : defaultS);
     }
     if (overrides.redClearanceS !== undefined) return defaultS;
     if (own.some(({ hasStage }) => !hasStage)) return Math.max(defaultS, filedS);

@@ -5,7 +5,7 @@
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import type { GreenPart } from '../../../protocol/district/timetable.ts';
-import { isYellow } from '../signal-programs.ts';
+import { ACTUATED_TYPES, isYellow } from '../signal-programs.ts';
 import type { CheckedPhase } from './phases.ts';
 import type { GroupRelations, SignalGroup } from './signal-groups.ts';
 
@@ -28,6 +28,8 @@ export interface Gap {
   /** The conflicting signal group. */
   readonly to: string;
   readonly gapS: number;
+  /** The part of the gap that an actuated program omits if the stages within it have no traffic. */
+  readonly extensionS: number;
   /** True if only the program keeps the two signal groups apart. */
   readonly isAssumed: boolean;
   /** True if another stage runs within the gap, which is therefore not just a clearance time. */
@@ -69,6 +71,7 @@ export const extractGreens = (
       .sort((a, b) => a.gapS - b.gapS);
   const nextFoeS: NextFoe = (group, permissive, atS) =>
     listFoeStarts(group, permissive, atS)[0]?.gapS ?? cycleS;
+  const extensions = listExtensions(phases);
   const listGaps = ({ group, parts, isCut, isEndless }: GreenInterval): Gap[] => {
     const { permissive, untilS } = parts.at(-1) as GreenPart;
     const foes = isEndless ? [] : listFoeStarts(group, permissive && !isCut, untilS);
@@ -77,6 +80,9 @@ export const extractGreens = (
       .map(({ group: to, permissive: isPermissive, gapS }) => ({
         to,
         gapS,
+        extensionS: extensions
+          .filter(({ atS }) => mod(atS - untilS, cycleS) < gapS)
+          .reduce((sum, { seconds }) => sum + seconds, 0),
         isAssumed: hasPair(pairs.assumed, group, to) || hasPair(pairs.assumed, to, group),
         hasStage: starts.some((start) => {
           const earlierS = gapS - mod(start.atS - untilS, cycleS);
@@ -90,6 +96,19 @@ export const extractGreens = (
     .map((green) => ({ ...green, gaps: listGaps(green) }));
   return { cycleS, shown };
 };
+
+/**
+ * Returns the start of each actuated stage, and its nominal time beyond `minDur`. A phase that
+ * starts no green is left out, because it may be a clearance that detectors extend.
+ */
+const listExtensions = (phases: readonly CheckedPhase[]): { atS: number; seconds: number }[] =>
+  phases.flatMap(({ program, phase: { durationS, minS }, lit, isTransition }, k) => {
+    const startsGreen = [...lit.keys()].some((link) => !phases.at(k - 1)?.lit.has(link));
+    const isActuated = ACTUATED_TYPES.includes(program.type) && minS !== undefined;
+    if (!isActuated || isTransition || !startsGreen) return [];
+    const atS = phases.slice(0, k).reduce((sum, { phase }) => sum + phase.durationS, 0);
+    return { atS, seconds: Math.max(0, durationS - minS) };
+  });
 
 /**
  * Returns a signal group's uninterrupted greens, with times relative to the start of the program.

@@ -55,6 +55,23 @@ describe('signals that the program never shows together', () => {
     expect(intergreensS?.['W-s']?.['E-s']).toBe(26);
   });
 
+  test.each([
+    ['an actuated stage counts with its minimum', 'actuated', '20 rrG, 3 rry', 11],
+    ['a static stage counts in full', 'static', '20 rrG, 3 rry', 26],
+    ['an actuated all-red counts in full', 'actuated', '20 rrr, 5 rrG, 3 rry', 31],
+    ['a phase that starts no green counts in full', 'actuated', '5 rrG, 20 rrG, 3 rry', 31],
+  ])('keep the time that the program guarantees: %s', async (_, type, between, seconds) => {
+    const xml = buildNetwork({
+      links: ['W>E s A', 'E>W s B', 'N>S s B'],
+      foes: ['2>1'],
+      program: `20 Grr, 3 yrr, ${between}, 20 rGr, 3 ryr, 25 rrr`,
+    })
+      .replace('"static"', `"${type}"`)
+      .replaceAll('duration="20"', 'duration="20" minDur="5" maxDur="50"');
+    const { intergreensS } = await importXml(xml);
+    expect(intergreensS?.['W-s']?.['E-s']).toBe(seconds);
+  });
+
   test('do not conflict if the matrix of their common junction says so', async () => {
     const split = '20 Grrr, 3 yrrr, 20 rGrr, 3 ryrr, 20 rrGr, 3 rryr, 20 rrrG, 3 rrry';
     const separate = await importSketch({ ...CROSSROADS, program: split });
