@@ -12,6 +12,7 @@ import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import { findNextCalledStage } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
 import { stageTableOf, type TrafficView } from './planner-input.ts';
+import { applyStageOrder } from './stage-order.ts';
 
 /** Returns the stage that the latest sensor frame requests, if the intersection has that stage. */
 export const findRequestedStage = ({
@@ -28,14 +29,15 @@ export const findRequestedStage = ({
 /**
  * Returns the stage to switch to now under adaptive control, or null to extend the current green,
  * which has lasted `greenMs`. Long waits and transit priority take precedence over a request, and
- * over a discharging queue.
+ * over a discharging queue and the stage order.
  */
 export const chooseAdaptiveStage = (view: TrafficView, greenMs: number): Stage | null => {
   const { intersection, stage, expected, transit = [] } = view;
   const requested = findRequestedStage(view);
   if (expected.overdue.length > 0 || transit.length > 0) return planNextStage(view);
   if (!requested) {
-    const next = planNextStage(view);
+    const planned = planNextStage(view);
+    const next = planned && applyStageOrder(view, planned);
     const isCut = next && expected.discharging?.some((id) => !greenGroupsOf(next).includes(id));
     return isCut ? null : next;
   }

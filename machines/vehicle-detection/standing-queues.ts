@@ -15,6 +15,7 @@
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { hasSlowChanges } from '../intersection-model/slow-changes.ts';
 import { filedCapacitiesOf } from './filed-capacity.ts';
 import { COVERED_OCCUPANCY } from './loop-counts.ts';
 import type { EstimatorState } from './traffic-estimate.ts';
@@ -78,17 +79,11 @@ export const updateStandingQueues = (
   return { queues, spareS: Math.min(spareS, SPARE_AFTER_S) };
 };
 
-/**
- * True if an intersection has a fixed-time program and slow stage changes, as when one light controls
- * several junctions. With crossings, a long intergreen may just span a pedestrian phase.
- */
-const needsSpareCapacity = ({ programs, groups, intergreensS = {} }: Intersection): boolean => {
-  const [program] = programs ?? [];
+/** True if an intersection has a fixed-time program and slow stage changes. */
+const needsSpareCapacity = (intersection: Intersection): boolean => {
+  const [program] = intersection.programs ?? [];
   if (!program?.timetable || program.actuated) return false;
-  if (groups.some(({ kind }) => kind === 'pedestrian')) return false;
-  return Object.values(intergreensS).some((row) =>
-    Object.values(row).some((seconds) => seconds > SLOW_INTERGREEN_S),
-  );
+  return hasSlowChanges(intersection, SLOW_INTERGREEN_S);
 };
 
 /** A queue forms when a vehicle stops on the loop at red. Returns undefined without a queue. */
