@@ -19,6 +19,7 @@ import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
 import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';
 import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
 import { selectLights } from './pilot.ts';
+import { findReplacedClearances } from './replaced-clearances.ts';
 import { alignWithScenario } from './scenario-time.ts';
 
 /** The control strategy and the signal times of a run. Times are in seconds. */
@@ -89,15 +90,21 @@ const importWithSettings = (
   const runsProgram = control === 'fixed' || control === 'coordinated';
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
-    // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
     ...((asFiled || control === 'fixed') && { asFiled: true }),
-    ...(clearance !== 'network' &&
-      (control !== 'fixed' || clearance > 0) && { redClearanceS: clearance }),
     ...((!runsProgram || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
   };
   // Simulated loops also lie inside the junction before a very short lane, so they need no recall.
   const skipsRecall = control === 'fixed' || sensing === 'vehicles' || sensing === 'loops';
-  return importNetworkFile(scenario, { ...times, skipsRecall, lightsMax });
+  const options = { ...times, skipsRecall, lightsMax };
+  const filed = importNetworkFile(scenario, options);
+  // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
+  if (clearance === 'network' || (control === 'fixed' && clearance === 0)) return filed;
+  const { district, warnings } = importNetworkFile(scenario, {
+    ...options,
+    redClearanceS: clearance,
+  });
+  const replaced = findReplacedClearances(filed.district.intersections, district.intersections);
+  return { district, warnings: [...replaced, ...warnings] };
 };
 
 /** The options that change an import, with their names on the command line. */

@@ -115,6 +115,23 @@ describe('clearance times', () => {
     expect((await importSketch(staggered, { redClearanceS: 0 })).intergreensS).toEqual({});
   });
 
+  test.each([
+    ['a longer all-red', '20 GgGr, 3 yyyr, 29 rrrr, 20 rrrG, 3 rrry', 1],
+    ['a shorter all-red', '20 GgGr, 3 yyyr, 1 rrrr, 20 rrrG, 3 rrry', 1],
+    ['a longer intergreen', staggered.program, 1],
+    ['the same all-red', '20 GgGr, 3 yyyr, 2 rrrr, 20 rrrG, 3 rrry', 0],
+    ['no clearance', '20 GgGr, 3 yyyr, 20 rrrG, 3 rrry', 0],
+  ])('that a run replaces are reported if the baseline differs: %s', async (_, program, count) => {
+    const roads = await readSumoNetwork([buildNetwork({ ...CROSSROADS, program })]);
+    const messages: string[] = [];
+    importScenarioDistrict(
+      { roads, network: 'test', beginS: 0 },
+      { control: 'adaptive', redClearance: 2, minGreen: 5, forecasts: true },
+      (warnings) => messages.push(...warnings.map(({ message }) => message)),
+    );
+    expect(messages.filter((one) => one.includes('own clearances at light'))).toHaveLength(count);
+  });
+
   test('before a stage also apply if the previous stage is skipped', async () => {
     const program = '20 GgGr, 3 Ggyr, 10 GGrr, 3 yyrr, 2 rrrr, 20 rrrG, 3 rrry';
     expect((await importSketch({ ...CROSSROADS, program })).intergreensS).toEqual({
