@@ -9,6 +9,8 @@ export interface SumoPhase {
   readonly state: string;
   readonly minS?: number;
   readonly maxS?: number;
+  /** True if the phase has `earliestEnd` or `earlyTarget`, which can hold a phase beyond `minDur`. */
+  readonly hasSwitchingRule?: true;
   /** Index of the following phase, if it is not the next one in the list. */
   readonly next?: number;
   /**
@@ -87,6 +89,9 @@ export const programElements: Readonly<
       state: readTextAttribute(element, 'state'),
       ...(minDur !== undefined && { minS: readNumberAttribute(element, 'minDur') }),
       ...(maxDur !== undefined && { maxS: readNumberAttribute(element, 'maxDur') }),
+      ...(['earliestEnd', 'earlyTarget'].some((name) => name in element.attributes) && {
+        hasSwitchingRule: true,
+      }),
       // `next` may list several phases. Actuated programs choose among them; static programs take
       // the first.
       ...(next !== undefined && { next: Number.parseInt(next, 10) }),

@@ -102,10 +102,13 @@ export const extractGreens = (
  * starts no green is left out, because it may be a clearance that detectors extend.
  */
 const listExtensions = (phases: readonly CheckedPhase[]): { atS: number; seconds: number }[] =>
-  phases.flatMap(({ program, phase: { durationS, minS }, lit, isTransition }, k) => {
+  phases.flatMap(({ program, phase: { durationS, minS = 0 }, lit, isTransition }, k) => {
     const startsGreen = [...lit.keys()].some((link) => !phases.at(k - 1)?.lit.has(link));
-    const isActuated = ACTUATED_TYPES.includes(program.type) && minS !== undefined;
-    if (!isActuated || isTransition || !startsGreen) return [];
+    const endsAtMinimum =
+      ACTUATED_TYPES.includes(program.type) &&
+      minS > 0 &&
+      !program.phases.some((one) => one.hasSwitchingRule);
+    if (!endsAtMinimum || isTransition || !startsGreen) return [];
     const atS = phases.slice(0, k).reduce((sum, { phase }) => sum + phase.durationS, 0);
     return { atS, seconds: Math.max(0, durationS - minS) };
   });

@@ -72,6 +72,20 @@ describe('signals that the program never shows together', () => {
     expect(intergreensS?.['W-s']?.['E-s']).toBe(seconds);
   });
 
+  test.each(['minDur="-1"', 'minDur="5" earliestEnd="53"', 'minDur="5" earlyTarget="isClear"'])(
+    'keep the nominal time of an actuated stage whose minimum is not known: %s',
+    async (attributes) => {
+      const xml = buildNetwork({
+        links: ['W>E s A', 'E>W s B', 'N>S s B'],
+        foes: ['2>1'],
+        program: '30 Grr, 3 yrr, 20 rrG, 3 rry, 30 rGr, 3 ryr, 25 rrr',
+      })
+        .replace('"static"', '"actuated"')
+        .replace('duration="20"', `duration="20" maxDur="50" ${attributes}`);
+      expect((await importXml(xml)).intergreensS?.['W-s']?.['E-s']).toBe(26);
+    },
+  );
+
   test('do not conflict if the matrix of their common junction says so', async () => {
     const split = '20 Grrr, 3 yrrr, 20 rGrr, 3 ryrr, 20 rrGr, 3 rryr, 20 rrrG, 3 rrry';
     const separate = await importSketch({ ...CROSSROADS, program: split });
