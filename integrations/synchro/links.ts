@@ -3,7 +3,7 @@
  * unsignalised intersections.
  */
 import type { Link } from '../../protocol/district/district.ts';
-import { HEADINGS, type Heading } from './movements.ts';
+import { ALL_HEADINGS } from './movements.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import type { Approach, Streets } from './streets.ts';
 import type { Tables } from './tables.ts';
@@ -15,8 +15,6 @@ export interface ImportedController {
   readonly lamps: readonly PhasedGroup[];
 }
 
-const headings = Object.keys(HEADINGS) as Heading[];
-
 export const findLinks = (streets: Streets, controllers: readonly ImportedController[]): Link[] => {
   const owners = new Map(
     controllers.flatMap((one) => one.nodes.map((node) => [node, one] as const)),
@@ -24,7 +22,7 @@ export const findLinks = (streets: Streets, controllers: readonly ImportedContro
   const found = new Map<string, Link>();
   for (const to of controllers) {
     for (const node of to.nodes) {
-      for (const heading of headings) {
+      for (const heading of ALL_HEADINGS) {
         const route = traceUpstream(streets, { node, heading }, (at) => owners.has(at));
         const from = route && owners.get(route.from);
         if (!from || from === to) continue;
@@ -65,7 +63,7 @@ interface Route {
 /**
  * Traces an approach upstream to the nearest signalised node. Returns undefined if there is none.
  */
-const traceUpstream = (
+export const traceUpstream = (
   streets: Streets,
   last: Approach,
   hasSignals: (node: string) => boolean,
@@ -100,7 +98,7 @@ const traceUpstream = (
 /** Returns the approach of `node` whose through movement continues to `next`. */
 const findUpstreamApproach = (tables: Tables, node: string, next: string): Approach | undefined => {
   const upstream = tables.links.get(node)?.get('upid');
-  const approaches = headings.filter((heading) => (upstream?.get(heading) ?? next) !== next);
+  const approaches = ALL_HEADINGS.filter((heading) => (upstream?.get(heading) ?? next) !== next);
   const targets = tables.lanes.get(node)?.get('destnode');
   const through =
     approaches.find((heading) => targets?.get(`${heading}t`) === next) ??

@@ -35,15 +35,24 @@ export const HEADINGS = {
   sw: 'NE',
 } as const;
 export type Heading = keyof typeof HEADINGS;
+export const ALL_HEADINGS = Object.keys(HEADINGS) as Heading[];
 
-const TURNS: Readonly<Record<string, Turn>> = { t: 's', r: 'r', r2: 'r', l: 'l', l2: 'l', u: 't' };
-const COLUMN = /^(nb|sb|eb|wb|ne|nw|se|sw)(t|r2?|l2?|u)$/;
+/** The turn of each column suffix, from the left of an approach to its right. */
+export const TURNS: Readonly<Record<string, Turn>> = {
+  u: 't',
+  l2: 'l',
+  l: 'l',
+  t: 's',
+  r: 'r',
+  r2: 'r',
+};
+export const MOVEMENT_COLUMN = /^(nb|sb|eb|wb|ne|nw|se|sw)(t|r2?|l2?|u)$/;
 /** Maps the value of the UTDF record `Shared` to the turns that share the through lane. */
 const SHARED = ['', 'l', 'r', 'lr'];
 /** A movement has up to four protected phases and up to four permitted phases. */
 const PHASE_SLOTS = [1, 2, 3, 4];
 /** The phase number of a free turn, which has no signal. */
-const FREE = -1;
+export const FREE = -1;
 export const LANE_COUNTS = integers(0, 99);
 
 interface NodeContext {
@@ -65,7 +74,7 @@ export const readMovements = (
     ...(records?.get(record)?.keys() ?? []),
   ]);
   return [...new Set(keys)].flatMap((key) => {
-    const [, heading, turnCode = ''] = COLUMN.exec(key) ?? [];
+    const [, heading, turnCode = ''] = MOVEMENT_COLUMN.exec(key) ?? [];
     const turn = TURNS[turnCode];
     if (!isHeading(heading) || turn === undefined) return [];
     const [cells, through] = [cellsOf(key), cellsOf(`${heading}t`)];
@@ -101,7 +110,7 @@ const isHeading = (text: string | undefined): text is Heading =>
   text !== undefined && Object.hasOwn(HEADINGS, text);
 
 /** Reads the records `Phase1` to `Phase4`, or `PermPhase1` to `PermPhase4`. */
-const readSlots = (cells: Cells, prefix: string) =>
+export const readSlots = (cells: Cells, prefix: string) =>
   PHASE_SLOTS.flatMap((slot) => {
     const record = `${prefix}${slot}`;
     const phase = cells.optional(record, integers(FREE, 255));

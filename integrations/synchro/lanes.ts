@@ -1,0 +1,152 @@
+/** Reads the lanes and the traffic of a Synchro node from the table [Lanes], in metres and hours. */
+import { type Cells, integers, type Range, readCells, type Warn } from './cells.ts';
+import {
+  ALL_HEADINGS,
+  FREE,
+  type Heading,
+  LANE_COUNTS,
+  readSlots,
+  TURNS,
+  type Turn,
+} from './movements.ts';
+import { readUnits } from './streets.ts';
+import type { Tables } from './tables.ts';
+
+/** One column of [Lanes]: a turning movement, and the lanes that are counted under it. */
+export interface LaneColumn {
+  readonly node: string;
+  /** The name of the column in lower case, such as `nbl`. */
+  readonly key: string;
+  readonly heading: Heading;
+  readonly turn: Turn;
+  /** The upstream and downstream Synchro nodes. Empty if the file does not name them. */
+  readonly from: string;
+  readonly to: string;
+  /** 0 for a movement that uses the lanes of a neighbouring column. */
+  readonly lanes: number;
+  /** True if the outermost lane also serves the movements to the left, or to the right. */
+  readonly sharesLeft: boolean;
+  readonly sharesRight: boolean;
+  /** The share of a turn with its own lanes that uses the shared lane beside them, if stated. */
+  readonly sharedLaneShare: number | undefined;
+  readonly widthM: number;
+  /** The length and the number of the turn bays. Undefined for lanes of full length. */
+  readonly storageM: number | undefined;
+  readonly storageLanes: number | undefined;
+  readonly gradePercent: number;
+  readonly isTownCentre: boolean;
+  readonly idealFlowVph: number;
+  /** A saturation flow that the engineer entered, which the file marks with an asterisk. */
+  readonly statedSaturationVph: number | undefined;
+  readonly lostTimeAdjustS: number;
+  /** The hourly volume, including growth. Undefined if the cell is empty. */
+  readonly volumeVph: number | undefined;
+  readonly peakHourFactor: number;
+  readonly heavyShare: number;
+  /** The pedestrians that conflict with a turn. */
+  readonly pedestriansPerHour: number;
+  readonly busStopsPerHour: number;
+  /** The phases as the file lists them, which may include phases without a timing. */
+  readonly protectedBy: readonly number[];
+  readonly permittedBy: readonly number[];
+  /** True for a turn that bypasses the signal. */
+  readonly isFree: boolean;
+  readonly allowsTurnOnRed: boolean;
+}
+
+export const VOLUMES = { min: 0, max: 100_000 };
+const PERCENT = { min: 0, max: 100 };
+const GRADES = { min: -50, max: 50 };
+export const STANDARD_LANE_WIDTH_M = 3.6576;
+
+/**
+ * Reads the columns of a node. Those of one approach are in order from left to right. Throws
+ * `SynchroError` if a cell is damaged.
+ */
+export const readLaneColumns = (
+  tables: Tables,
+  node: string,
+  warn: Warn = () => {},
+): LaneColumn[] => {
+  const records = tables.lanes.get(node);
+  const { lengthM } = readUnits(tables, warn);
+  const cellsOf = (key: string) =>
+    readCells(tables, { table: 'Lanes', node, records, key, label: key.toUpperCase() }, warn);
+  const exists = (key: string) => ['lanes', 'volume'].some((name) => records?.get(name)?.has(key));
+  const keys = ALL_HEADINGS.flatMap((heading) =>
+    Object.entries(TURNS).map(([code, turn]) => ({ key: `${heading}${code}`, heading, turn })),
+  );
+  // The area type belongs to the node, and stands in any one column.
+  const isTownCentre = keys.some(({ key }) => cellsOf(key).optional('CBD', integers(0, 1)) === 1);
+  return keys
+    .filter(({ key }) => exists(key))
+    .map(({ key, heading, turn }) => {
+      const cells = cellsOf(key);
+      const column = { table: 'Links', node, records: tables.links.get(node), key: heading };
+      const link = readCells(tables, { ...column, label: heading.toUpperCase() }, warn);
+      return {
+        node,
+        key,
+        heading,
+        turn,
+        from: link.text('Up ID') ?? cells.text('Up Node') ?? '',
+        to: cells.text('Dest Node') ?? '',
+        gradePercent:
+          cellsOf(`${heading}t`).optional('Grade', GRADES) ?? link.optional('Grade', GRADES) ?? 0,
+        isTownCentre,
+        ...readGeometry(cells, lengthM),
+        ...readTraffic(cells),
+        ...readControl(cells),
+      };
+    });
+};
+
+const readGeometry = (cells: Cells, unitM: number) => {
+  const shared = cells.optional('Shared', integers(0, 3)) ?? 0;
+  const width = cells.optional('Width', { min: 1, max: 100 });
+  const storage = cells.optional('Storage', { min: 0, max: 100_000 });
+  return {
+    lanes: cells.expected('Lanes', LANE_COUNTS, 'it has no lane of its own') ?? 0,
+    sharesLeft: shared % 2 === 1,
+    sharesRight: shared >= 2,
+    widthM: width === undefined ? STANDARD_LANE_WIDTH_M : width * unitM,
+    storageM: storage ? storage * unitM : undefined,
+    storageLanes: storage ? cells.optional('StLanes', LANE_COUNTS) : undefined,
+  };
+};
+
+const readTraffic = (cells: Cells) => {
+  const volume = cells.optional('Volume', VOLUMES);
+  // A default is worth a warning only where there is traffic.
+  const read = (record: string, range: Range, fallback: number) =>
+    (volume ? cells.expected : cells.optional)(record, range, `${fallback} is assumed`) ?? fallback;
+  const growthPercent = cells.optional('Growth', { min: 10, max: 1000 }) ?? 100;
+  const sharedPercent = cells.optional('Traffic in shared lane', PERCENT);
+  return {
+    volumeVph: volume && (volume * growthPercent) / 100,
+    peakHourFactor: read('PHF', { min: 0.25, max: 1 }, 0.92),
+    heavyShare: read('HeavyVehicles', PERCENT, 2) / 100,
+    idealFlowVph: read('IdealFlow', { min: 100, max: 10_000 }, 1900),
+    statedSaturationVph: cells.text('SatFlow')?.startsWith('*')
+      ? cells.optional('SatFlow', VOLUMES)
+      : undefined,
+    // Without the asterisk, the share is Synchro's result for the volumes that it had.
+    sharedLaneShare: cells.text('Traffic in shared lane')?.startsWith('*')
+      ? (sharedPercent ?? 0) / 100
+      : undefined,
+    pedestriansPerHour: cells.optional('Peds', VOLUMES) ?? 0,
+    busStopsPerHour: cells.optional('BusStops', { min: 0, max: 250 }) ?? 0,
+  };
+};
+
+const readControl = (cells: Cells) => {
+  const read = (prefix: string) => readSlots(cells, prefix).map(({ phase }) => phase);
+  const [protectedBy, permittedBy] = [read('Phase'), read('PermPhase')];
+  return {
+    protectedBy: protectedBy.filter((phase) => phase !== FREE),
+    permittedBy: permittedBy.filter((phase) => phase !== FREE),
+    isFree: [...protectedBy, ...permittedBy].includes(FREE),
+    allowsTurnOnRed: cells.optional('Allow RTOR', integers(0, 1)) === 1,
+    lostTimeAdjustS: cells.optional('Lost Time Adjust', { min: -60, max: 60 }) ?? 0,
+  };
+};
