@@ -32,7 +32,7 @@ export default defineConfig([
   { input: 'protocol/typebox.ts', output: { file: 'dist/protocol/typebox.js', comments } },
   {
     ...common,
-    input: ['cli/program.ts', 'cli/study/study-worker.ts'],
+    input: ['cli/program.ts', 'studies/runner/study-worker.ts'],
     plugins: [builtSeparately('protocol/typebox.ts', '../protocol/typebox.js')],
     output: {
       dir: 'dist/bin',

@@ -20,7 +20,10 @@ const smoke = [
  * Tests with real processes, which spend most of their time waiting for lamp changes and for each
  * other.
  */
-const processes = ['test/e2e/**/*.test.ts', 'test/integrations/sumo/**/*-process.test.ts'];
+const processes = [
+  'test/e2e/**/*.test.ts',
+  'test/{integrations/sumo,studies}/**/*-process.test.ts',
+];
 /**
  * Timing-sensitive tests. Each runs alone in a fresh process, because JIT state left by earlier
  * tests would distort the measured ratios.

@@ -28,9 +28,10 @@ export const LAYERS: Record<string, Layer> = {
   simulation: { imports: core, packages: /^(xstate(\/.*)?|typebox(\/.*)?)$/ },
   integrations: { imports: [...core, 'runtime', 'simulation'] },
   visualizer: { imports: [...core, 'runtime', 'simulation', 'integrations', 'districts'] },
-  cli: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer'] },
+  studies: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer'] },
+  cli: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'studies'] },
   tools: {
-    imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'cli'],
+    imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'studies', 'cli'],
     ports: ['index.ts'],
   },
 };

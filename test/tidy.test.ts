@@ -106,8 +106,8 @@ describe('the layers', () => {
   });
 
   test('of the web UI import only the listed packages and no Node.js modules', () => {
-    // `server/` serves the web UI and `diagrams/` writes SVG files, so both run in Node.js.
-    const runsInNode = (path: string) => /^visualizer\/(server|diagrams)\//.test(path);
+    // `server/` serves the web UI, so it runs in Node.js.
+    const runsInNode = (path: string) => path.startsWith('visualizer/server/');
     const packages =
       /^(preact(\/hooks)?|@preact\/signals|xstate|elkjs\/.*|d3-(scale|selection|zoom))$/;
     // The page imports files with these parts of the runtime, which must not need Node.js.

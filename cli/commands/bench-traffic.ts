@@ -6,17 +6,18 @@
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { BASELINE_CONTROLS, isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
-import {
-  findScenarios,
-  generateScenarios,
-} from '../../integrations/sumo/benchmark/scenario-files.ts';
 import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts';
-import { computeMeans } from '../../integrations/sumo/study/means.ts';
-import type { AnyControl } from '../../integrations/sumo/study/study-run.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
+import { findScenarios, generateScenarios } from '../../studies/benchmark/scenario-files.ts';
+import { computeMeans } from '../../studies/comparison/means.ts';
+import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
+import type { AnyControl } from '../../studies/comparison/study-run.ts';
+import { runReportedStudy } from '../../studies/runner/reported-study.ts';
+import type { Configuration } from '../../studies/runner/run-study.ts';
+import { formatStudyTables } from '../../studies/runner/study-table.ts';
 import {
   asFiledOption,
   assertComparable,
@@ -35,6 +36,7 @@ import {
   type RedClearance,
   reachOption,
 } from '../options/options.ts';
+import { reportOption } from '../options/report-option.ts';
 import {
   type RequestArguments,
   requestOptions,
@@ -42,11 +44,7 @@ import {
   toRequestOptions,
 } from '../options/request-options.ts';
 import { parseSense, senseOption } from '../options/sense-option.ts';
-import { formatAsFiled, formatTimeSetting, roundNumbers } from '../output/drive-text.ts';
-import { reportOption } from '../report/report.ts';
-import { runReportedStudy } from '../study/reported-study.ts';
-import type { Configuration } from '../study/run-study.ts';
-import { formatStudyTables } from '../study/study-table.ts';
+import { formatAsFiled, formatTimeSetting } from '../output/drive-text.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...DRIVE_CONTROLS];
 const DEFAULT_CONTROLS: readonly AnyControl[] = [

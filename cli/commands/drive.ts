@@ -18,15 +18,17 @@ import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
+import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
-import { selectDefaultSpan } from '../../visualizer/diagrams/default-span.ts';
+import { selectDefaultSpan } from '../../studies/diagrams/default-span.ts';
 import {
   type DiagramOptions,
   drawDiagrams,
   selectCorridor,
-} from '../../visualizer/diagrams/diagrams.ts';
+} from '../../studies/diagrams/diagrams.ts';
+import { runDriveStudy } from '../../studies/runner/drive-study.ts';
 import {
   asFiledOption,
   assertComparable,
@@ -44,6 +46,7 @@ import {
   parseSeedRange,
   reachOption,
 } from '../options/options.ts';
+import { reportOption } from '../options/report-option.ts';
 import { requestOptions, toRequestOptions } from '../options/request-options.ts';
 import { senseOption } from '../options/sense-option.ts';
 import {
@@ -52,10 +55,7 @@ import {
   summariseDriveSettings,
   toJsonResults,
 } from '../output/drive-text.ts';
-import { formatImportWarnings } from '../output/import-warnings.ts';
 import { createProgressReporter } from '../output/progress.ts';
-import { reportOption } from '../report/report.ts';
-import { runDriveStudy } from '../study/drive-study.ts';
 
 interface Options extends DriveSettings {
   readonly seeds?: readonly number[];

@@ -12,8 +12,8 @@ import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { pluralise } from '../output/pluralise.ts';
 
 interface ExportArguments {
   readonly output: string;

@@ -9,14 +9,6 @@ import { InvalidArgumentError, Option } from 'commander';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { findSumo } from '../../integrations/sumo/executables.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import {
-  DEFAULT_CYCLES,
-  type RetimeProgress,
-  type Retiming,
-  retime,
-} from '../../integrations/sumo/retime/retime.ts';
-import type { CycleRange } from '../../integrations/sumo/retime/timing.ts';
-import { buildTimingSheet } from '../../integrations/sumo/retime/timing-sheet.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import {
@@ -28,6 +20,16 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
+import { writeReport } from '../../studies/report/report.ts';
+import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-report.ts';
+import {
+  DEFAULT_CYCLES,
+  type RetimeProgress,
+  type Retiming,
+  retime,
+} from '../../studies/retime/retime.ts';
+import type { CycleRange } from '../../studies/retime/timing.ts';
+import { buildTimingSheet } from '../../studies/retime/timing-sheet.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
@@ -36,6 +38,7 @@ import {
   parseSeedRange,
   reachOption,
 } from '../options/options.ts';
+import { reportOption } from '../options/report-option.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import {
   formatRetimeProgress,
@@ -43,8 +46,6 @@ import {
   formatTimingSheet,
   summariseRetiming,
 } from '../output/retime-text.ts';
-import { reportOption, writeReport } from '../report/report.ts';
-import { buildRetimingStudy, DIAGRAM_RUNS } from '../report/retime-report.ts';
 
 interface Options {
   readonly output?: string;

@@ -1,6 +1,6 @@
 /** Formats the output of `greenwave change`. */
 import type { ChangeProposal, ChangeResult } from '../../runtime/operator/intersection-change.ts';
-import { pluralise } from './pluralise.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 
 export const formatChangeProposal = (proposal: ChangeProposal): string => {
   const { intersection, differences, confirmation, changesWiring, replacedPlan } = proposal;

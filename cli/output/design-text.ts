@@ -1,6 +1,6 @@
 /** Formats the summary of `greenwave new`. */
 import type { Design } from '../../integrations/intersection-design/design.ts';
-import { pluralise } from './pluralise.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 
 export const summariseDesign = (design: Design, file: string) => {
   const { district, method, arms, assumptions, remarks } = design;

@@ -5,10 +5,11 @@ import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
 import { formatFallback } from '../../integrations/sumo/drive/fallback-time.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
+import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
 import type { RedClearance } from '../options/options.ts';
 import { type RequestArguments, summariseRequestSettings } from '../options/request-options.ts';
 import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';
-import { pluralise } from './pluralise.ts';
 import { formatRequests } from './request-text.ts';
 
 export interface DriveSettings extends RequestArguments {
@@ -63,20 +64,6 @@ export const summariseDriveSettings = ({
   ...(most !== undefined && { most }),
   ...summariseRequestSettings(requests),
 });
-
-/** The fields whose nested numbers are rounded too. */
-const BREAKDOWNS = new Set(['classes', 'intersections', 'approaches']);
-
-const roundField = (key: string, value: unknown): unknown => {
-  if (BREAKDOWNS.has(key) && Array.isArray(value)) return value.map(roundNumbers);
-  return typeof value === 'number' ? Math.round(value * 100) / 100 : value;
-};
-
-/** Rounds all numeric fields to two decimals, because further digits would be noise. */
-export const roundNumbers = <T extends object>(figures: T): T =>
-  Object.fromEntries(
-    Object.entries(figures).map(([key, value]) => [key, roundField(key, value)]),
-  ) as T;
 
 /**
  * Returns the results that `--json` prints. They include the paths of the diagram files and omit

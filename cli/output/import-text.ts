@@ -1,7 +1,7 @@
 /** Formats the result of `greenwave import`. */
 import Table from 'cli-table3';
 import type { ImportResult } from '../../runtime/import/import-result.ts';
-import { pluralise } from './pluralise.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 
 /** Builds the summary that `--json` prints. */
 export const summariseImport = ({ district, warnings }: ImportResult) => {

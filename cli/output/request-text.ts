@@ -3,7 +3,7 @@
 import type { ControllerSummary } from '../../integrations/external-controller/fallback-log.ts';
 import type { RequestOutcome } from '../../integrations/sumo/drive/request-types.ts';
 import type { CallSummary } from '../../integrations/sumo/priority/call-types.ts';
-import { pluralise } from './pluralise.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 
 export const formatRequests = ({ controller, calls }: RequestOutcome): string[] => [
   ...(controller ? formatController(controller) : []),

@@ -1,18 +1,19 @@
 /** Formats the result of `greenwave retime`: its JSON summary, its text and its timing sheet. */
 
-import type { RetimeProgress, Retiming } from '../../integrations/sumo/retime/retime.ts';
-import { isRetimed } from '../../integrations/sumo/retime/retimed-programs.ts';
-import { cycleOf, type LightTiming } from '../../integrations/sumo/retime/timing.ts';
-import { listSheetWarnings, type SheetRow } from '../../integrations/sumo/retime/timing-sheet.ts';
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { toImportWarning } from '../../runtime/import/import-result.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import {
   type Estimate,
   estimateChangePercent,
   estimateDifference,
   estimateMean,
-} from '../../integrations/sumo/study/statistics.ts';
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
-import { toImportWarning } from '../../runtime/import/import-result.ts';
-import { pluralise } from './pluralise.ts';
+} from '../../studies/comparison/statistics.ts';
+import { groupByMessage, listCycles } from '../../studies/retime/list-text.ts';
+import type { RetimeProgress, Retiming } from '../../studies/retime/retime.ts';
+import { isRetimed } from '../../studies/retime/retimed-programs.ts';
+import { cycleOf } from '../../studies/retime/timing.ts';
+import { listSheetWarnings, type SheetRow } from '../../studies/retime/timing-sheet.ts';
 import { formatCsvField } from './row-text.ts';
 
 export interface RetimeContext {
@@ -24,9 +25,6 @@ export interface RetimeContext {
   readonly command: string;
   readonly elapsedS: number;
 }
-
-/** The number of intersections or cycles that a line of the text lists. */
-const NAMES_MAX = 4;
 
 const MEASURES = {
   meanDelayS: 'delay (s)',
@@ -75,11 +73,6 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
     })),
     warnings: lights.flatMap(listSheetWarnings).map(toImportWarning),
   };
-};
-
-export const listCycles = (timings: readonly LightTiming[]): string => {
-  const cyclesS = [...new Set(timings.map(cycleOf))].sort((a, b) => a - b);
-  return cyclesS.length > NAMES_MAX ? `${cyclesS[0]} to ${cyclesS.at(-1)}` : cyclesS.join(', ');
 };
 
 export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): string => {
@@ -133,12 +126,6 @@ const formatEstimate = (estimate: Estimate | undefined, digits: number, plus = '
   const { mean, margin = 0 } = estimate;
   return `${mean > 0 ? plus : ''}${mean.toFixed(digits)} ± ${margin.toFixed(digits)}`;
 };
-
-export const groupByMessage = (notes: readonly { location: string; message: string }[]): string[] =>
-  [...new Set(notes.map(({ message }) => message))].map((message) => {
-    const names = notes.filter((note) => note.message === message).map((note) => note.location);
-    return `${names.length > NAMES_MAX ? `${names.length} intersections` : names.join(', ')}: ${message}`;
-  });
 
 export const formatRetimeProgress = (progress: RetimeProgress): string => {
   const { step, searchRuns, filedDelayS, bestDelayS } = progress;

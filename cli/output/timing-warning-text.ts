@@ -7,8 +7,8 @@ import type { TimingWarning } from '../../protocol/district/timing-warning.ts';
 import { findTimingWarnings } from '../../protocol/district/timing-warnings.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import type { ParsedFile } from '../../runtime/files/json-text.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import type { TimingWarningOptions, WarningDetail } from '../options/timing-warnings.ts';
-import { pluralise } from './pluralise.ts';
 
 /** A summary lists all warnings up to this number. Above it, it lists the first of each kind. */
 const LISTED_MAX = 3;

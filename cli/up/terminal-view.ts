@@ -8,9 +8,9 @@ import pc from 'picocolors';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Screen } from '../../runtime/io/live-output.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
 import { formatJournalLine, formatLogTime } from '../output/journal-text.ts';
-import { pluralise } from '../output/pluralise.ts';
 import {
   isRunning,
   type Summary,

@@ -10,18 +10,18 @@ import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseSeedRange } from '../../cli/options/options.ts';
-import { findScenarios } from '../../integrations/sumo/benchmark/scenario-files.ts';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { runPlain } from '../../integrations/sumo/retime/plain-run.ts';
-import { DEFAULT_CYCLES, retime } from '../../integrations/sumo/retime/retime.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
-import { runInParallel } from '../../integrations/sumo/study/parallel-runs.ts';
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { findScenarios } from '../../studies/benchmark/scenario-files.ts';
+import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import {
   type Estimate,
   estimateChangePercent,
   estimateMean,
-} from '../../integrations/sumo/study/statistics.ts';
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+} from '../../studies/comparison/statistics.ts';
+import { runPlain } from '../../studies/retime/plain-run.ts';
+import { DEFAULT_CYCLES, retime } from '../../studies/retime/retime.ts';
 import { addRedClearance, timeWithSumoTools, withScratchFolder } from './sumo-timing-tools.ts';
 
 const { values, positionals } = parseArgs({

@@ -18,22 +18,22 @@ import { promisify } from 'node:util';
 import { formatBaselinePrograms } from '../../integrations/sumo/baseline-programs.ts';
 import { streamNetworkText } from '../../integrations/sumo/files.ts';
 import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
-import { type FiledLight, listFiledLights } from '../../integrations/sumo/retime/filed-lights.ts';
-import { MIN_GREEN_S } from '../../integrations/sumo/retime/phase-limits.ts';
-import { measureDemand, runPlain } from '../../integrations/sumo/retime/plain-run.ts';
-import { DEFAULT_CYCLES } from '../../integrations/sumo/retime/retime.ts';
+import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { mergePrograms, type SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import { readSumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
+import { computeMean } from '../../studies/comparison/statistics.ts';
+import { type FiledLight, listFiledLights } from '../../studies/retime/filed-lights.ts';
+import { MIN_GREEN_S } from '../../studies/retime/phase-limits.ts';
+import { measureDemand, runPlain } from '../../studies/retime/plain-run.ts';
+import { DEFAULT_CYCLES } from '../../studies/retime/retime.ts';
 import {
   applyTiming,
   cycleOf,
   type LightTiming,
   scaleToCycle,
   sumOf,
-} from '../../integrations/sumo/retime/timing.ts';
-import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
-import { mergePrograms, type SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import { runInParallel } from '../../integrations/sumo/study/parallel-runs.ts';
-import { computeMean } from '../../integrations/sumo/study/statistics.ts';
-import { readSumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+} from '../../studies/retime/timing.ts';
 
 interface ToolOptions {
   readonly folder: string;

@@ -7,7 +7,6 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
-import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/baseline-run.ts';
 import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import {
@@ -20,7 +19,8 @@ import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../../protocol/journal/journal.ts';
-import { drawDiagrams, selectCorridor } from '../../../../visualizer/diagrams/diagrams.ts';
+import { runBaselinePrograms } from '../../../../studies/benchmark/baseline-run.ts';
+import { drawDiagrams, selectCorridor } from '../../../../studies/diagrams/diagrams.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { hasScenarios, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
 import { makeSquare } from '../square-network.ts';

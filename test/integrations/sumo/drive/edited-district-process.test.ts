@@ -2,7 +2,6 @@
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/baseline-run.ts';
 import { prepareDrive } from '../../../../integrations/sumo/drive/drive-setup.ts';
 import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import {
@@ -12,6 +11,7 @@ import {
 } from '../../../../integrations/sumo/index.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
+import { runBaselinePrograms } from '../../../../studies/benchmark/baseline-run.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { makeSquare } from '../square-network.ts';
 

@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { runBaselinePrograms } from '../../../../integrations/sumo/benchmark/baseline-run.ts';
 import { findSumo } from '../../../../integrations/sumo/executables.ts';
 import { driveScenario } from '../../../../integrations/sumo/index.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
+import { runBaselinePrograms } from '../../../../studies/benchmark/baseline-run.ts';
 import { warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import {
   canRun,

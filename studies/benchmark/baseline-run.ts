@@ -1,0 +1,61 @@
+/**
+ * Runs a scenario with SUMO's own signal programs and no Greenwave nodes, as a benchmark baseline.
+ */
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import {
+  type BaselineTiming,
+  formatBaselinePrograms,
+} from '../../integrations/sumo/baseline-programs.ts';
+import { SumoError } from '../../integrations/sumo/error.ts';
+import { findSumo } from '../../integrations/sumo/executables.ts';
+import { Results } from '../../integrations/sumo/results.ts';
+import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+
+export interface BaselineOptions extends BaselineTiming {
+  readonly seed: number;
+  readonly teleportS: number;
+}
+
+/** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
+export const runBaselinePrograms = async (scenario: SumoScenario, options: BaselineOptions) => {
+  const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
+  const programs = join(folder, 'programs.add.xml');
+  const { beginS, endS, file } = scenario;
+  try {
+    const results = await Results.in(folder, scenario, {
+      byIntersection: true,
+      discardsOutputs: true,
+    });
+    await writeFile(programs, formatBaselinePrograms(scenario.roads, options));
+    await promisify(execFile)(findSumo('sumo', process.env), [
+      '-c',
+      file,
+      '--additional-files',
+      [...results.scenario.additional, programs].join(','),
+      '--begin',
+      `${beginS}`,
+      ...(endS === undefined ? [] : ['--end', `${endS}`]),
+      '--seed',
+      `${options.seed}`,
+      '--time-to-teleport',
+      `${options.teleportS}`,
+      '--no-step-log',
+      'true',
+      '--no-warnings',
+      'true',
+      '--xml-validation',
+      'never',
+      ...results.args,
+    ]);
+    return await results.read();
+  } catch (error) {
+    const { stderr } = error as { stderr?: string };
+    throw stderr === undefined ? error : new SumoError(`SUMO failed on ${file}:\n${stderr.trim()}`);
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+};

@@ -1,0 +1,15 @@
+/** Rounds the figures of runs for JSON output. */
+
+/** The fields whose nested numbers are rounded too. */
+const BREAKDOWNS = new Set(['classes', 'intersections', 'approaches']);
+
+const roundField = (key: string, value: unknown): unknown => {
+  if (BREAKDOWNS.has(key) && Array.isArray(value)) return value.map(roundNumbers);
+  return typeof value === 'number' ? Math.round(value * 100) / 100 : value;
+};
+
+/** Rounds all numeric fields to two decimals, because further digits would be noise. */
+export const roundNumbers = <T extends object>(figures: T): T =>
+  Object.fromEntries(
+    Object.entries(figures).map(([key, value]) => [key, roundField(key, value)]),
+  ) as T;

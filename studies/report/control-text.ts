@@ -1,0 +1,86 @@
+/** Describes the configuration of a study in the words of a report. */
+import { basename } from 'node:path';
+import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
+import type { ConfigurationName } from '../comparison/means.ts';
+import type { StudyOptions } from '../comparison/study-run.ts';
+import type { Condition } from './study.ts';
+
+const CONTROL_NAMES: Readonly<Record<string, string>> = {
+  filed: 'Filed program',
+  'sumo-fixed': 'Filed program with fixed times',
+  'sumo-actuated': 'SUMO’s actuated control',
+  fixed: 'Fixed-time control',
+  controller: 'External controller',
+  district: 'Control as in the district file',
+};
+
+const DETECTION_NAMES: Readonly<Record<string, string>> = {
+  vehicles: 'Individual vehicles, with position and speed',
+  lanes: 'One camera per lane',
+  loops: 'Induction loops',
+};
+
+export const nameConfiguration = ({ control, sense }: ConfigurationName): string => {
+  const name = CONTROL_NAMES[control] ?? `${control.replace(/^./, (c) => c.toUpperCase())} control`;
+  return sense === undefined ? name : `${name} (${sense.replaceAll(',', ', ')})`;
+};
+
+/** Lists the settings of the controlled side. A baseline has only the signal times. */
+export const describeControl = (
+  { sense }: ConfigurationName,
+  options: StudyOptions,
+): Condition[] => {
+  const { amberS, redClearanceS, districtFile, killNodes = [], cutLinks = [] } = options;
+  const times = [
+    amberS === undefined ? 'Amber as filed' : `Amber ${amberS} s`,
+    typeof redClearanceS === 'number'
+      ? `red clearance ${redClearanceS} s`
+      : 'red clearance as filed',
+  ];
+  if (sense === undefined) return [['Signal times', times.join(', ')]];
+  const [level = '', ...modifiers] = sense.split(',');
+  const minGreen = `minimum green ${options.minGreenS ?? DRIVE_DEFAULTS.minGreenS} s`;
+  const conditions: Record<string, string | false | undefined> = {
+    'Signal times':
+      districtFile === undefined
+        ? [...times, minGreen].join(', ')
+        : `As filed before, and as in ${basename(districtFile)} after`,
+    'Pedestrian clearance and minimum red':
+      districtFile === undefined &&
+      (options.keepClearanceTimes || options.control === 'fixed'
+        ? 'As filed'
+        : 'Lengthened where too short, but not in the filed program'),
+    Detection: `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`,
+    'Controlled lights': options.lights?.join(', '),
+    Controller: options.controller,
+    Priority: [
+      options.usePriority && 'Buses and trams',
+      options.usePreemption && 'Emergency vehicles',
+    ]
+      .filter(Boolean)
+      .join('; '),
+    'Optimised for': options.weigh === 'people' && 'Delay per person',
+    Forecasts: options.useForecasts === false && 'None between intersections',
+    'District size': options.maxDistrictSize?.toString(),
+    'Killed nodes': killNodes.join(', '),
+    'Cut links': cutLinks.join(', '),
+  };
+  return Object.entries(conditions).flatMap(([name, value]) =>
+    value ? [[name, value] as const] : [],
+  );
+};
+
+/** Warns of settings under which the two sides may have different safety times. */
+export const listCaveats = ({ sense }: ConfigurationName, options: StudyOptions): string[] => {
+  if (sense === undefined) return [];
+  if (options.districtFile !== undefined) {
+    return [
+      'The district file has its own safety times. If they differ from those of the filed program, that difference is part of the result.',
+    ];
+  }
+  return typeof options.redClearanceS === 'number'
+    ? [
+        'Where the filed program has a red clearance, it keeps it. If that differs from the red clearance of this study, the difference is part of the result.',
+      ]
+    : [];
+};

@@ -1,0 +1,143 @@
+/** Renders the level of service of each intersection and approach, and lists who loses. */
+import type { Estimate } from '../comparison/statistics.ts';
+import {
+  type Comparison,
+  compare,
+  formatChange,
+  formatEstimate,
+  formatNumber,
+  formatVerdict,
+  isSignificant,
+  levelOfServiceOf,
+  type Pair,
+} from './comparison.ts';
+import { type Content, html, type Markup, row, table } from './html.ts';
+import { compareClasses, LOSS_S_MIN, pedestrianDelayOf } from './results-section.ts';
+import type { ReportRun } from './study.ts';
+
+/** The table of intersections has the remaining approaches. */
+const LOSING_APPROACHES_MAX = 15;
+
+interface Place {
+  readonly name: Content;
+  readonly vehicles: number;
+  readonly delay: Comparison;
+}
+
+/** Returns no entry for a place that had no traffic. */
+const comparePlace = (
+  pair: Pair,
+  name: Content,
+  find: (run: ReportRun) => { vehicles: number; meanDelayS: number } | undefined,
+): Place[] => {
+  const delay = compare(pair, (run) => (find(run)?.vehicles ? find(run)?.meanDelayS : undefined));
+  const vehicles = compare(pair, (run) => find(run)?.vehicles)?.after.mean ?? 0;
+  return delay ? [{ name, vehicles, delay }] : [];
+};
+
+/** SUMO names a cluster of junctions after all its members. */
+const ID_CHARACTERS_MAX = 40;
+
+const formatId = (id: string): Content =>
+  id.length > ID_CHARACTERS_MAX
+    ? html`<span title="${id}">${id.slice(0, 18)}…${id.slice(-8)}</span>`
+    : id;
+
+const compareIntersections = (pair: Pair) =>
+  (pair.before.runs[0]?.intersections ?? []).flatMap(({ id, approaches }) => {
+    const find = (run: ReportRun) => run.intersections.find((one) => one.id === id);
+    return comparePlace(pair, formatId(id), find).map((place) => ({
+      ...place,
+      approaches: approaches.flatMap(({ name, edge }) => {
+        const findApproach = (run: ReportRun) =>
+          find(run)?.approaches.find((one) => one.edge === edge);
+        const queue = compare(pair, (run) => findApproach(run)?.p95QueueVehicles);
+        return comparePlace(pair, `from ${name}`, findApproach).map((one) => ({ ...one, queue }));
+      }),
+    }));
+  });
+
+const renderLevel = ({ mean }: Estimate): Markup => {
+  const level = levelOfServiceOf(mean);
+  return html`<span class="level level-${level}">${level}</span>`;
+};
+
+export const renderServiceLevels = (pair: Pair): Markup => {
+  const renderRow = ({ name, vehicles, delay }: Place, className: string, queue?: Comparison) =>
+    row(
+      [
+        name,
+        formatNumber(vehicles, 0),
+        formatEstimate(delay.before),
+        renderLevel(delay.before),
+        formatEstimate(delay.after),
+        renderLevel(delay.after),
+        formatChange(delay.change),
+        queue && `${formatNumber(queue.before.mean, 0)} → ${formatNumber(queue.after.mean, 0)}`,
+      ],
+      className,
+    );
+  const groups = compareIntersections(pair).map(
+    (one) =>
+      html`<tbody>${renderRow(one, 'total')}${one.approaches.map((approach) => renderRow(approach, 'part', approach.queue))}</tbody>`,
+  );
+  if (groups.length === 0) return html`<p>No vehicle approached a traffic light.</p>`;
+  const headings = [
+    'Intersection and approach',
+    'Vehicles',
+    'Delay before (s)',
+    'LOS',
+    'Delay after (s)',
+    'LOS',
+    'Change (s)',
+    '95 % queue (vehicles)',
+  ];
+  return html`<table><thead><tr>${headings.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>${groups}</table>`;
+};
+
+export const renderLosers = (pair: Pair): Markup => {
+  const pedestrians = compare(pair, pedestrianDelayOf);
+  const people = compare(pair, (run) => run.people)?.after.mean ?? 0;
+  const classes = compareClasses(pair).map((one) => ({ ...one, name: `Class ${one.name}` }));
+  const approaches = compareIntersections(pair).flatMap(({ name, approaches }) =>
+    approaches.map((one) => ({ ...one, name: html`${name}, ${one.name}` })),
+  );
+  const findLosers = (places: readonly Place[]) =>
+    places
+      .filter(({ delay }) => delay.change.mean >= LOSS_S_MIN)
+      .sort((a, b) => b.delay.change.mean - a.delay.change.mean);
+  const [losingClasses, losingApproaches] = [findLosers(classes), findLosers(approaches)];
+  const losingPeople = findLosers(
+    pedestrians ? [{ name: 'Pedestrians', vehicles: people, delay: pedestrians }] : [],
+  );
+  const rows = [
+    ...losingPeople,
+    ...losingClasses,
+    ...losingApproaches.slice(0, LOSING_APPROACHES_MAX),
+  ].map(({ name, vehicles, delay }) =>
+    row([
+      name,
+      formatNumber(vehicles, 0),
+      formatEstimate(delay.before),
+      formatEstimate(delay.after),
+      formatChange(delay.change),
+      formatVerdict(delay.change),
+    ]),
+  );
+  const significant = losingApproaches.filter(({ delay }) => isSignificant(delay.change)).length;
+  const peopleLoss =
+    pedestrians && isSignificant(pedestrians.change)
+      ? 'Pedestrians lose.'
+      : 'Pedestrians may lose.';
+  const pedestrianText = losingPeople.length > 0 ? peopleLoss : 'Pedestrians do not lose.';
+  const headings = ['Who', 'Number', 'Delay before (s)', 'Delay after (s)', 'Change (s)', 'Result'];
+  const approachText =
+    losingApproaches.length === 0
+      ? `None of the ${approaches.length} approaches loses.`
+      : `Approaches that lose: ${losingApproaches.length} of ${approaches.length}, of which ${significant} significantly.`;
+  return html`<p class="${rows.length > 0 && 'lead'}">A loss is a rise in mean delay of ${LOSS_S_MIN} s or more. ${approachText}
+${losingClasses.length === 0 ? 'No vehicle class loses.' : `Vehicle classes that lose: ${losingClasses.length} of ${classes.length}.`}
+${pedestrians ? pedestrianText : 'The scenario has no pedestrians, so the effect on them is unknown.'}
+${losingApproaches.length > LOSING_APPROACHES_MAX && `The table lists the ${LOSING_APPROACHES_MAX} approaches that lose most.`}</p>
+${rows.length > 0 && table(headings, rows)}`;
+};

@@ -1,0 +1,178 @@
+/** Renders the results for the whole network: the finding, the figures and the vehicle classes. */
+import { estimateMean } from '../comparison/statistics.ts';
+import {
+  type Comparison,
+  compare,
+  type Figure,
+  formatChange,
+  formatEstimate,
+  formatNumber,
+  formatVerdict,
+  isSignificant,
+  type Pair,
+} from './comparison.ts';
+import { type Content, html, type Markup, row, table } from './html.ts';
+import type { ReportRun } from './study.ts';
+
+interface Measure {
+  readonly name: string;
+  readonly figure: Figure;
+  readonly digits?: number;
+  readonly isMoreBetter?: true;
+  /** The row is omitted if the figure is 0 in every run. */
+  readonly isOptional?: true;
+}
+
+/** A smaller increase in delay is not reported as a loss. */
+export const LOSS_S_MIN = 1;
+
+export const delayOf: Figure = (run) => run.meanDelayS;
+export const stopsOf: Figure = (run) => run.meanStops;
+export const pedestrianDelayOf: Figure = (run) =>
+  run.people > 0 ? run.meanPeopleDelayS : undefined;
+
+const MEASURES: readonly Measure[] = [
+  { name: 'Delay per vehicle (s)', figure: delayOf },
+  { name: 'Stops per vehicle', figure: stopsOf, digits: 2 },
+  { name: 'Delay per person in a vehicle (s)', figure: (run) => run.meanOccupantDelayS },
+  { name: 'Delay per pedestrian (s)', figure: pedestrianDelayOf },
+  { name: 'Trip duration (s)', figure: (run) => run.meanTripS },
+  { name: 'CO₂ (kg)', figure: (run) => run.co2Kg, digits: 0 },
+  { name: 'Vehicles that arrived', figure: (run) => run.arrived, digits: 0, isMoreBetter: true },
+  { name: 'Vehicles that could not enter', figure: (run) => run.waitingOutside },
+  { name: 'Vehicles discarded by SUMO', figure: (run) => run.discarded, isOptional: true },
+  { name: 'Vehicles removed by SUMO', figure: (run) => run.removed, isOptional: true },
+  { name: 'Teleports', figure: (run) => run.teleports },
+  { name: 'Collisions', figure: (run) => run.collisions },
+];
+
+const HEADINGS = ['Before', 'After', 'Change', 'Change (%)', 'Result'];
+
+const renderRow = (
+  name: string,
+  { before, after, change, percent }: Comparison,
+  { digits = 1, isMoreBetter }: Partial<Measure> = {},
+): Markup =>
+  row([
+    name,
+    formatEstimate(before, digits),
+    formatEstimate(after, digits),
+    formatChange(change, digits),
+    // A percentage of a count that is nearly zero says nothing.
+    formatChange(before.mean >= 0.5 || digits > 1 ? percent : undefined),
+    formatVerdict(change, { isMoreBetter }),
+  ]);
+
+export const renderResults = (pair: Pair): Markup => {
+  const rows = MEASURES.flatMap((measure) => {
+    const comparison = compare(pair, measure.figure);
+    const isEmpty = measure.isOptional && !comparison?.before.mean && !comparison?.after.mean;
+    return comparison && !isEmpty ? [renderRow(measure.name, comparison, measure)] : [];
+  });
+  const classes = compareClasses(pair);
+  const classRows = classes.map(({ name, vehicles, delay }) =>
+    renderRow(`${name} (${formatNumber(vehicles, 0)})`, delay),
+  );
+  return html`${table(['Whole network', ...HEADINGS], rows)}
+<p class="note">${describeSafety(pair)}</p>
+${classes.length > 1 && table(['Delay (s) by class (vehicles)', ...HEADINGS], classRows)}`;
+};
+
+/** Compares the delay of each vehicle class. */
+export const compareClasses = (pair: Pair) => {
+  const names = pair.after.runs.flatMap(({ classes }) => classes.map((one) => one.vehicleClass));
+  return [...new Set(names)].flatMap((name) => {
+    const find = (run: ReportRun) => run.classes.find((one) => one.vehicleClass === name);
+    const delay = compare(pair, (run) => find(run)?.meanDelayS);
+    const vehicles = estimateMean(pair.after.runs.map((run) => find(run)?.vehicles ?? 0)).mean;
+    return delay ? [{ name, vehicles, delay }] : [];
+  });
+};
+
+export const countViolations = ({ after }: Pair): number =>
+  after.runs.reduce((sum, { unsafe = 0 }) => sum + unsafe, 0);
+
+const describeSafety = (pair: Pair): string => {
+  const { runs } = pair.after;
+  const reds = runs.flatMap(({ longestRedS }) => longestRedS ?? []);
+  const fallback = estimateMean(runs.map(({ fallbackPercent = 0 }) => fallbackPercent)).mean;
+  const unmeasured = Math.max(...runs.map((run) => run.unmeasured));
+  return [
+    runs.some(({ unsafe }) => unsafe !== undefined) &&
+      `Signal safety violations after the change, in all runs: ${countViolations(pair)}.`,
+    reds.length > 0 && `Longest wait at red: ${formatNumber(Math.max(...reds), 0)} s.`,
+    fallback >= 0.05 && `Time in a fallback mode: ${formatNumber(fallback, 1)} %.`,
+    runs.every((run) => run.junctionCollisionsChecked)
+      ? 'Collisions inside junctions were checked.'
+      : 'Collisions inside junctions were not checked.',
+    unmeasured > 0 && `The scenario excludes up to ${unmeasured} vehicles from measurement.`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+};
+
+/** States the result in words, and claims no change that the seeds do not support. */
+export const renderFinding = (pair: Pair): Content => {
+  const [delay, stops] = [compare(pair, delayOf), compare(pair, stopsOf)];
+  if (!delay || !stops) return undefined;
+  const violations = countViolations(pair);
+  const losers = listSignificantLosers(pair);
+  return html`<div class="finding">
+${violations > 0 && html`<p class="worse">The signals violated a safety rule ${violations} times. Do not use this control.</p>`}
+<p><strong>${describeChange('Delay per vehicle', delay, { digits: 1, unit: ' s' })}</strong>
+${describeChange('The number of stops per vehicle', stops, { digits: 2, unit: '' })}</p>
+${losers.length > 0 && html`<p>Delay rises significantly for: ${losers.join(', ')}.</p>`}
+${renderBars(pair, delay)}</div>`;
+};
+
+/** The mean per vehicle can hide a loss for people, so the finding names such losses. */
+const listSignificantLosers = (pair: Pair): string[] => {
+  const classes = compareClasses(pair);
+  const groups = [
+    {
+      name: 'people in vehicles on average',
+      delay: compare(pair, (run) => run.meanOccupantDelayS),
+    },
+    { name: 'pedestrians', delay: compare(pair, pedestrianDelayOf) },
+    ...(classes.length > 1
+      ? classes.map(({ name, delay }) => ({ name: `class ${name}`, delay }))
+      : []),
+  ];
+  return groups.flatMap(({ name, delay }) =>
+    delay && delay.change.mean >= LOSS_S_MIN && isSignificant(delay.change) ? [name] : [],
+  );
+};
+
+const describeChange = (
+  subject: string,
+  { before, after, change, percent }: Comparison,
+  { digits, unit }: { digits: number; unit: string },
+): string => {
+  const [from, to] = [before, after].map(({ mean }) => `${formatNumber(mean, digits)}${unit}`);
+  if (change.mean === 0 && !change.margin) return `${subject} stays at ${from}.`;
+  if (!isSignificant(change)) {
+    const reason =
+      change.margin === undefined
+        ? 'but one seed cannot show whether that is chance'
+        : 'which is not a statistically significant difference';
+    return `${subject} is ${from} before and ${to} after, ${reason}.`;
+  }
+  const size = percent
+    ? `, by ${formatNumber(Math.abs(percent.mean), 1)} ± ${formatNumber(percent.margin ?? 0, 1)} %`
+    : '';
+  return `${subject} ${change.mean < 0 ? 'falls' : 'rises'} from ${from} to ${to}${size}.`;
+};
+
+/** Draws the delay before and after as bars from zero, with their intervals. */
+const renderBars = (pair: Pair, delay: Comparison): Markup => {
+  const sides = ['before', 'after'] as const;
+  const maxS = Math.max(1, ...sides.map((side) => delay[side].mean + (delay[side].margin ?? 0)));
+  const x = (valueS: number) => `${((100 * Math.max(0, valueS)) / maxS).toFixed(1)}%`;
+  const bars = sides.map((side) => {
+    const { mean, margin = 0 } = delay[side];
+    return html`<span>${side === 'before' ? 'Before' : 'After'}: ${pair[side].name}</span>
+<svg aria-hidden="true"><rect class="${side}" width="${x(mean)}" height="16"/><line x1="${x(mean - margin)}" x2="${x(mean + margin)}" y1="8" y2="8"/></svg>
+<span>${formatEstimate(delay[side])} s</span>`;
+  });
+  return html`<div class="bars">${bars}</div>`;
+};

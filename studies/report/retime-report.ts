@@ -1,0 +1,68 @@
+/** Turns a retiming into a before-and-after study for a report. */
+import { basename } from 'node:path';
+import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { toImportWarning } from '../../runtime/import/import-result.ts';
+import { selectReportView } from '../diagrams/report-view.ts';
+import { groupByMessage, listCycles } from '../retime/list-text.ts';
+import type { Retiming } from '../retime/retime.ts';
+import { listSheetWarnings } from '../retime/timing-sheet.ts';
+import type { Study } from './study.ts';
+import { describeScenario, recordTimeSpace } from './study-inputs.ts';
+
+export interface StudyOptions {
+  readonly seeds: readonly number[];
+  readonly teleportS: number;
+  /** Ends the runs that record the time-space diagrams. The study then has none. */
+  readonly signal: AbortSignal;
+}
+
+/** The number of SUMO runs that the diagrams need. */
+export const DIAGRAM_RUNS = 2;
+
+/** The retiming must have runs of the filed programs, measured by intersection. */
+export const buildRetimingStudy = async (
+  scenario: SumoScenario,
+  retiming: Retiming,
+  { seeds, teleportS, signal }: StudyOptions,
+): Promise<Study> => {
+  const { outcome, reason, lights, filedRuns, candidateRuns, searchRuns, searchSeeds } = retiming;
+  const checked = checkDistrict(retiming.filedDistrict);
+  const view = 'district' in checked ? selectReportView(checked.district, scenario) : undefined;
+  const record = (programs?: string) =>
+    recordTimeSpace(scenario, view, { seed: seeds[0] ?? 1, teleportS, programs, signal }).catch(
+      (error) => {
+        if (!signal.aborted) throw error;
+        return undefined;
+      },
+    );
+  const isImproved = outcome === 'improved';
+  const before = { name: 'Filed programs', runs: filedRuns, timeSpace: await record() };
+  const after = isImproved
+    ? { name: 'Retimed', runs: candidateRuns, timeSpace: await record(retiming.programs) }
+    : candidateRuns.length > 0
+      ? { name: 'Best candidate (rejected)', runs: candidateRuns }
+      : { ...before, name: 'Filed programs (kept)' };
+  const kept = lights.flatMap(({ light: { id, keptBecause } }) =>
+    keptBecause ? [{ location: id, message: `the program is kept, because ${keptBecause}` }] : [],
+  );
+  const filedCycles = listCycles(lights.map(({ light }) => light.filed));
+  const cycles = listCycles(lights.map(({ timing }) => timing));
+  return {
+    name: basename(scenario.file, '.sumocfg'),
+    seeds,
+    conditions: [
+      ...describeScenario(scenario, { teleportS }),
+      ['Safety times', 'As filed, before and after'],
+      ['Cycles', `${filedCycles} s before; ${cycles} s after`],
+      ['Search', `${searchRuns} runs on the seeds ${searchSeeds.join(', ')}`],
+    ],
+    notes: [
+      ...(isImproved ? [] : [`The filed programs are kept: ${reason}.`]),
+      ...groupByMessage([...kept, ...lights.flatMap(listSheetWarnings).map(toImportWarning)]),
+      ...(signal.aborted ? ['The time budget ended before all diagrams were recorded.'] : []),
+    ],
+    before,
+    after: [after],
+  };
+};

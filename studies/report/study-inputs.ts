@@ -1,0 +1,41 @@
+/** Produces the parts of a study that every command needs: its conditions and its diagrams. */
+import { basename } from 'node:path';
+import {
+  type ProgramRecordingOptions,
+  recordPrograms,
+} from '../../integrations/sumo/drive/program-recording.ts';
+import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { buildTimeSpace, type TimeSpaceView } from '../diagrams/diagrams.ts';
+import { formatTimeOfDay } from '../diagrams/svg.ts';
+import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import type { Condition } from './study.ts';
+
+/** Describes a scenario. `teleportS` is SUMO's `--time-to-teleport`. */
+export const describeScenario = (
+  { file, network, routes, beginS, endS }: SumoScenario,
+  { teleportS, sumo }: { readonly teleportS: number; readonly sumo?: string | undefined },
+): Condition[] => [
+  ['Scenario', basename(file)],
+  ['Network and demand', [network, ...routes].map((path) => basename(path)).join(', ')],
+  [
+    'Simulated period',
+    `${formatTimeOfDay(beginS)} to ${endS === undefined ? 'the last arrival' : formatTimeOfDay(endS)}`,
+  ],
+  ['Simulator', sumo ?? 'Eclipse SUMO'],
+  ['Stuck vehicles', teleportS > 0 ? `Teleported after ${teleportS} s` : 'Never teleported'],
+];
+
+/**
+ * Runs SUMO's own programs up to the end of the view's period, and returns the diagram. Rejects
+ * with `SumoError`.
+ */
+export const recordTimeSpace = async (
+  scenario: SumoScenario,
+  view: TimeSpaceView | undefined,
+  options: ProgramRecordingOptions,
+): Promise<TimeSpaceDiagram | undefined> => {
+  if (!view) return undefined;
+  const intersections = view.corridor.stops.map(({ intersection }) => intersection);
+  const recording = await recordPrograms(scenario, { intersections, span: view.span }, options);
+  return buildTimeSpace(recording, view, view.span);
+};

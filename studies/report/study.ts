@@ -1,0 +1,45 @@
+/** The input of a report: traffic studies that compare signal controls on the same seeds. */
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+
+/** The figures of one run. Only runs under Greenwave's control have the additional fields. */
+export interface ReportRun extends RunFigures {
+  readonly unsafe?: number;
+  readonly longestRedS?: number;
+  readonly fallbackPercent?: number;
+}
+
+/** One way to control the signals of a scenario. */
+export interface Variant {
+  /** Such as `Filed program` or `Adaptive control, loops`. */
+  readonly name: string;
+  /** One run for each of the study's seeds, in the same order, measured `byIntersection`. */
+  readonly runs: readonly ReportRun[];
+  /** From the run with the first seed. */
+  readonly timeSpace?: TimeSpaceDiagram | undefined;
+  /** Conditions and remarks in addition to those of the study. */
+  readonly conditions?: readonly Condition[];
+  readonly notes?: readonly string[];
+}
+
+export type Condition = readonly [name: string, value: string];
+
+export interface Study {
+  /** The name of the scenario. */
+  readonly name: string;
+  readonly seeds: readonly number[];
+  /** Everything other than the seeds that the results depend on. */
+  readonly conditions: readonly Condition[];
+  /** Remarks that the reader must not miss. They are shown before the results. */
+  readonly notes?: readonly string[];
+  readonly before: Variant;
+  /** Each of these is compared with `before`. */
+  readonly after: readonly Variant[];
+}
+
+export interface Report {
+  readonly title: string;
+  /** The arguments of `greenwave` that repeat the study. */
+  readonly command: readonly string[];
+  readonly studies: readonly Study[];
+}

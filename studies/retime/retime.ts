@@ -1,0 +1,179 @@
+/**
+ * Retimes the signal programs of a scenario: searches for a better timing, and then judges it
+ * against the filed programs on seeds that the search did not use. Only one candidate is judged, so
+ * the confidence interval needs no correction for selection.
+ */
+
+import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { listFiledLights } from './filed-lights.ts';
+import { runPlain, runWithTrips } from './plain-run.ts';
+import { buildRetimedDistrict, importFiledDistrict } from './retimed-district.ts';
+import { formatRetimedPrograms, isRetimed } from './retimed-programs.ts';
+import { BudgetExhausted, RunBudget } from './run-budget.ts';
+import { searchTiming } from './search.ts';
+import { type CycleRange, type LightTiming, minCycleOf, type Timing } from './timing.ts';
+import type { RetimedLight } from './timing-sheet.ts';
+import { findObjection } from './verdict.ts';
+
+export interface RetimeOptions {
+  /** The seeds on which the result is judged. */
+  readonly seeds: readonly number[];
+  readonly cycles: CycleRange;
+  readonly minGreenS?: number | undefined;
+  readonly teleportS: number;
+  readonly jobs: number;
+  /** The time by which the last run must have ended, on the clock of `performance.now()`. */
+  readonly deadlineMs?: number | undefined;
+  /** The largest number of SUMO runs of candidates. */
+  readonly searchRunsMax?: number | undefined;
+  /** Measures the judging runs by intersection, as a report needs. */
+  readonly byIntersection?: boolean;
+  /** The number of runs for which the caller needs time before the deadline. */
+  readonly laterRuns?: number;
+  /** Stops all runs. The retiming then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** Called once with a function that returns the current progress. */
+  readonly watch?: (read: () => RetimeProgress) => void;
+}
+
+export interface RetimeProgress {
+  readonly step: 'measuring' | 'searching' | 'judging';
+  readonly searchRuns: number;
+  readonly judgingRuns: number;
+  /** The mean delay of the filed programs and of the best candidate, on the first search seed. */
+  readonly filedDelayS?: number;
+  readonly bestDelayS?: number;
+}
+
+export interface Retiming {
+  /** Unless the outcome is `improved`, all outputs have the filed timing. */
+  readonly outcome: 'improved' | 'nothing-better' | 'out-of-time';
+  /** Why the filed programs are kept. */
+  readonly reason: string | undefined;
+  readonly searchSeeds: readonly number[];
+  readonly searchRuns: number;
+  /** The results on the judging seeds. A list is empty if those runs were not completed. */
+  readonly filedRuns: readonly RunFigures[];
+  readonly candidateRuns: readonly RunFigures[];
+  readonly lights: readonly RetimedLight[];
+  readonly filedDistrict: DistrictFile;
+  readonly district: DistrictFile;
+  /** The text of an additional file for SUMO. */
+  readonly programs: string;
+}
+
+export const DEFAULT_CYCLES: CycleRange = { minS: 30, maxS: 150 };
+const SEARCH_SEED_FIRST = 1001;
+
+/** Rejects with `SumoError` if SUMO fails, and with `OperatorError` if the scenario is unsuitable. */
+export const retime = async (scenario: SumoScenario, options: RetimeOptions): Promise<Retiming> => {
+  const { seeds, cycles, teleportS, jobs, deadlineMs, searchRunsMax, byIntersection, signal } =
+    options;
+  const first = seeds.some((seed) => Math.abs(seed - SEARCH_SEED_FIRST - 1) <= 1)
+    ? Math.max(...seeds) + 1
+    : SEARCH_SEED_FIRST;
+  const searchSeeds = [first, first + 1, first + 2] as const;
+  const budget = new RunBudget({
+    jobs,
+    deadlineMs,
+    searchRunsMax,
+    signal,
+    judgingRuns: seeds.length + jobs * (options.laterRuns ?? 0),
+  });
+  let progress: Omit<RetimeProgress, 'searchRuns'> = { step: 'measuring', judgingRuns: 0 };
+  options.watch?.(() => ({ ...progress, searchRuns: budget.searchRuns }));
+  const judge = (programs?: string) =>
+    seeds.map((seed) =>
+      budget.run(async (signal) => {
+        const results = await runPlain(scenario, {
+          seed,
+          teleportS,
+          programs,
+          byIntersection,
+          signal,
+        });
+        progress = { ...progress, judgingRuns: progress.judgingRuns + 1 };
+        return results;
+      }),
+    );
+  try {
+    const filedDistrict = importFiledDistrict(scenario);
+    const lights = listFiledLights(scenario.roads, options.minGreenS).map((light) =>
+      light.keptBecause === undefined && minCycleOf(light) > cycles.maxS
+        ? {
+            ...light,
+            adjustable: [],
+            keptBecause: `its shortest cycle is ${minCycleOf(light)} s, which exceeds the limit`,
+          }
+        : light,
+    );
+    let filedRuns: RunFigures[] = [];
+    let candidateRuns: RunFigures[] = [];
+    const conclude = (outcome: Retiming['outcome'], reason?: string, found?: Timing): Retiming => {
+      const timing = found ?? lights.map(({ filed }) => filed);
+      const district = buildRetimedDistrict(filedDistrict, lights, timing);
+      return {
+        outcome,
+        reason,
+        searchSeeds,
+        searchRuns: budget.searchRuns,
+        filedRuns,
+        candidateRuns,
+        filedDistrict,
+        district,
+        programs: formatRetimedPrograms(scenario.roads, lights, timing),
+        lights: lights.map((light, k) => ({
+          light,
+          timing: timing[k] as LightTiming,
+          before: filedDistrict.intersections[k] as Intersection,
+          after: district.intersections[k] as Intersection,
+        })),
+      };
+    };
+    try {
+      const measuring = budget.run((signal) =>
+        runWithTrips(scenario, { seed: first, teleportS, signal }),
+      );
+      // The filed programs are judged while the model, which needs only one processor, is searched.
+      const judging = judge();
+      const filedRun = await measuring;
+      if (filedRun.results.vehicles === 0)
+        throw new OperatorError(
+          `${scenario.file} has no vehicles in its period; retiming needs demand`,
+        );
+      progress = { ...progress, step: 'searching', filedDelayS: filedRun.results.meanDelayS };
+      const onLeader = (bestDelayS: number) => {
+        progress = { ...progress, bestDelayS };
+      };
+      const isRetimable = lights.some(({ keptBecause }) => keptBecause === undefined);
+      const search = { scenario, lights, cycles, teleportS, budget, filedRun, onLeader };
+      const best = isRetimable ? await searchTiming({ ...search, seeds: searchSeeds }) : undefined;
+      progress = { ...progress, step: 'judging' };
+      filedRuns = await Promise.all(judging);
+      if (!isRetimable) return conclude('nothing-better', 'no program may be changed');
+      if (budget.searchRuns === 0 && budget.hasSearchEnded) throw new BudgetExhausted();
+      if (!best || !lights.some((light, k) => isRetimed(light, best[k])))
+        return conclude('nothing-better', 'no candidate of the search had less delay');
+      const improved = conclude('improved', undefined, best);
+      candidateRuns = await Promise.all(judge(improved.programs));
+      const objection = findObjection(filedRuns, candidateRuns);
+      return objection ? conclude('nothing-better', objection) : { ...improved, candidateRuns };
+    } catch (error) {
+      if (!(error instanceof BudgetExhausted)) throw error;
+      const runs = 2 * Math.ceil(seeds.length / jobs) + 4;
+      const needed =
+        budget.runMs > 0
+          ? `; it needs at least ${Math.ceil((runs * budget.runMs * 1.25) / 1000)} s`
+          : '';
+      return conclude(
+        'out-of-time',
+        `the time budget is too short to find and judge a timing${needed}`,
+      );
+    }
+  } finally {
+    await budget.close();
+  }
+};

@@ -1,0 +1,36 @@
+/** `greenwave drive --seeds`: repeats a run with several seeds, and compares it with the filed program. */
+
+import { createPrinter } from '../../runtime/io/process-io.ts';
+import { computeMeans } from '../comparison/means.ts';
+import { roundNumbers } from '../comparison/rounded-figures.ts';
+import type { StudyOptions } from '../comparison/study-run.ts';
+import { type ReportedStudy, runReportedStudy } from './reported-study.ts';
+import { formatStudyTables } from './study-table.ts';
+
+export interface DriveStudy extends Omit<ReportedStudy, 'files' | 'configurationsOf'> {
+  readonly file: string;
+  readonly options: StudyOptions;
+  readonly settings: { readonly control: string; readonly sense: string };
+}
+
+/** Returns true if no run had a safety violation. */
+export const runDriveStudy = async ({
+  file,
+  options,
+  settings,
+  ...study
+}: DriveStudy): Promise<boolean> => {
+  const control = options.controller === undefined ? settings.control : 'controller';
+  const rows = await runReportedStudy({
+    ...study,
+    files: [file],
+    configurationsOf: () => [
+      { control: 'filed', options: { ...options, control: 'filed' } },
+      { control, sense: settings.sense, options, settings },
+    ],
+  });
+  const means = computeMeans(rows).map(roundNumbers);
+  const summary = { settings: { ...settings, seed: undefined, seeds: study.seeds }, means };
+  createPrinter()(study.json ? JSON.stringify(summary) : formatStudyTables(means));
+  return rows.every(({ unsafe = 0 }) => unsafe === 0);
+};

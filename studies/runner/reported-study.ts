@@ -1,0 +1,127 @@
+/** Runs the study of `drive` or `bench-traffic`, and writes its report if one is requested. */
+import { basename } from 'node:path';
+import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
+import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
+import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import { assert } from '../../protocol/assert.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
+import { findReference, type StudyRow } from '../comparison/means.ts';
+import { selectReportView, type ViewOptions } from '../diagrams/report-view.ts';
+import { describeControl, listCaveats, nameConfiguration } from '../report/control-text.ts';
+import { writeReport } from '../report/report.ts';
+import type { Study, Variant } from '../report/study.ts';
+import { describeScenario } from '../report/study-inputs.ts';
+import {
+  type Configuration,
+  type RecordedRow,
+  runStudy,
+  type Study as StudyPlan,
+} from './run-study.ts';
+
+export interface ReportedStudy extends StudyPlan, ViewOptions {
+  /** The HTML file to write. */
+  readonly report?: string | undefined;
+}
+
+/** Throws `OperatorError`, before any run if the report cannot be written. */
+export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRow[]> => {
+  const { report, seeds } = plan;
+  if (report === undefined) return runStudy(plan);
+  assertWritableFile(report);
+  const configurationsOf = (scenario: string) => withReference(plan.configurationsOf(scenario));
+  const scenarios: PreparedScenario[] = [];
+  for (const file of plan.files) {
+    scenarios.push(await prepare(file, configurationsOf(basename(file, '.sumocfg')), plan));
+  }
+  const rows = await runStudy({
+    ...plan,
+    configurationsOf,
+    viewOf: (file) => scenarios.find((one) => one.file === file)?.view,
+  });
+  const rowsPerScenario = rows.length / scenarios.length;
+  const studies = scenarios.map((scenario, k) =>
+    toStudy(scenario, rows.slice(k * rowsPerScenario, (k + 1) * rowsPerScenario), seeds),
+  );
+  const subject = studies.length > 1 ? pluralise(studies.length, 'scenario') : studies[0]?.name;
+  const title = `Signal control before and after: ${subject}`;
+  await writeReport(report, { title, command: process.argv.slice(2), studies });
+  process.stderr.write(`report: ${report}\n`);
+  return rows;
+};
+
+/** Adds the filed program if the study has no baseline to serve as "before". */
+const withReference = (configurations: readonly Configuration[]): readonly Configuration[] => {
+  const [first] = configurations;
+  if (first && findReference(configurations) === undefined) {
+    return [
+      { control: 'filed', options: { ...first.options, control: 'filed' } },
+      ...configurations,
+    ];
+  }
+  if (configurations.length > 1) return configurations;
+  throw new OperatorError(
+    '--report needs a control mode to compare with the filed program; add one to --controls',
+  );
+};
+
+type PreparedScenario = Awaited<ReturnType<typeof prepare>>;
+
+/** Selects one view for all configurations, so that their diagrams can be compared. */
+const prepare = async (
+  file: string,
+  configurations: readonly Configuration[],
+  view: ViewOptions,
+) => {
+  const { options = {} } = configurations.at(-1) ?? {};
+  const { control } = options;
+  const setup = await asOperatorError(() =>
+    prepareDrive(
+      file,
+      {
+        ...options,
+        control: control !== undefined && isBaselineControl(control) ? undefined : control,
+      },
+      () => {},
+    ),
+  );
+  const { endS, teleportS } = setup;
+  const scenario = { ...setup.scenario, ...(endS !== undefined && { endS }) };
+  return {
+    file,
+    configurations,
+    view: selectReportView(setup.district, scenario, view),
+    describe: (sumo: string | undefined) => describeScenario(scenario, { teleportS, sumo }),
+  };
+};
+
+const toStudy = (
+  { configurations, describe }: PreparedScenario,
+  rows: readonly RecordedRow[],
+  seeds: readonly number[],
+): Study => {
+  const variants = configurations.map((configuration, k): Variant => {
+    const runs = rows.slice(k * seeds.length, (k + 1) * seeds.length);
+    return {
+      name: nameConfiguration(configuration),
+      runs,
+      timeSpace: runs[0]?.timeSpace,
+      conditions: describeControl(configuration, configuration.options),
+      notes: listCaveats(configuration, configuration.options),
+    };
+  });
+  const reference = findReference(configurations);
+  const [before] = variants.splice(
+    configurations.findIndex(({ control }) => control === reference),
+    1,
+  );
+  assert(before, 'a study with a report has a reference');
+  return {
+    name: rows[0]?.scenario ?? '',
+    seeds,
+    conditions: describe(rows.find(({ sumo }) => sumo !== undefined)?.sumo),
+    before,
+    after: variants,
+  };
+};

@@ -1,0 +1,107 @@
+/**
+ * Runs every scenario of a traffic study with every configuration and seed, for `bench-traffic` and
+ * `drive --seeds`.
+ */
+import { basename } from 'node:path';
+import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
+import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
+import type { ConfigurationName, StudyRow } from '../comparison/means.ts';
+import { runInParallel } from '../comparison/parallel-runs.ts';
+import { roundNumbers } from '../comparison/rounded-figures.ts';
+import type { StudyOptions, StudyResult } from '../comparison/study-run.ts';
+import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
+import { formatConfiguration } from './study-table.ts';
+import { WorkerPool } from './worker-pool.ts';
+
+export interface Configuration extends ConfigurationName {
+  readonly options: StudyOptions;
+  /** The settings that `--json` prints with each run. */
+  readonly settings?: object;
+}
+
+export interface Study {
+  readonly files: readonly string[];
+  readonly configurationsOf: (scenario: string) => readonly Configuration[];
+  readonly seeds: readonly number[];
+  readonly jobs: number;
+  /** Whether to print each run as a JSON line. The lines keep the order of the study. */
+  readonly json?: boolean | undefined;
+  /** Returns the time-space diagram to record in a scenario's runs with the first seed. */
+  readonly viewOf?: (file: string) => RecordedRun['view'];
+}
+
+export type RecordedRow = StudyRow & Pick<RecordedResult, 'timeSpace'>;
+
+/** Names a scenario by its file, or by its path if another scenario has the same file name. */
+const nameScenario = (file: string, files: readonly string[]): string => {
+  const isUnique = files.filter((other) => basename(other) === basename(file)).length === 1;
+  return isUnique ? basename(file, '.sumocfg') : file;
+};
+
+/** Returns the runs ordered by scenario, configuration and seed. Throws `OperatorError`. */
+export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
+  const { files, seeds, jobs } = study;
+  const runs = files.flatMap((file) =>
+    study
+      .configurationsOf(basename(file, '.sumocfg'))
+      .flatMap((configuration) => seeds.map((seed) => ({ file, seed, ...configuration }))),
+  );
+  const pool = new WorkerPool();
+  const warn = createWarningPrinter();
+  const printInOrder = createOrderedPrinter();
+  let finished = 0;
+  try {
+    return await runInParallel([...runs.entries()], jobs, async ([index, run]) => {
+      const { file, seed, options, settings, ...name } = run;
+      const view = seed === seeds[0] ? study.viewOf?.(file) : undefined;
+      const result = await pool.perform({ file, view, options: { ...options, seed } });
+      const scenario = nameScenario(file, files);
+      const row: StudyRow = { ...settings, scenario, ...name, seed, ...result.figures };
+      const label = `${scenario} ${formatConfiguration(name)} seed ${seed}`;
+      warn(result, { scenario, label });
+      finished += 1;
+      process.stderr.write(
+        `[${finished}/${runs.length}] ${label}: ${row.meanDelayS.toFixed(1)} s\n`,
+      );
+      if (study.json)
+        printInOrder(index, JSON.stringify(roundNumbers({ ...row, findings: undefined })));
+      return { ...row, timeSpace: result.timeSpace };
+    });
+  } finally {
+    pool.close();
+  }
+};
+
+/** Prints safety violations for every run, and other warnings for the first run of a scenario. */
+const createWarningPrinter = () => {
+  const warned = new Set<string>();
+  return (
+    { figures: { findings, warnings = [] }, importWarnings }: StudyResult,
+    { scenario, label }: { scenario: string; label: string },
+  ): void => {
+    if (!findings) return;
+    const others = [...formatImportWarnings(importWarnings), ...warnings.map(formatSumoWarning)];
+    const lines = [
+      ...(warned.has(scenario) ? [] : others),
+      ...findings.map((finding) => `safety violation in ${label}: ${finding}`),
+    ];
+    warned.add(scenario);
+    for (const line of lines) process.stderr.write(`${line}\n`);
+  };
+};
+
+/** Prints each line as soon as all lines with a lower index have been printed. */
+const createOrderedPrinter = () => {
+  const print = createPrinter();
+  const waiting = new Map<number, string>();
+  let next = 0;
+  return (index: number, line: string): void => {
+    waiting.set(index, line);
+    for (let due = waiting.get(next); due !== undefined; due = waiting.get(next)) {
+      print(due);
+      waiting.delete(next);
+      next += 1;
+    }
+  };
+};

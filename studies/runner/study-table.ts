@@ -1,0 +1,96 @@
+/** Formats the means of a traffic study as tables. */
+import Table from 'cli-table3';
+import { type ConfigurationName, findReference, type StudyMean } from '../comparison/means.ts';
+
+interface Column {
+  readonly head: string;
+  readonly format: (mean: StudyMean) => string | undefined;
+}
+
+export const formatConfiguration = ({ control, sense }: ConfigurationName): string =>
+  sense === undefined ? control : `${control} (${sense})`;
+
+const withMargin = (text: string, margin: number | undefined): string =>
+  margin === undefined ? text : `${text} ± ${margin.toFixed(1)}`;
+
+const withSign = (value: number): string => `${value > 0 ? '+' : ''}${value.toFixed(1)}`;
+
+const createClassColumn = (vehicleClass: string): Column => ({
+  head: `${vehicleClass} (s)`,
+  format: ({ classDelaysS }) => classDelaysS[vehicleClass]?.toFixed(1),
+});
+
+const COLUMNS: readonly Column[] = [
+  { head: 'delay (s)', format: (mean) => withMargin(mean.meanDelayS.toFixed(1), mean.marginS) },
+  {
+    head: 'change (%)',
+    format: ({ changePercent, changeMarginPercent }) =>
+      changePercent === undefined
+        ? undefined
+        : withMargin(withSign(changePercent), changeMarginPercent),
+  },
+  ...['bus', 'tram', 'emergency'].map(createClassColumn),
+  { head: 'pedestrians (s)', format: ({ meanPeopleDelayS }) => meanPeopleDelayS?.toFixed(1) },
+  { head: 'fallback (%)', format: ({ fallbackPercent }) => fallbackPercent?.toFixed(0) },
+  {
+    head: 'longest red (s)',
+    format: ({ longestRedS }) => (longestRedS > 0 ? longestRedS.toFixed(0) : undefined),
+  },
+  { head: 'teleports', format: ({ teleports }) => `${teleports}` },
+  { head: 'safety violations', format: ({ unsafe }) => (unsafe > 0 ? `${unsafe}` : undefined) },
+];
+
+const createTable = (head: readonly string[]) =>
+  new Table({
+    head: [...head],
+    colAligns: head.map((_, k) => (k === 0 ? 'left' : 'right')),
+    style: { head: [], border: [], compact: true },
+  });
+
+/** Formats one table for each scenario, and a comparison across them if there are several. */
+export const formatStudyTables = (means: readonly StudyMean[]): string => {
+  const scenarios = [...new Set(means.map(({ scenario }) => scenario))];
+  const reference = findReference(means);
+  const seeds = means[0]?.n ?? 0;
+  const notes = [
+    seeds > 1 ? `means over ${seeds} seeds, ± 95 % confidence interval` : 'one seed',
+    ...(reference ? [`change against ${reference}, paired by seed`] : []),
+    ...(seeds > 1 ? ['longest red and teleports of the worst seed'] : []),
+  ];
+  return [
+    notes.join('; '),
+    ...scenarios.map((name) =>
+      formatScenario(
+        name,
+        means.filter((one) => one.scenario === name),
+      ),
+    ),
+    ...(reference && scenarios.length > 1 ? formatComparison(means, reference) : []),
+  ].join('\n');
+};
+
+const formatScenario = (scenario: string, means: readonly StudyMean[]): string => {
+  const columns = COLUMNS.filter(({ format }) => means.some((mean) => format(mean) !== undefined));
+  const table = createTable([scenario, ...columns.map(({ head }) => head)]);
+  for (const mean of means) {
+    table.push([formatConfiguration(mean), ...columns.map(({ format }) => format(mean) ?? '')]);
+  }
+  return table.toString();
+};
+
+const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {
+  const table = createTable(['all scenarios', `below ${reference}`, 'worst change (%)', 'in']);
+  for (const name of new Set(means.map(formatConfiguration))) {
+    const changes = means
+      .filter((mean) => formatConfiguration(mean) === name)
+      .flatMap(({ scenario, changePercent: percent }) =>
+        percent === undefined ? [] : [{ scenario, percent }],
+      )
+      .sort((a, b) => b.percent - a.percent);
+    const [worst] = changes;
+    if (!worst) continue;
+    const below = changes.filter(({ percent }) => percent < 0).length;
+    table.push([name, `${below} of ${changes.length}`, withSign(worst.percent), worst.scenario]);
+  }
+  return table.length > 0 ? [table.toString()] : [];
+};

@@ -1,0 +1,91 @@
+/**
+ * Runs `greenwave bench-traffic` with real SUMO on a directory of scenarios, in several control
+ * modes.
+ */
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { hasSumo } from '../../../integrations/sumo/executables.ts';
+import { temporaryFolder } from '../../cabinet/quick-district.ts';
+import { Process } from '../../e2e/processes.ts';
+import { makeSquare } from '../../integrations/sumo/square-network.ts';
+import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
+
+const canRun = isInstalled && hasSumo('netgenerate', process.env);
+warnIfSumoMissing('the comparison of control modes on a directory of scenarios');
+
+const bench = async (folder: string, ...args: string[]) => {
+  const process = new Process(['bench-traffic', folder, ...args], folder);
+  const code = await process.ended(240_000);
+  return { code, stderr: process.stderr, stdout: process.stdout };
+};
+
+describe.skipIf(!canRun)('greenwave bench-traffic', () => {
+  const square = canRun ? dirname(makeSquare()) : '';
+
+  test('runs every scenario in a directory, following symbolic links, and prints each run and the means', async () => {
+    const folder = temporaryFolder();
+    symlinkSync(square, join(folder, 'square'));
+    const controls = ['--controls', 'sumo-fixed,adaptive', '--seeds', '1..2'];
+    const { code, stdout } = await bench(folder, ...controls, '--amber', '3', '--json');
+    const lines = stdout
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+    const means = lines.pop();
+    expect(lines.map(({ control, seed }) => `${control} ${seed}`)).toEqual([
+      'sumo-fixed 1',
+      'sumo-fixed 2',
+      'adaptive 1',
+      'adaptive 2',
+    ]);
+    const [fixed, adaptive] = means.means;
+    expect(adaptive).toMatchObject({ scenario: 'square', control: 'adaptive', n: 2, unsafe: 0 });
+    expect(adaptive.meanDelayS).toBeLessThan(fixed.meanDelayS);
+    expect(adaptive.leastS).toBeLessThanOrEqual(adaptive.meanDelayS);
+    expect(adaptive.mostS).toBeGreaterThanOrEqual(adaptive.meanDelayS);
+    expect(means.settings).toMatchObject({ sense: 'vehicles', amberS: 3, minGreenS: 5 });
+    expect(code).toBe(0);
+  });
+
+  test('drive --seeds compares with the filed program, and a reused worker gives the result of a single run', async () => {
+    const run = async (...args: string[]) => {
+      const options = ['--until', '120', '--sense', 'loops,missed=10%', '--json', ...args];
+      const process = new Process(['drive', join(square, 'square.sumocfg'), ...options], square);
+      expect(await process.ended(240_000)).toBe(0);
+      return process.stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+    };
+    const [lines, [single]] = await Promise.all([
+      run('--seeds', '1..2', '--jobs', '1'),
+      run('--seed', '2'),
+    ]);
+    expect(lines.map(({ control }) => control)).toEqual([
+      ...['filed', 'filed', 'adaptive', 'adaptive'],
+      undefined,
+    ]);
+    expect(lines[3]).toMatchObject({ seed: 2, sense: single.sense, meanDelayS: single.meanDelayS });
+    const [filed, adaptive] = lines[4].means;
+    expect(adaptive.changePercent).toBeCloseTo(
+      100 * (adaptive.meanDelayS / filed.meanDelayS - 1),
+      0,
+    );
+  });
+
+  test('rejects a directory without scenarios, and an unknown control mode', async () => {
+    const folder = temporaryFolder();
+    mkdirSync(join(folder, 'empty'));
+    const { code, stderr } = await bench(folder);
+    expect(stderr).toContain(
+      'no .sumocfg file found in this directory or its direct subdirectories',
+    );
+    expect(code).toBe(2);
+    const unknownControl = await bench(folder, '--controls', 'greedy');
+    expect(unknownControl.stderr).toContain(
+      'It must be a comma-separated list of: sumo-fixed, sumo-actuated',
+    );
+    expect(unknownControl.code).toBe(2);
+  });
+});

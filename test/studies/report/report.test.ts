@@ -1,0 +1,119 @@
+/** The report states what the runs support, and keeps names from files as text. */
+import { execFileSync } from 'node:child_process';
+import { expect, test } from 'vitest';
+import { readTrips } from '../../../integrations/sumo/trips.ts';
+import { levelOfServiceOf } from '../../../studies/report/comparison.ts';
+import { renderReport } from '../../../studies/report/report.ts';
+import type { ReportRun, Study } from '../../../studies/report/study.ts';
+
+const createRun = (
+  delayS: number,
+  { sideS = 10, name = 'A0', ...rest }: Partial<ReportRun> & { sideS?: number; name?: string } = {},
+): ReportRun => {
+  const queues = { meanQueueVehicles: 1, p95QueueVehicles: 2, maxQueueVehicles: 3 };
+  const approaches = [
+    { name: 'W', edge: 'w', vehicles: 90, meanDelayS: delayS, ...queues },
+    { name: 'N', edge: 'n', vehicles: 10, meanDelayS: sideS, ...queues },
+  ];
+  return {
+    ...readTrips('<tripinfos/>'),
+    vehicles: 100,
+    meanDelayS: delayS,
+    loaded: 100,
+    discarded: 0,
+    removed: 0,
+    skipped: 0,
+    notDue: 0,
+    unmeasured: 0,
+    teleports: 0,
+    collisions: 0,
+    emergencyStops: 0,
+    junctionCollisionsChecked: false,
+    classes: [
+      { vehicleClass: 'passenger', vehicles: 90, meanDelayS: delayS, meanStops: 1 },
+      { vehicleClass: name === 'A0' ? 'bus' : name, vehicles: 10, meanDelayS: sideS, meanStops: 1 },
+    ],
+    intersections: [{ id: name, vehicles: 100, meanDelayS: delayS, approaches }],
+    ...rest,
+  };
+};
+
+const createStudy = (before: ReportRun[], after: ReportRun[], name = 'town'): Study => ({
+  name,
+  seeds: before.map((_, k) => k + 1),
+  conditions: [[name, name]],
+  notes: [name],
+  before: { name, runs: before },
+  after: [{ name, runs: after }],
+});
+
+const toText = (page: string) =>
+  page
+    .replace(/<\/?(td|th)\b[^>]*>/g, ' ')
+    .replace(/<[^>]*>/g, '')
+    .replace(/\s+/g, ' ');
+const renderText = (before: ReportRun[], after: ReportRun[]) =>
+  toText(renderReport({ title: '', command: [], studies: [createStudy(before, after)] }));
+const createRuns = (delaysS: number[], rest?: Parameters<typeof createRun>[1]) =>
+  delaysS.map((delayS) => createRun(delayS, rest));
+
+test.each([
+  // The differences are −9, −10 and −11 s, so the margin is 4.303 / √3 s.
+  [[40, 50, 60], [31, 40, 49], 'falls from 50.0 s to 40.0 s, by 20.0 ± 5.0 %'],
+  [[31, 40, 49], [40, 50, 60], 'rises from 40.0 s to 50.0 s'],
+  [[40, 50, 60], [45, 30, 55], '43.3 s after, which is not a statistically significant'],
+  [[50], [20], 'one seed cannot show'],
+  [[0, 0], [0, 0], 'stays at 0.0 s'],
+])('delays of %j before and %j after are reported as “%s”', (before, after, finding) => {
+  const text = renderText(createRuns(before), createRuns(after));
+  expect(text).toContain(finding);
+  expect(text).not.toMatch(/NaN|undefined|Infinity|∞/);
+});
+
+test('approaches, classes and pedestrians that lose are listed despite an overall gain', () => {
+  const text = renderText(
+    createRuns([60, 62], { people: 5, meanPeopleDelayS: 20 }),
+    createRuns([20, 21], { people: 5, meanPeopleDelayS: 50, sideS: 25 }),
+  );
+  const losers = text.slice(text.indexOf('Who loses'), text.indexOf('Level of service'));
+  expect(losers).toContain('Pedestrians 5 20.0 50.0 +30.0 worse');
+  expect(losers).toContain('Class bus 10 10.0 25.0 +15.0 worse');
+  expect(losers).toContain('A0, from N 10 10.0 25.0 +15.0 worse');
+  expect(text).toContain('Delay rises significantly for: pedestrians, class bus.');
+  expect(losers).not.toMatch(/from W|passenger/);
+  expect(text).toMatch(/A0 100 61.0 ± 12.7 E 20.5 ± 6.4 C/);
+});
+
+test('a safety violation is stated before the gain', () => {
+  const text = renderText(createRuns([60, 61]), createRuns([20, 21], { unsafe: 1 }));
+  expect(text).toMatch(/violated a safety rule 2 times.*Delay per vehicle falls/);
+});
+
+test.each([
+  [10, 'A'],
+  [10.1, 'B'],
+  [20, 'B'],
+  [35, 'C'],
+  [55, 'D'],
+  [80, 'E'],
+  [80.1, 'F'],
+])('a delay of %d s is level of service %s', (delayS, level) =>
+  expect(levelOfServiceOf(delayS)).toBe(level),
+);
+
+test('names cannot add elements or attributes', () => {
+  const name = `</title></style>"><script src=x onload=y></script>${'long'.repeat(9)}`;
+  const study = createStudy(createRuns([9, 8], { name }), createRuns([20, 21], { name }), name);
+  const page = renderReport({ title: name, command: [name], studies: [study, study] });
+  expect(page).toContain('&quot;&gt;&lt;script');
+  expect(page).not.toMatch(/<script|"><script|<\/style>"/);
+});
+
+test('a shell splits the printed command into the original arguments', () => {
+  const command = ['drive', "O'Neil & $HOME.sumocfg", '', '*', 'a\n`b`', '--seeds', '1..5'];
+  const [, printed = ''] =
+    /<pre>(.*)<\/pre>/s.exec(renderReport({ title: '', command, studies: [] })) ?? [];
+  const line = printed.replace(/<[^>]*>/g, '').replaceAll('&amp;', '&');
+  const output = execFileSync('sh', ['-c', `greenwave() { printf '%s|' "$@"; }; ${line}`]);
+  expect(`${output}`).toBe(`${command.join('|')}|`);
+});
