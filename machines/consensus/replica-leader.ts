@@ -22,6 +22,7 @@ import {
   type Entry,
   requestIdOf,
   VOTERS_MAX,
+  type Voter,
 } from '../../protocol/cluster/log-commands.ts';
 import { findUnknownPlans } from '../../protocol/cluster/timetable.ts';
 import { lookUp, withKey } from '../collections/immutable-map.ts';
@@ -136,6 +137,15 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
     }
     if (command.voters.length > VOTERS_MAX + 1)
       return reject([`a cluster can have at most ${VOTERS_MAX} voters`]);
+    // The new voter set takes effect at once, and the failure detector may not have noticed yet that
+    // one of its members is gone. Compare etcd's strict reconfiguration check.
+    const isRemoval = command.voters.length === votersOf(replica).voters.length - 1;
+    if (
+      isRemoval &&
+      command.voters.length > 0 &&
+      computeQuorumIndex(replica, command.voters) < commit
+    )
+      return retryLater('a majority of the remaining voters has not caught up');
   }
   const problems = validateCommand(tentativeState(replica), command);
   return reject(problems.length > 0 ? problems : findObstacles(replica, command));
@@ -274,8 +284,8 @@ export const followerOf = ({ followers }: Replica, peer: string, store: string):
   return follower?.store === store ? follower : { store, match: 0, beatIndex: -1 };
 };
 
-const advanceCommit = (replica: Replica): Step => {
-  const { voters } = votersOf(replica);
+/** Returns the highest index that a majority of `voters` has acknowledged in this term. */
+const computeQuorumIndex = (replica: Replica, voters: readonly Voter[]): number => {
   const matchIndices = voters
     .map(({ node, store }) => {
       if (node === replica.id) return store === replica.store ? replica.durable : 0;
@@ -283,7 +293,11 @@ const advanceCommit = (replica: Replica): Step => {
       return follower?.store === store ? follower.match : 0;
     })
     .sort((a, b) => b - a);
-  const index = matchIndices[Math.floor(voters.length / 2)] ?? 0;
+  return matchIndices[Math.floor(voters.length / 2)] ?? 0;
+};
+
+const advanceCommit = (replica: Replica): Step => {
+  const index = computeQuorumIndex(replica, votersOf(replica).voters);
   if (index <= replica.commit || termAt(replica.log, index) !== replica.term) {
     return { next: replica, emits: [] };
   }

@@ -357,6 +357,14 @@ describe('a voter change', () => {
       emits: [{ ...answered('another voter change is in progress'), transient: true }],
     },
     {
+      proves: 'is rejected until a majority of the remaining voters has every committed entry',
+      given: ADMITTED,
+      when: request(changing([voter('b'), voter('c')])),
+      emits: [
+        { ...answered('a majority of the remaining voters has not caught up'), transient: true },
+      ],
+    },
+    {
       proves: 'must add or remove exactly one voter (thesis 4.1)',
       given: ADMITTED,
       when: request(changing([voter('b')])),

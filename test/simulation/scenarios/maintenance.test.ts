@@ -22,6 +22,11 @@ test.each(runs)('maintenance of $nodes nodes violates no invariant', async (opti
   expect((await simulate(options)).violations).toEqual([]);
 });
 
+test('a retired voter keeps its vote while another voter has lost its store unnoticed', async () => {
+  const options = { seed: 410_057, nodes: 4, durationMs: 60_000, faults: 'heavy' } as const;
+  expect((await simulate({ ...options, maintenance: true })).violations).toEqual([]);
+});
+
 test('these runs have every kind of maintenance', () => {
   expect(runs.flatMap(generateFaults).map(({ kind }) => kind)).toEqual(
     expect.arrayContaining(['leave', 'replace', 'change', 'retire', 'block', 'latency']),

@@ -118,8 +118,8 @@ test.each<[string, Run, Sabotage, string[]]>([
     callsAndLeaderChanges,
     {
       file: 'machines/consensus/replica-leader.ts',
-      replace: 'const index = matchIndices[Math.floor(voters.length / 2)] ?? 0;',
-      by: 'const index = matchIndices[0 * voters.length] ?? 0;',
+      replace: 'return matchIndices[Math.floor(voters.length / 2)] ?? 0;',
+      by: 'return matchIndices[0 * voters.length] ?? 0;',
     },
     ['committed is final', 'logs match', 'states agree', 'leaders are complete'],
   ],
