@@ -36,7 +36,9 @@ import {
 
 export interface UtdfOptions extends DistrictNameOptions {
   /** If set, only this timing plan is imported. By default, all plans are. */
-  readonly plan?: string;
+  readonly plan?: string | undefined;
+  /** If set, only the controllers with these ids are imported. */
+  readonly only?: readonly string[];
   /**
    * Additional timing plans for the same network, read from other files. If the main file’s plan
    * has no id, it is given the id `ownId`, which defaults to the name of the district.
@@ -48,18 +50,23 @@ export interface UtdfOptions extends DistrictNameOptions {
  * Converts UTDF text into a district. Throws `SynchroError` if the file is incomplete or damaged, or
  * has no signal controllers.
  */
-export const importUtdf = (
-  text: string,
-  { plan, more, ...named }: UtdfOptions,
+export const importUtdf = (text: string, options: UtdfOptions): ImportedDistrict =>
+  importTables(readTables(text, options.plan), options);
+
+/** Converts tables in which `plan` is already selected. */
+export const importTables = (
+  tables: Tables,
+  { plan, more, only, ...named }: UtdfOptions,
 ): ImportedDistrict => {
-  const tables = readTables(text, plan);
   const warnings = new Map<string, Warning>();
   // A cell may be read several times, but is reported once.
   const warn: Warn = (warning) => warnings.set(`${warning.place} ${warning.message}`, warning);
   const controllers = readControllers(tables, warn);
   assertControllerCount(controllers.length);
   warnAboutOtherPlans(tables, { isPlanSelected: plan !== undefined, warn });
-  const usable = controllers.filter((controller) => isUsable(controller, warn));
+  const usable = controllers.filter(
+    (one) => (only?.includes(one.id) ?? true) && isUsable(one, warn),
+  );
   const [first, ...others] = makeIdsUnique(
     plan === undefined
       ? [...listTimingPlans(tables, more?.ownId ?? named.name), ...(more?.plans ?? [])]
@@ -114,7 +121,7 @@ const warnAboutOtherPlans = (
 };
 
 /** True if a controller can be imported. Warns of the reason otherwise. */
-const isUsable = (controller: Controller, onWarning: Warn): boolean => {
+export const isUsable = (controller: Controller, onWarning: Warn): boolean => {
   const warn = (message: string) => onWarning({ place: controller.id, message });
   const { movements, phases } = controller;
   const problem =

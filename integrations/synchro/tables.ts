@@ -15,6 +15,12 @@ export type Row = ReadonlyMap<string, string>;
 /** The rows of one node in a table, keyed by record name, such as `upid` or `mingreen`. */
 export type Records = ReadonlyMap<string, Row>;
 
+interface RowLocation {
+  /** The index of the line, from 0. */
+  readonly line: number;
+  readonly columns: readonly string[];
+}
+
 /**
  * The tables of a UTDF file. Record and column names are lower-case, without spaces or punctuation.
  */
@@ -29,6 +35,9 @@ export interface Tables {
   readonly plans: readonly string[];
   /** The id of the timing plan that is selected in these tables. */
   readonly plan: string | undefined;
+  readonly separator: string;
+  /** Returns where a row of [Timeplans] or [Phases] stands in the file. */
+  locate(row: Row): RowLocation | undefined;
   /** Returns the tables of the same file with another timing plan selected. */
   withPlan(id: string): Tables;
   /**
@@ -54,7 +63,7 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
   const separator = SEPARATOR.exec(text)?.[1] ?? ',';
   const tables = new Map<string, Table>();
   let table: Table | undefined;
-  for (const line of text.split(/\r\n|\n|\r/)) {
+  for (const [index, line] of text.split(/\r\n|\n|\r/).entries()) {
     const fields = splitLine(line, separator).map((field) => field.trim());
     const [first = ''] = fields;
     const title = /^\[(.*)\]$/.exec(first)?.[1];
@@ -63,7 +72,7 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
       table = tables.get(normaliseName(title)) ?? new Table();
       table.startSection();
       tables.set(normaliseName(title), table);
-    } else if (first !== '') table?.add(fields, separator);
+    } else if (first !== '') table?.add(fields, separator, index);
   }
   const missing = REQUIRED_TABLES.filter((name) => !tables.has(name));
   if (missing.length > 0) {
@@ -85,7 +94,7 @@ export const readTables = (text: string, requestedPlan?: string): Tables => {
 
 const selectPlan = (
   tables: ReadonlyMap<string, Table>,
-  selection: Pick<Tables, 'plans' | 'plan'> & { readonly separator: string },
+  selection: Pick<Tables, 'plans' | 'plan' | 'separator'>,
 ): Tables => {
   const { plans, plan, separator } = selection;
   const recordsOf = (name: string) => tables.get(name)?.recordsForPlan(plan) ?? new Map();
@@ -98,6 +107,9 @@ const selectPlan = (
     lanes: recordsOf('lanes'),
     timeplans: recordsOf('timeplans'),
     phases: recordsOf('phases'),
+    separator,
+    locate: (row) =>
+      tables.get('timeplans')?.locations.get(row) ?? tables.get('phases')?.locations.get(row),
     withPlan: (id) => selectPlan(tables, { ...selection, plan: id }),
     number: (text) => parseNumber(text, separator),
   };
@@ -122,6 +134,7 @@ class Table {
   readonly #records = new Map<string | undefined, NodeRecord[]>();
   /** The rows keyed by node id, for a table that has one row per node. */
   readonly rows = new Map<string, Row>();
+  readonly locations = new Map<Row, RowLocation>();
   #columns: readonly string[] | undefined;
 
   get plans(): string[] {
@@ -133,7 +146,7 @@ class Table {
     this.#columns = undefined;
   }
 
-  add(fields: readonly string[], separator: string): void {
+  add(fields: readonly string[], separator: string, line: number): void {
     if (!this.#columns) {
       const names = fields.map(normaliseName);
       if (names[0] === 'recordname' || names[0] === 'intid') this.#columns = names;
@@ -148,6 +161,7 @@ class Table {
       const isId = column === 'intid' || (hasIds && column !== 'planid');
       row.set(column, isId ? `${parseNumber(value, separator) ?? value}` : value);
     });
+    this.locations.set(row, { line, columns: this.#columns });
     const node = row.get('intid') ?? '';
     if (this.#columns[0] === 'intid') this.rows.set(node, row);
     else {
@@ -182,7 +196,7 @@ const THOUSANDS = /^-?\d{1,3}(,\d{3})+(\.\d+)?$/;
  * Parses a number. A comma is treated as a decimal separator, except in a comma-separated file
  * where it is used as a thousands separator.
  */
-const parseNumber = (cell: string | undefined, separator: string): number | undefined => {
+export const parseNumber = (cell: string | undefined, separator: string): number | undefined => {
   if (cell === undefined) return undefined;
   const text = cell.replaceAll(GROUPING, '').replace('−', '-');
   const isThousands = separator === ',' && THOUSANDS.test(text);

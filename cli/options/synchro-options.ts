@@ -1,0 +1,37 @@
+/** The options that choose signals, counts and a timing plan from a Synchro file. */
+import { InvalidArgumentError, Option } from 'commander';
+import type { DayPeriod } from '../../integrations/synchro/peak-hour.ts';
+import { parseTimeOfDay } from '../../integrations/synchro/volume-file.ts';
+
+const parseSignals = (text: string, earlier: readonly string[] = []): string[] => {
+  const signals = text
+    .trim()
+    .replaceAll('-', '..')
+    .split(/[\s,]+/);
+  if (signals.every((signal) => /^\d+(\.\.\d+)?$/.test(signal))) return [...earlier, ...signals];
+  throw new InvalidArgumentError('It must be node numbers or ranges, such as 3,7,10..14.');
+};
+
+const parsePeriod = (text: string): DayPeriod => {
+  const [fromMinute, untilMinute] = text.split(/\.\.|-/).map(parseTimeOfDay);
+  if (fromMinute !== undefined && untilMinute !== undefined && untilMinute >= fromMinute + 60)
+    return { fromMinute, untilMinute };
+  throw new InvalidArgumentError('It must be at least an hour of one day, such as 06:00..10:00.');
+};
+
+/** Their values form `SynchroInputOptions`. */
+export const synchroOptions = (): Option[] => [
+  new Option(
+    '--street <name>',
+    'choose the signals on this street; may be repeated (default: all signals)',
+  ).argParser((name, earlier: readonly string[] = []) => [...earlier, name]),
+  new Option('--signals <numbers>', 'choose signals by node number, such as 3,7,10..14').argParser(
+    parseSignals,
+  ),
+  new Option('--counts <file>', 'UTDF volume file whose peak hour replaces the volumes'),
+  new Option(
+    '--period <range>',
+    'times of day in which to find the peak hour, such as 06:00..10:00',
+  ).argParser(parsePeriod),
+  new Option('--plan <id>', 'timing plan of the Synchro file (default: the first)'),
+];

@@ -1,0 +1,74 @@
+/** Reads what a study of a Synchro file starts from: the file, the chosen signals and newer counts. */
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { withImportErrors } from '../../runtime/import/import-result.ts';
+import type { Warning } from '../../runtime/import/imported-district.ts';
+import { type Controller, readControllers } from './controllers.ts';
+import { applyPeakHour, type DayPeriod, type PeakHour } from './peak-hour.ts';
+import { selectControllers } from './signal-selection.ts';
+import { readTables, SynchroError, type Tables } from './tables.ts';
+import { readUtdfText } from './utdf-text.ts';
+import { parseVolumeFile } from './volume-file.ts';
+
+export interface SynchroInputOptions {
+  readonly street?: readonly string[] | undefined;
+  readonly signals?: readonly string[] | undefined;
+  readonly plan?: string | undefined;
+  /** The path of a UTDF volume file, and the part of the day in which to find its peak hour. */
+  readonly counts?: string | undefined;
+  readonly period?: DayPeriod | undefined;
+}
+
+export interface SynchroInput {
+  readonly text: string;
+  /** The tables of `text`, with the newer counts in place of its volumes. */
+  readonly tables: Tables;
+  /** All controllers of the file. `ids` has the chosen ones. */
+  readonly controllers: readonly Controller[];
+  readonly ids: readonly string[];
+  readonly peakHour?: PeakHour;
+  readonly warnings: readonly Warning[];
+}
+
+/** Throws `SynchroError` if the text is damaged, or has none of the chosen signals. */
+export const parseSynchroInput = (
+  text: string,
+  { street, signals, plan }: SynchroInputOptions = {},
+): SynchroInput => {
+  const tables = readTables(text, plan);
+  const all: Warning[] = [];
+  const controllers = readControllers(tables, (warning) => all.push(warning));
+  if (controllers.length === 0) throw new SynchroError('the file has no signal controllers');
+  const chosen = selectControllers(tables, controllers, { streets: street, signals });
+  const otherNodes = new Set(controllers.flatMap((one) => (chosen.includes(one) ? [] : one.nodes)));
+  const warnings = all.filter(({ place }) => !otherNodes.has(place));
+  if (plan === undefined && tables.plans.length > 1) {
+    warnings.push({
+      place: `timing plan ${tables.plan}`,
+      message: `used because it is the first; --plan selects one of ${tables.plans.join(', ')}`,
+    });
+  }
+  return { text, tables, controllers, ids: chosen.map(({ id }) => id), warnings };
+};
+
+/** Throws an `OperatorError` that names the file at fault. */
+export const readSynchroInput = async (
+  file: string,
+  options: SynchroInputOptions,
+): Promise<SynchroInput> => {
+  const { counts, period } = options;
+  if (period && counts === undefined)
+    throw new OperatorError('--period selects from a volume file; add --counts FILE');
+  const input = await withImportErrors(file, [SynchroError], async () =>
+    parseSynchroInput(await readUtdfText(file), options),
+  );
+  if (counts === undefined) return input;
+  const nodes = input.controllers.flatMap((one) => (input.ids.includes(one.id) ? one.nodes : []));
+  const volumes = await withImportErrors(counts, [SynchroError], async () =>
+    parseVolumeFile(await readUtdfText(counts)),
+  );
+  const warnings = [...input.warnings];
+  const counted = await withImportErrors(`${file} with ${counts}`, [SynchroError], async () =>
+    applyPeakHour(input.tables, { file: volumes, nodes, period }, (one) => warnings.push(one)),
+  );
+  return { ...input, ...counted, warnings };
+};

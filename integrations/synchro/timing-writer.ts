@@ -1,0 +1,77 @@
+/**
+ * Writes new cycles, splits and offsets into the text of a UTDF file. Only the cells that hold them
+ * change, so that the file keeps its layout and everything that Greenwave does not read.
+ */
+import type { Controller } from './controllers.ts';
+import { roundToMs, wrapToCycle } from './cycle-time.ts';
+import { changeOf, type Phase } from './phases.ts';
+import { type Row, SynchroError, type Tables } from './tables.ts';
+
+/**
+ * `tables` must be those of `text`. Throws `SynchroError` if a cell also belongs to another timing
+ * plan.
+ */
+export const writeTimings = (
+  text: string,
+  tables: Tables,
+  controllers: readonly Controller[],
+): string => {
+  const { separator, plans } = tables;
+  // Lines are at the even indices, and their line breaks at the odd ones.
+  const parts = text.split(/(\r\n|\n|\r)/);
+  const hasDecimalComma = [...tables.phases.values()].some((records) =>
+    [...records.values()].some((row) => [...row.values()].some((cell) => /^\d+,\d+$/.test(cell))),
+  );
+  const write = (row: Row | undefined, column: string, value: number) => {
+    const location = row && tables.locate(row);
+    if (!location || !row.has(column) || tables.number(row.get(column)) === value) return;
+    if (plans.length > 1 && !row.has('planid')) {
+      throw new SynchroError(
+        `line ${location.line + 1} holds the timing of several plans; export plan ${tables.plan} into a file of its own`,
+      );
+    }
+    // A separator is outside quotes if an even number of them follows.
+    const fields = (parts[2 * location.line] ?? '').split(
+      new RegExp(`[${separator}](?=(?:[^"]*"[^"]*")*[^"]*$)`),
+    );
+    const index = location.columns.lastIndexOf(column);
+    const cell = hasDecimalComma ? `${value}`.replace('.', ',') : `${value}`;
+    fields[index] = cell.includes(separator) || fields[index]?.startsWith('"') ? `"${cell}"` : cell;
+    parts[2 * location.line] = fields.join(separator);
+  };
+  for (const controller of controllers) {
+    const { id, cycleS, offsetS, phases } = controller;
+    write(tables.timeplans.get(id)?.get('cyclelength'), 'data', cycleS);
+    write(tables.timeplans.get(id)?.get('offset'), 'data', offsetS);
+    for (const phase of phases) {
+      for (const [record, value] of Object.entries(
+        computePhaseRecords(tables, controller, phase),
+      )) {
+        write(tables.phases.get(id)?.get(record), `d${phase.number}`, value);
+      }
+    }
+  }
+  return parts.join('');
+};
+
+const computePhaseRecords = (tables: Tables, { id, cycleS, offsetS }: Controller, phase: Phase) => {
+  const read = (record: string) =>
+    tables.number(tables.phases.get(id)?.get(record)?.get(`d${phase.number}`));
+  const greenS = roundToMs(phase.splitS - changeOf(phase));
+  // A type 170 controller yields some phases before their pedestrian clearance.
+  const yieldsEarly =
+    read('yield') !== read('yield170') || read('localyield') !== read('localyield170');
+  const yield170S = greenS - (yieldsEarly ? phase.flashingDontWalkS : 0);
+  const local = (seconds: number) => wrapToCycle(phase.startS + seconds, cycleS);
+  return {
+    maxgreen: greenS,
+    actgreen: greenS,
+    start: local(offsetS),
+    end: local(offsetS + phase.splitS),
+    yield: local(offsetS + greenS),
+    yield170: local(offsetS + yield170S),
+    localstart: local(0),
+    localyield: local(greenS),
+    localyield170: local(yield170S),
+  };
+};

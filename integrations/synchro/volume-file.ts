@@ -1,0 +1,120 @@
+/** Parses a UTDF volume file: turning movement counts under the header `DATE,TIME,INTID,NBL,…`. */
+import { normaliseName, splitLine } from '../../protocol/csv-line.ts';
+import { VOLUMES } from './lanes.ts';
+import { MOVEMENT_COLUMN } from './movements.ts';
+import { parseNumber, SynchroError } from './tables.ts';
+
+/** The counts of one node in one interval. */
+export interface CountRow {
+  readonly line: number;
+  readonly node: string;
+  /** Dates are only compared, so the order of day and month does not matter. */
+  readonly date: string;
+  /** The start of the interval, in minutes after midnight. */
+  readonly minute: number;
+  /** The vehicles of each counted movement, keyed by column, such as `nbl`. */
+  readonly counts: ReadonlyMap<string, number>;
+}
+
+export interface VolumeFile {
+  readonly intervalMinutes: number;
+  readonly rows: readonly CountRow[];
+}
+
+const SEPARATORS = [',', ';', '\t', '|'];
+const KEY_COLUMNS = ['date', 'time', 'intid'];
+const NOT_COUNTED = /^(\*|-|–|n\/?a)?$/i;
+
+/** Spreadsheets keep leading zeros by writing `="0015"` or `'0015`. */
+const readFields = (line: string, separator: string): string[] =>
+  splitLine(line, separator).map((field) => field.trim().replace(/^=?["']|["']$/g, ''));
+
+const findHeader = (lines: readonly string[]) => {
+  for (const [index, line] of lines.entries()) {
+    for (const separator of SEPARATORS) {
+      const columns = readFields(line, separator).map(normaliseName);
+      if (KEY_COLUMNS.every((key) => columns.includes(key))) return { index, separator, columns };
+    }
+  }
+  return undefined;
+};
+
+export const isVolumeFile = (head: string): boolean =>
+  findHeader(head.split(/[\r\n]+/)) !== undefined;
+
+/** Throws `SynchroError` with the line number if a cell is damaged. */
+export const parseVolumeFile = (text: string): VolumeFile => {
+  const lines = text.split(/\r\n|\n|\r/);
+  const header = findHeader(lines);
+  const movements = header?.columns.filter((key) => MOVEMENT_COLUMN.test(key)) ?? [];
+  if (!header || movements.length === 0) {
+    throw new SynchroError(
+      'the file has no header DATE,TIME,INTID,NBL,…; export the counts as a UTDF volume file',
+    );
+  }
+  const repeated = movements.find((key, k) => movements.indexOf(key) < k);
+  if (repeated)
+    throw new SynchroError(`the header has ${repeated.toUpperCase()} twice; remove one column`);
+  const { index, separator, columns } = header;
+  const rows = lines.flatMap((content, k): CountRow | [] => {
+    const fields = readFields(content, separator);
+    const cell = (key: string) => fields[columns.indexOf(key)] ?? '';
+    // Notes, totals and repeated headers have neither a time nor a node.
+    if (k <= index || !/\d/.test(cell('time') + cell('intid'))) return [];
+    const reject = (key: string, expected: string): never => {
+      throw new SynchroError(
+        `line ${k + 1} has ${key.toUpperCase()} “${cell(key).slice(0, 40)}” instead of ${expected}`,
+      );
+    };
+    const readInteger = (key: string, max: number) => {
+      const value = parseNumber(cell(key), separator) ?? -1;
+      return Number.isInteger(value) && value >= 0 && value <= max
+        ? value
+        : reject(key, `an integer from 0 to ${max}`);
+    };
+    const counted = movements.filter((key) => !NOT_COUNTED.test(cell(key)));
+    return {
+      line: k + 1,
+      node: `${readInteger('intid', 999_999_999)}`,
+      date: cell('date') || reject('date', 'a date'),
+      minute:
+        parseTimeOfDay(`${parseNumber(cell('time'), separator) ?? cell('time')}`) ??
+        reject('time', 'a time such as 0715 or 7:15'),
+      counts: new Map(counted.map((key) => [key, readInteger(key, VOLUMES.max)])),
+    };
+  });
+  if (rows.length === 0) throw new SynchroError('the file has no counts below its header');
+  return { rows, intervalMinutes: findIntervalMinutes(lines.slice(0, index).join(' '), rows) };
+};
+
+/** Parses `715`, `07:15` or `7:15:00 AM` into minutes after midnight. */
+export const parseTimeOfDay = (text: string): number | undefined => {
+  const [, hours, minutes, half] =
+    /^(\d\d?):?([0-5]\d)(?::00)?\s*(?:([ap])\.?m\.?)?$/i.exec(text.padStart(4, '0')) ?? [];
+  const hour = half ? (Number(hours) % 12) + (/p/i.test(half) ? 12 : 0) : Number(hours);
+  const minute = 60 * hour + Number(minutes);
+  return text !== '' && minute <= 24 * 60 ? minute : undefined;
+};
+
+/** The title states the interval, as in `15 Minute Counts`. Without one, the times do. */
+const findIntervalMinutes = (title: string, rows: readonly CountRow[]): number => {
+  const sorted = rows.toSorted(
+    (a, b) =>
+      Number(a.node) - Number(b.node) || a.date.localeCompare(b.date) || a.minute - b.minute,
+  );
+  const step = sorted.reduce((shortest, { node, date, minute }, k) => {
+    const last = sorted[k - 1];
+    const follows = last?.node === node && last.date === date && last.minute < minute;
+    return follows ? Math.min(shortest, minute - last.minute) : shortest;
+  }, Number.POSITIVE_INFINITY);
+  const minutes = Number(/(\d+)[\s-]*min/i.exec(title)?.[1] ?? step);
+  if (minutes > step) {
+    throw new SynchroError(
+      `the title states ${minutes} minute counts, but rows are ${step} minutes apart; correct the title`,
+    );
+  }
+  if (60 % minutes === 0) return minutes;
+  throw new SynchroError(
+    'the counting interval is unknown or does not divide an hour; state it above the header, as in “15 Minute Counts”',
+  );
+};
