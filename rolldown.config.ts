@@ -10,7 +10,9 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type Plugin } from 'rolldown';
 
-const common = { platform: 'node', external: /^[^./]/ } as const;
+/** Matches package names, but no relative or absolute path such as `C:\greenwave`. */
+const PACKAGE = /^(?![A-Za-z]:)[^./\\]/;
+const common = { platform: 'node', external: PACKAGE } as const;
 const comments = { legal: true, annotation: false, jsdoc: false };
 
 rmSync('dist/bin', { recursive: true, force: true });

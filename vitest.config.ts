@@ -4,6 +4,8 @@
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
+import { platformTags } from './test/platform-tags.ts';
+import { SkipReporter } from './test/skip-reporter.ts';
 
 /**
  * Smoke tests, included in every run. They use real sockets, lamp drivers, a whole district and a
@@ -61,7 +63,9 @@ const limits = { testTimeout: 60_000, hookTimeout: 60_000 };
 
 export default defineConfig({
   test: {
+    reporters: ['default', new SkipReporter()],
     tags: [
+      ...platformTags,
       { name: 'long', description: 'skipped by `npm test`, run by `npm run test:all`' },
       { name: 'repeated', description: 'run by the `reference` project even if tagged `long`' },
     ],

@@ -6,11 +6,11 @@
  * describes streets, not hosts.
  */
 import { lstatSync, mkdirSync } from 'node:fs';
-import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
+import { homedir, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { digestOf } from '../protocol/digest.ts';
 import type { Discovery } from '../protocol/district/timing.ts';
+import { connectLocal, hasSocketFiles, type SocketAddress, toEndpoint } from './local-socket.ts';
 
 /**
  * Maximum length of a socket path in bytes, without the terminating NUL of `sockaddr_un`: on every
@@ -21,13 +21,7 @@ const SOCKET_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : PORTABLE_PATH
 /** Timeout for the connection attempt that checks whether a lamp driver is listening. */
 const CONNECT_TIMEOUT_MS = 2_000;
 
-/**
- * The address at which a lamp driver listens: a Unix socket path, or a TCP host and port on
- * loopback.
- */
-export type SocketAddress =
-  | { readonly path: string }
-  | { readonly host: string; readonly port: number };
+export type { SocketAddress };
 
 /**
  * Thrown when a lamp driver cannot start for a reason that an operator can fix, such as a missing
@@ -40,7 +34,7 @@ export class CabinetError extends Error {
 /** Returns an error message if `path` is too long for a Unix socket. */
 export const validateSocketPath = (path: string): string | undefined => {
   const bytes = Buffer.byteLength(path);
-  return bytes <= SOCKET_PATH_BYTES_MAX || process.platform === 'win32'
+  return bytes <= SOCKET_PATH_BYTES_MAX || !hasSocketFiles()
     ? undefined
     : `the socket path is too long (${bytes} bytes, but the limit is ${SOCKET_PATH_BYTES_MAX}); ` +
         'choose a shorter one, such as /run/greenwave/x1.sock';
@@ -68,7 +62,8 @@ export const createInUseError = (
   pid: number | undefined,
 ): CabinetError => {
   const location = pid === undefined ? at : `process ${pid}, ${at}`;
-  const remedy = pid === undefined ? '' : `, or stop it now with: kill ${pid}`;
+  const kill = process.platform === 'win32' ? 'taskkill /f /pid' : 'kill';
+  const remedy = pid === undefined ? '' : `, or stop it now with: ${kill} ${pid}`;
   return new CabinetError(
     `another lamp driver serves ${served} (${location}). Stop one of the two; ` +
       `the driver of a killed node exits automatically within about a minute${remedy}`,
@@ -80,7 +75,7 @@ export const createInUseError = (
  *
  * @param district - The district. Only its name and discovery address are used.
  * @param intersection - The intersection id.
- * @returns A path in a per-user subdirectory of the temporary directory.
+ * @returns A path in a per-user subdirectory of the temporary directory, or on Windows a named pipe.
  */
 export const cabinetSocket = (district: DistrictIdentity, intersection: string): string =>
   deriveSocketPath(district, [intersection]);
@@ -90,7 +85,7 @@ export const cabinetSocket = (district: DistrictIdentity, intersection: string):
  *
  * @param district - The district. Only its name and discovery address are used.
  * @param intersection - The intersection id.
- * @returns A path in a per-user subdirectory of the temporary directory.
+ * @returns A path in a per-user subdirectory of the temporary directory, or on Windows a named pipe.
  */
 export const sensorSocket = (district: DistrictIdentity, intersection: string): string =>
   deriveSocketPath(district, [intersection, 'sensors']);
@@ -109,6 +104,7 @@ const deriveSocketPath = (
 ): string => {
   const { address, port } = discovery;
   const digest = digestOf([name, address, port, ...parts]);
+  if (!hasSocketFiles()) return toEndpoint(join(homedir(), digest));
   const relativePath = join(`greenwave-${process.getuid?.() ?? 'user'}`, `${digest}.sock`);
   const path = join(tmpdir(), relativePath);
   return Buffer.byteLength(path) <= PORTABLE_PATH_BYTES_MAX ? path : join('/tmp', relativePath);
@@ -116,6 +112,7 @@ const deriveSocketPath = (
 
 /** Creates the directory of a default socket. Throws unless only the current user can access it. */
 export const createSocketDirectory = (path: string): void => {
+  if (!hasSocketFiles()) return;
   const folder = dirname(path);
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(folder);
@@ -130,7 +127,7 @@ export const createSocketDirectory = (path: string): void => {
 /** Resolves to true if a process is listening on the Unix socket at `path`. */
 export const isListening = (path: string): Promise<boolean> =>
   new Promise((resolve) => {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     // A connection timeout means that the driver is busy or paused, so the driver is still
     // considered running.
     socket.setTimeout(CONNECT_TIMEOUT_MS, () => finish(true));

@@ -4,7 +4,7 @@
  * outgoing commands are converted from the node's clock to the driver's clock. A sequence that
  * cannot be sent immediately is dropped rather than queued, because a late sequence is useless.
  */
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import {
   type FallbackCycle,
   type LampsAnswer,
@@ -22,6 +22,7 @@ import {
 import type { SocketAddress } from './address.ts';
 import { ClockComparison, type ClockOffset } from './clock-comparison.ts';
 import { readSocketLines } from './lines.ts';
+import { connectLocal } from './local-socket.ts';
 
 const MIN_RETRY_DELAY_MS = 50;
 const MAX_RETRY_DELAY_MS = 1_000;
@@ -231,7 +232,7 @@ class LampsConnection implements LampsClient {
 
   #connect(): void {
     const { address, node, intersection, incarnation, needsFeatures = false } = this.#options;
-    const socket = connect(address);
+    const socket = connectLocal(address);
     this.#socket = socket;
     this.#clocks = new ClockComparison();
     let reason = 'the driver closed the connection';

@@ -9,7 +9,7 @@
 import { once } from 'node:events';
 import { type BigIntStats, lstatSync } from 'node:fs';
 import { lstat, mkdir, rename, unlink } from 'node:fs/promises';
-import { connect, type Server } from 'node:net';
+import type { Server } from 'node:net';
 import { dirname } from 'node:path';
 import { parseLineFromDriver, serialiseLampLine } from '../protocol/cabinet/lamp-driver-lines.ts';
 import {
@@ -21,6 +21,7 @@ import {
   validateSocketPath,
 } from './address.ts';
 import { readSocketLines } from './lines.ts';
+import { connectLocal, hasSocketFiles, toNetAddress } from './local-socket.ts';
 
 /** Default interval between checks that the socket file still exists. */
 const POLL_INTERVAL_MS = 2_000;
@@ -66,18 +67,14 @@ export class MonitoredSocket {
     // An error on a single connection must not crash the process.
     server.on('error', () => {});
     assertSocketAddress(address);
-    if ('path' in address) {
-      await removeStaleSocket(address.path, served);
-      await monitored.#listen();
-      monitored.#schedulePoll();
-    } else {
-      if (!/^(127(\.\d+){3}|::1|localhost)$/.test(address.host)) {
-        throw new CabinetError(
-          `${address.host}: a lamp driver can only listen on a loopback address`,
-        );
-      }
-      await monitored.#listen();
+    if ('host' in address && !/^(127(\.\d+){3}|::1|localhost)$/.test(address.host)) {
+      throw new CabinetError(
+        `${address.host}: a lamp driver can only listen on a loopback address`,
+      );
     }
+    if (isSocketFile(address)) await removeStaleSocket(address.path, served);
+    await monitored.#listen();
+    if (isSocketFile(address)) monitored.#schedulePoll();
     return monitored;
   }
 
@@ -91,7 +88,7 @@ export class MonitoredSocket {
     clearTimeout(this.#timer);
     const { server, address } = this.#options;
     const stats =
-      'path' in address && lstatSync(address.path, { bigint: true, throwIfNoEntry: false });
+      isSocketFile(address) && lstatSync(address.path, { bigint: true, throwIfNoEntry: false });
     if (stats && !this.#isOwn(stats)) {
       // Do not close the server: that would unlink the path, which now belongs to another server's
       // socket.
@@ -106,17 +103,14 @@ export class MonitoredSocket {
   async #listen(): Promise<void> {
     const { server, address, served } = this.#options;
     this.#ownStats = undefined;
-    server.listen(address);
+    server.listen(toNetAddress(address));
     try {
       await once(server, 'listening');
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code !== 'EADDRINUSE') throw new CabinetError(message);
-      throw createInUseError(
-        served,
-        'path' in address ? address.path : `port ${address.port}`,
-        undefined,
-      );
+      if (!('path' in address)) throw createInUseError(served, `port ${address.port}`, undefined);
+      throw createInUseError(served, address.path, (await queryDriverProcess(address.path))?.pid);
     }
     // The `stat` call is not awaited, so that the caller can finish its setup before the first
     // connection event is handled.
@@ -163,7 +157,7 @@ export class MonitoredSocket {
 
   async #statSocket(): Promise<BigIntStats | undefined> {
     const { address } = this.#options;
-    return 'path' in address
+    return isSocketFile(address)
       ? lstat(address.path, { bigint: true }).catch(() => undefined)
       : undefined;
   }
@@ -173,6 +167,9 @@ export class MonitoredSocket {
     return !this.#ownStats || (dev === this.#ownStats.dev && ino === this.#ownStats.ino);
   }
 }
+
+const isSocketFile = (address: SocketAddress): address is { path: string } =>
+  'path' in address && hasSocketFiles();
 
 /**
  * Recreates the socket directory and verifies its owner. After the directory was deleted, another
@@ -244,7 +241,7 @@ interface DriverProcess {
  */
 export const queryDriverProcess = (path: string): Promise<DriverProcess | undefined> =>
   new Promise((resolve) => {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     const finish = (driver?: DriverProcess) => {
       socket.destroy();
       resolve(driver);

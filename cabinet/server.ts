@@ -41,6 +41,7 @@ import { CabinetInputs } from './inputs.ts';
 import { LampOutput } from './lamp-output.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { readSocketLines } from './lines.ts';
+import { issueSecret, type SocketSecret } from './local-socket.ts';
 import { MonitoredSocket, waitForPreviousDriver } from './monitored-socket.ts';
 import { readProcessMetrics, type TimerLag } from './process-metrics.ts';
 
@@ -50,6 +51,10 @@ const CLIENTS_MAX = 256;
 const UNREAD_BYTES_MAX = 262_144;
 /** Number of malformed lines after which a client is disconnected. */
 const MALFORMED_LINES_MAX = 100;
+/** Time that a client has to present the secret, where one is required (`local-socket.ts`). */
+const SECRET_TIMEOUT_MS = 10_000;
+const NO_SECRET_REASON =
+  'missing or wrong secret; run the client as the same user as the lamp driver';
 const TECHNICIAN_REASON = 'a technician switched the signals to flash at the cabinet';
 
 export interface CabinetOptions {
@@ -134,6 +139,7 @@ class CabinetServer implements Cabinet {
   readonly drivers = new Map<string, Driver>();
   readonly #server: Server;
   #socket: MonitoredSocket | undefined;
+  #secret: SocketSecret | undefined;
   #lock: HardwareLock | undefined;
   readonly #files: string[] = [];
   readonly #inputs = new Map<string, CabinetInputs>();
@@ -168,8 +174,10 @@ class CabinetServer implements Cabinet {
         ),
       );
       this.#socket = await MonitoredSocket.open({ server: this.#server, address, served, report });
+      this.#secret = issueSecret(address);
       this.#start(latches);
     } catch (error) {
+      void this.#socket?.close();
       this.#lock.release();
       throw error;
     }
@@ -246,6 +254,7 @@ class CabinetServer implements Cabinet {
     for (const output of this.#outputs.values()) output.close();
     this.#lock?.release();
     for (const { socket } of this.#clients) socket.destroy();
+    this.#secret?.remove();
     await this.#socket?.close();
   }
 
@@ -278,7 +287,19 @@ class CabinetServer implements Cabinet {
       for (const [id, { incarnation }] of client.registrations)
         this.drivers.get(id)?.handleDisconnect(incarnation);
     });
+    let awaitedSecret = this.#secret;
+    if (awaitedSecret) socket.setTimeout(SECRET_TIMEOUT_MS, () => socket.destroy());
     readSocketLines(socket, (text) => {
+      if (awaitedSecret) {
+        if (awaitedSecret.matches(text)) {
+          awaitedSecret = undefined;
+          socket.setTimeout(0);
+        } else {
+          this.#reject(client, NO_SECRET_REASON);
+          socket.destroy();
+        }
+        return;
+      }
       const line = parseLineFromNode(text);
       if (line) this.#receive(client, line);
       else this.#rejectMalformed(client);

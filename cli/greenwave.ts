@@ -3,9 +3,11 @@
 import module from 'node:module';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import { ignoreHangUpWithoutTerminal } from '../runtime/io/stop-signals.ts';
+import { disableColoursWithoutTerminal } from './output/colour-support.ts';
 
 // This comes first, because loading the commands takes a second on a small host.
 ignoreHangUpWithoutTerminal();
+disableColoursWithoutTerminal();
 
 // Node.js 22 and later can cache compiled code. The default cache directory is under /tmp, where
 // another user could plant code, so the cache is stored inside the installation.

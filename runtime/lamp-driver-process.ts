@@ -4,6 +4,7 @@ import { cabinetSocket, isListening } from '../cabinet/address.ts';
 import { queryDriverProcess } from '../cabinet/monitored-socket.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
+import { STOP_CHANNEL } from './io/child-processes.ts';
 import { startGreenwave } from './io/process-io.ts';
 
 /**
@@ -71,9 +72,10 @@ export const findOrStartLampDriver = async ({
     {
       // The driver must outlive its node, so it is not part of the node's process group.
       detached: true,
-      stdio: ['ignore', sharesJournal ? 'inherit' : 'ignore', 'inherit'],
+      stdio: ['ignore', sharesJournal ? 'inherit' : 'ignore', 'inherit', ...STOP_CHANNEL],
     },
   );
   child.unref();
+  child.channel?.unref();
   return { path, child, isExternal: false };
 };

@@ -15,6 +15,7 @@ import { WATCHDOG_TOGGLE_INTERVAL_MS } from '../cabinet/watchdog-pulse.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { OperatorError } from './files/operator-error.ts';
+import { assertCanDrivePins } from './lamp-hardware.ts';
 
 export interface LampTestOptions {
   readonly district: District;
@@ -36,6 +37,7 @@ const openHardware = async ({ district, intersection, folder }: LampTestOptions)
     throw new OperatorError(`${directory} does not exist; link each bulb to its pin first`);
   if (await isListening(cabinetSocket(district, id)))
     throw new OperatorError(`a lamp driver serves ${id}; stop it before the lamp test`);
+  assertCanDrivePins();
   const hardware: AnyHardware = fileHardware(folder, intersection);
   const warnings: string[] = [];
   const report = (message: string) => void warnings.push(message);

@@ -9,10 +9,11 @@
  * An intersection may have no sensors, or they may start late or restart, so nodes retry the
  * connection periodically.
  */
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import type { OpenSensors } from '../actors/sensors.ts';
 import { CabinetError, createSocketDirectory, sensorSocket } from '../cabinet/address.ts';
 import { readSocketLines } from '../cabinet/lines.ts';
+import { connectLocal } from '../cabinet/local-socket.ts';
 import { MonitoredSocket } from '../cabinet/monitored-socket.ts';
 import { type SensorFrame, sensorFrameSchema } from '../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
@@ -40,7 +41,7 @@ export const sensorsAt =
     let socket: Socket | undefined;
     let timer: NodeJS.Timeout | undefined;
     const openConnection = () => {
-      socket = connect({ path });
+      socket = connectLocal({ path });
       let hasReported = false;
       readSocketLines(
         socket,

@@ -1,6 +1,6 @@
 /** Reads the repository's source files, with and without comments, and extracts their imports. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const ROOT = fileURLToPath(new URL('..', import.meta.url));
@@ -19,7 +19,7 @@ export const readFolder = (folder: string): Source[] =>
     .filter((entry) => entry.isFile() && /\.tsx?$/.test(entry.name))
     .filter(({ parentPath }) => !parentPath.includes(join('released', 'fixtures')))
     .map((entry) => {
-      const path = join(entry.parentPath, entry.name).slice(ROOT.length);
+      const path = join(entry.parentPath, entry.name).slice(ROOT.length).replaceAll(sep, '/');
       const text = readFileSync(join(ROOT, path), 'utf8');
       const code = text.replace(/\/\*[\s\S]*?\*\//g, '').replace(/(^|\s)\/\/.*$/gm, '');
       const bare = code.replace(/'(?:[^'\\\n]|\\.)*'/g, "''").replace(/`[^`]*`/g, '``');
@@ -42,7 +42,7 @@ export const importsOf = ({ path, code }: Source): Import[] => {
   ];
   return found.map(([, , type, to = '']) => {
     const isLocal = to.startsWith('.');
-    const target = isLocal ? normalize(join(dirname(path), to)) : to;
+    const target = isLocal ? posix.join(dirname(path), to) : to;
     return { from: path, to: target, isLocal, isType: type !== undefined && type !== '' };
   });
 };

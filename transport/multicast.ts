@@ -4,7 +4,8 @@
  *
  * The kernel does not report a lost membership, so the socket tries to join again every second.
  * That call either fails with "already a member", rejoins the group, or fails because the interface
- * is missing.
+ * is missing. Only Linux reports these cases reliably: Windows uses one error code for the first
+ * and the last. Other systems therefore join once for each socket, and poll only the interface.
  */
 import type { Socket } from 'node:dgram';
 import { formatAddresses, hostAddresses, SenderFilter } from './host-addresses.ts';
@@ -31,6 +32,7 @@ export class Multicast {
   readonly #options: MulticastOptions;
   readonly #senders: SenderFilter;
   #pollCount = 0;
+  #hasJoined = false;
   #socket: Socket | undefined;
   /**
    * After the socket has rejoined the multicast group, recovery is reported only when a send
@@ -161,7 +163,8 @@ export class Multicast {
     socket.setMulticastLoopback(true);
     enlargeBuffers(socket);
     try {
-      socket.addMembership(group.host, from);
+      if (process.platform === 'linux' || !this.#hasJoined) socket.addMembership(group.host, from);
+      this.#hasJoined = true;
     } catch (error) {
       // EADDRINUSE means that the socket is already a member of the group.
       if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
@@ -172,12 +175,13 @@ export class Multicast {
   #unbind() {
     this.#socket?.close();
     this.#socket = undefined;
+    this.#hasJoined = false;
   }
 }
 
 /**
  * Returns the address to bind to. A socket bound to the group address receives only that group's
- * datagrams, but Windows does not support this.
+ * datagrams, but Windows cannot bind it, and macOS cannot send from it.
  */
 const bindAddress = ({ host }: Address): string =>
-  process.platform === 'win32' ? '0.0.0.0' : host;
+  process.platform === 'linux' ? host : '0.0.0.0';

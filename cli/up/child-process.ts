@@ -8,6 +8,7 @@ import { createInterface } from 'node:readline';
 import { cabinetSocket } from '../../cabinet/address.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { requestStop } from '../../runtime/io/child-processes.ts';
 import { supervisedEnvironment } from '../../runtime/io/supervision.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
@@ -116,7 +117,7 @@ export const captureStderr = ({ stderr }: ChildProcess): readonly string[] => {
   return lines;
 };
 
-/** Sends SIGTERM to the child, and SIGKILL if it has not exited within `timeoutMs`. */
+/** Asks the child to stop, and kills it if it has not exited within `timeoutMs`. */
 export const stopChild = (child: ChildProcess | undefined, timeoutMs: number): Promise<void> =>
   new Promise((resolve) => {
     if (!child) return resolve();
@@ -125,14 +126,14 @@ export const stopChild = (child: ChildProcess | undefined, timeoutMs: number): P
       clearTimeout(timeout);
       resolve();
     });
-    child.kill('SIGTERM');
+    requestStop(child);
   });
 
-/** Sends SIGTERM to all children when this process exits, including after a second Ctrl-C. */
+/** Asks all children to stop when this process exits, including after a second Ctrl-C. */
 export const stopWithParent = (children: ReadonlyMap<string, ChildProcess>): void => {
   // Prepend this listener, because the `exit` listener in `program.ts` terminates the process
   // immediately.
   process.prependOnceListener('exit', () => {
-    for (const child of children.values()) child.kill('SIGTERM');
+    for (const child of children.values()) requestStop(child);
   });
 };

@@ -5,11 +5,15 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import type { Stop } from '../../protocol/cluster/route.ts';
+import { HAS_SIGNALS, requestStop } from '../../runtime/io/child-processes.ts';
 import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
 import { type FaultController, isNetworkAction, NETWORK_ACTIONS } from './fault-controller.ts';
 
 export const PROCESS_ACTIONS: readonly ActionKind[] = [
-  ...(['kill', 'restart', 'stop', 'stall', 'preempt'] as const),
+  ...(['kill', 'restart', 'stop', 'stall', 'preempt'] as const).filter(
+    // Windows cannot pause a process.
+    (kind) => HAS_SIGNALS || kind !== 'stall',
+  ),
   ...NETWORK_ACTIONS,
 ];
 
@@ -69,7 +73,7 @@ export const createActionHandler = ({
         signal(child, 'SIGKILL');
         return;
       case 'stop':
-        signal(child, 'SIGTERM');
+        requestStop(child);
         return;
       case 'stall': {
         signal(child, 'SIGSTOP');

@@ -5,10 +5,11 @@
  * After a few timeouts in a row, steps are still sent but barely awaited, because a controller that
  * hangs would otherwise cost a timeout for every simulated second. Any line restores the timeout.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { assert } from '../../protocol/assert.ts';
+import { killShellCommand, startShellCommand } from '../../runtime/io/child-processes.ts';
 import {
   type Answer,
   type ControllerConnection,
@@ -31,13 +32,6 @@ const POLL_MS = 2;
 /** The time that a controller gets to exit after its input has been closed, before it is killed. */
 const EXIT_MS = 2000;
 
-/**
- * Runs the command `$1` beside a watchdog, which kills the whole process group when file descriptor
- * 3 closes. The controller and its children therefore end even if this process is killed.
- */
-const WATCHDOG_SCRIPT =
-  '{ read -r _ <&3; kill -s KILL 0; } >/dev/null 2>&1 & exec /bin/sh -c "$1" 3<&-';
-
 export class ControllerProcess implements ControllerConnection {
   readonly #child: ChildProcess;
   readonly #input: Writable;
@@ -50,11 +44,7 @@ export class ControllerProcess implements ControllerConnection {
   #lastAnsweredStep = 0;
 
   constructor(command: string, layout: ControllerLayout, timeoutMs: number) {
-    // `detached` gives the controller the process group that the watchdog kills.
-    const child = spawn('/bin/sh', ['-c', WATCHDOG_SCRIPT, 'sh', command], {
-      stdio: ['pipe', 'pipe', 'inherit', 'pipe'],
-      detached: true,
-    });
+    const child = startShellCommand(command);
     const { stdin, stdout } = child;
     this.#exited = new Promise((resolve) => {
       child.once('error', ({ message }) => resolve(`could not be started: ${message}`));
@@ -98,13 +88,8 @@ export class ControllerProcess implements ControllerConnection {
   async close(): Promise<void> {
     this.#input.end();
     await Promise.race([this.#exited, wait(EXIT_MS, undefined, { ref: false })]);
-    const { pid, stdio } = this.#child;
-    try {
-      if (pid !== undefined) process.kill(-pid, 'SIGKILL');
-    } catch {
-      // The process group has already ended.
-    }
-    for (const pipe of stdio) pipe?.destroy();
+    killShellCommand(this.#child);
+    for (const pipe of this.#child.stdio) pipe?.destroy();
     await this.#exited;
   }
 

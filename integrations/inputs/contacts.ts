@@ -4,8 +4,9 @@
  *
  * A preemption is sent as a lease that must be renewed, so it ends soon after this process dies.
  */
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
   type LampsInput,
@@ -99,7 +100,7 @@ export class Contacts implements ContactState {
 
   #connect(nowMs: number): void {
     const { path, intersection } = this.#options;
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     this.#socket = socket;
     this.#retryAtMs = nowMs + RECONNECT_DELAY_MS;
     socket.on('error', () => {});

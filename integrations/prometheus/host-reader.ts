@@ -3,9 +3,9 @@
  * has a timeout, so a hung process cannot block the other queries.
  */
 import { existsSync } from 'node:fs';
-import { connect } from 'node:net';
 import { cabinetSocket, statusSocket } from '../../cabinet/address.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import {
   type LampsStatus,
   type LineFromDriver,
@@ -151,7 +151,7 @@ const exchange = <T>(
   firstLine = '',
 ): Promise<T | undefined> =>
   new Promise((resolve) => {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     const end = (result?: T) => {
       clearTimeout(timeout);
       resolve(result);

@@ -4,10 +4,11 @@
  * outstanding.
  */
 import { existsSync } from 'node:fs';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { cabinetSocket, forecastSocket, statusSocket } from '../../cabinet/address.ts';
 import { hostClock } from '../../cabinet/host-clock.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import {
   parseLineFromDriver,
   serialiseLampLine,
@@ -83,7 +84,7 @@ export class CabinetReader {
   }
 
   #connect(nowMs: number): void {
-    const socket = connect({ path: this.#driverPath });
+    const socket = connectLocal({ path: this.#driverPath });
     this.#driver = socket;
     this.#connectedMs = nowMs;
     socket.write(serialiseLampLine({ type: 'lamps.watch', intersection: this.#intersection.id }));
@@ -111,7 +112,7 @@ export class CabinetReader {
   }
 
   #requestForecast(node: string, path: string): void {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     this.#requests.set(node, socket);
     socket.setTimeout(FORECAST_TIMEOUT_MS, () => socket.destroy());
     readSocketLines(socket, (text) => {

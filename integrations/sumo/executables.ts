@@ -10,25 +10,29 @@ export type SumoExecutable = 'sumo' | 'sumo-gui' | 'netconvert' | 'netgenerate';
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** The installation command on Debian and Ubuntu. */
-const INSTALL_COMMAND = 'apt-get install sumo';
+const describeInstallation = (): string =>
+  process.platform === 'linux'
+    ? 'apt-get install sumo'
+    : 'run the installer from https://sumo.dlr.de/docs/Downloads.php, and set SUMO_HOME';
 
 /**
  * Returns the path of a SUMO executable, searching `SUMO_HOME` and then `PATH`. Throws `SumoError`
  * if it is not installed, or if `sumo-gui` has no display.
  */
 export const findSumo = (program: SumoExecutable, environment: Environment): string => {
-  const { SUMO_HOME, PATH, DISPLAY } = environment;
+  // A copy of the environment has the spelling that Windows uses.
+  const { SUMO_HOME, Path, PATH = Path, DISPLAY } = environment;
+  const file = process.platform === 'win32' ? `${program}.exe` : program;
   const homes = SUMO_HOME ? [join(SUMO_HOME, 'bin')] : [];
   const folders = [...homes, ...(PATH ?? '').split(delimiter).filter(Boolean)];
-  const found = folders.map((folder) => join(folder, program)).find(isExecutable);
+  const found = folders.map((folder) => join(folder, file)).find(isExecutable);
   if (found !== undefined) {
     if (program !== 'sumo-gui' || process.platform !== 'linux' || DISPLAY) return found;
     throw new SumoError('sumo-gui needs an X display, but DISPLAY is not set; omit --gui');
   }
   throw new SumoError(
     `${program} was not found on PATH${SUMO_HOME ? ` or in SUMO_HOME (${SUMO_HOME})` : ''}; ` +
-      `install Eclipse SUMO: ${INSTALL_COMMAND}`,
+      `install Eclipse SUMO: ${describeInstallation()}`,
   );
 };
 

@@ -44,7 +44,11 @@ export class FileScope {
       return `output to a network host such as ${socket} is not allowed; specify a file`;
     let folder = this.#folder;
     const paths = names.map((name) => resolveReference(name, file));
-    while (paths.some((path) => escapesRoot(folder, path))) folder = dirname(folder);
+    while (paths.some((path) => escapesRoot(folder, path))) {
+      if (folder === dirname(folder))
+        return "files on another drive are not allowed; use the scenario's directory";
+      folder = dirname(folder);
+    }
     const relativeFolder = relative('', folder) || '.';
     return `if you trust the scenario, add --reach ${relativeFolder.length < folder.length ? relativeFolder : folder}`;
   }

@@ -31,9 +31,10 @@ const EDGES_FILE = 'greenwave-edges.xml';
 const PRECISION_MIN = 2;
 /**
  * SUMO inserts `output-prefix` between the directory and the name of every output file. A prefix
- * that starts with this path leads from any directory to the root.
+ * that starts with this path leads from any directory to the root. Windows limits the length of a
+ * path to 260 characters.
  */
-const PATH_TO_ROOT = '../'.repeat(64);
+const PATH_TO_ROOT = '../'.repeat(process.platform === 'win32' ? 20 : 64);
 
 export interface ResultsOptions {
   /** Measures delay and queues by intersection and approach. */
@@ -109,7 +110,7 @@ export class Results {
       ...(Number(precision) < PRECISION_MIN && { precision: `${PRECISION_MIN}` }),
       ...(this.#hasRouteCopies && { 'route-files': routes.join(',') }),
       ...(this.#options.discardsOutputs && {
-        'output-prefix': `${PATH_TO_ROOT}${resolve(this.#folder).slice(1)}/`,
+        'output-prefix': `${PATH_TO_ROOT}${resolve(this.#folder).replace(/^(\w:)?[\\/]/, '')}/`,
       }),
     };
     return Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]);
@@ -270,7 +271,7 @@ const filterSummary = (text: string, { values, beginS }: SumoScenario): string =
 async function* streamWholeElements(file: string): AsyncGenerator<string> {
   let rest = '';
   for await (const chunk of createReadStream(file, 'utf8')) {
-    rest += chunk;
+    rest += chunk.replaceAll('\r', '');
     let end = rest.lastIndexOf(CHILD_TAG_PREFIX);
     while (end > 0 && rest[end + CHILD_TAG_PREFIX.length] === '/') {
       end = rest.lastIndexOf(CHILD_TAG_PREFIX, end - 1);

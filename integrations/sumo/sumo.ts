@@ -16,6 +16,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { setTimeout as wait } from 'node:timers/promises';
+import { WITHOUT_CTRL_C } from '../../runtime/io/child-processes.ts';
 import { SumoError } from './error.ts';
 import { type Environment, findSumo, type SumoExecutable } from './executables.ts';
 import { TraciClient } from './traci/client.ts';
@@ -129,13 +130,13 @@ class SumoProcess {
     const child = spawn(file, [...options.args, ...buildClientArguments(options, port)], {
       env: options.environment as NodeJS.ProcessEnv,
       stdio: ['ignore', 'ignore', 'pipe'],
-      // Ctrl-C in a terminal signals the whole process group. SUMO gets its own process group so
-      // that it keeps running until this process closes it.
-      detached: true,
+      // SUMO must keep running until this process closes it.
+      ...WITHOUT_CTRL_C,
+      windowsHide: options.program !== 'sumo-gui',
     });
     this.#child = child;
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#errors = (this.#errors + text).slice(-STDERR_CHARACTERS_MAX);
+      this.#errors = (this.#errors + text.replaceAll('\r', '')).slice(-STDERR_CHARACTERS_MAX);
       this.#warnings.write(text);
     });
     const killNow = () => void child.kill('SIGKILL');

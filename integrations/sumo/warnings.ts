@@ -18,7 +18,7 @@ export class WarningCollector {
 
   /** Consumes a chunk of SUMO's standard error. */
   write(text: string): void {
-    const lines = (this.#line + text).split('\n');
+    const lines = (this.#line + text).split(/\r?\n/);
     this.#line = (lines.pop() ?? '').slice(0, LINE_CHARACTERS_MAX);
     for (const line of lines) {
       const [, message] = /^Warning: (.*)$/.exec(line) ?? [];

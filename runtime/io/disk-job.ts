@@ -4,7 +4,8 @@
  */
 import { appendFile, open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { createDirectory, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
+import { createDirectory } from '../../cabinet/durable-file.ts';
+import { readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 
 export type DiskJob =
   /** Reads a latch file. The result is the reason why the intersection was latched to flashing. */

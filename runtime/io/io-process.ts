@@ -15,6 +15,7 @@ import { existsSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { WITHOUT_CTRL_C } from './child-processes.ts';
 import type { DiskJob } from './disk-job.ts';
 
 /** Delay before restarting an I/O process that has exited. */
@@ -110,9 +111,9 @@ export class IoProcess {
 
   #start(): void {
     const child = spawn(process.execPath, [PROGRAM, `${process.pid}`], {
-      stdio: ['pipe', this.output, this.output, 'pipe', 'pipe'],
-      // Detach the I/O process, so that Ctrl-C and Ctrl-Z do not reach it.
-      detached: true,
+      // `overlapped` is a pipe. On Windows, a pending read would block writes to an ordinary one.
+      stdio: ['pipe', this.output, this.output, 'pipe', 'overlapped'],
+      ...WITHOUT_CTRL_C,
       // Do not load extra CA certificates: the I/O process opens no network connections, and
       // loading them would dominate its startup time.
       env: { ...process.env, NODE_OPTIONS: '', NODE_EXTRA_CA_CERTS: '', UV_THREADPOOL_SIZE: '5' },

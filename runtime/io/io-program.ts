@@ -17,6 +17,7 @@
 import { write } from 'node:fs';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { pipeline } from 'node:stream/promises';
 import { setTimeout as wait } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
@@ -52,6 +53,10 @@ const writeAll = async (to: number, bytes: Buffer): Promise<void> => {
  */
 const copy = async (from: number, to: number): Promise<void> => {
   const isTerminal = isatty(to);
+  if (isTerminal && process.platform === 'win32') {
+    // A Windows console decodes plain writes with its code page, and may not interpret colours.
+    return pipeline(new Socket({ fd: from }), to === 1 ? process.stdout : process.stderr);
+  }
   let rest: Buffer = Buffer.alloc(0);
   for await (const chunk of new Socket({ fd: from })) {
     const bytes = Buffer.concat([rest, chunk as Buffer]);

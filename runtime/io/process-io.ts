@@ -4,6 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../files/installation.ts';
+import { HAS_SIGNALS, onStopMessage } from './child-processes.ts';
 import { STOP_SIGNALS } from './stop-signals.ts';
 import { onSupervisorLost } from './supervision.ts';
 
@@ -39,6 +40,7 @@ export const onStopSignal = (stop: () => void): void => {
     stop();
   };
   for (const name of STOP_SIGNALS) process.on(name, onSignal);
+  onStopMessage(() => isStopping || onSignal());
   onSupervisorLost(() => isStopping || onSignal());
 };
 
@@ -56,7 +58,8 @@ export const startGreenwave = (
   args: readonly string[],
   options: Parameters<typeof spawn>[2],
   flags: readonly string[] = [],
-): ChildProcess => spawn(process.execPath, [...flags, program, ...args], options);
+): ChildProcess =>
+  spawn(process.execPath, [...flags, program, ...args], { windowsHide: true, ...options });
 
 /**
  * Reruns the current command in a child process with the given Node.js flags, which can only be set
@@ -65,7 +68,8 @@ export const startGreenwave = (
 export const rerunWith = async (flags: readonly string[]): Promise<number | undefined> => {
   if (flags.every((flag) => process.execArgv.includes(flag))) return undefined;
   const child = startGreenwave(process.argv.slice(2), { stdio: 'inherit' }, flags);
-  const forward = (signal: NodeJS.Signals) => void child.kill(signal);
+  // On Windows the console passes Ctrl-C to the child, and `kill` would prevent its shutdown.
+  const forward = (signal: NodeJS.Signals) => HAS_SIGNALS && child.kill(signal);
   for (const name of STOP_SIGNALS) process.on(name, forward);
   const [code] = (await once(child, 'exit')) as [number | null];
   return code ?? 1;

@@ -37,6 +37,20 @@ export const onSupervisorLost = (onLost: () => void): void => {
   process.channel?.unref();
 };
 
+const receivedMessages = new Set<string>();
+
+/**
+ * Calls `onMessage` when the parent sends `expected`, or has already sent it. Node.js passes queued
+ * messages only to the first listener, so they are remembered for later callers.
+ */
+export const onParentMessage = (expected: string, onMessage: () => void): void => {
+  if (receivedMessages.has(expected)) onMessage();
+  process.on('message', (message) => {
+    if (typeof message === 'string') receivedMessages.add(message);
+    if (message === expected) onMessage();
+  });
+};
+
 /**
  * Sends the start message to a child process that is waiting for it. Does nothing if the child has
  * already exited.
@@ -53,7 +67,7 @@ export const releaseChild = (child: ChildProcess | undefined): void => {
 export const waitForRelease = async (stopped: Promise<unknown>): Promise<boolean> => {
   if (!isSupervised()) return true;
   const released = new Promise<boolean>((resolve) => {
-    process.on('message', (message) => message === START_MESSAGE && resolve(true));
+    onParentMessage(START_MESSAGE, () => resolve(true));
   });
   // Call `ref()` on the IPC channel while waiting, because nothing else keeps the event loop alive
   // yet.

@@ -12,22 +12,9 @@ import {
   type KeyObject,
   randomBytes,
 } from 'node:crypto';
-import {
-  closeSync,
-  fchmodSync,
-  fchownSync,
-  fstatSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  type Stats,
-  statSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
+import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/durable-file.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
@@ -44,8 +31,6 @@ import type { FileSnapshot } from '../io/disk-job.ts';
 
 /** Maximum size of a key file. Real key files are far smaller. */
 export const KEY_FILE_BYTES_MAX = 16_384;
-/** The mode of new key files: readable and writable by the owner only. */
-const MODE = 0o600;
 const GROUP_AND_OTHER_BITS = 0o077;
 
 const secret = Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' });
@@ -315,7 +300,7 @@ export const keyFileExistsError = (file: string): OperatorError =>
 /** Creates a key file. Throws an `OperatorError` if it already exists or cannot be written. */
 export const createKeyFile = (file: string, content: KeyFile): void => {
   try {
-    write(file, content);
+    createPrivateFileSync({ file, text: formatKeyFile(content) });
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code === 'EEXIST') throw keyFileExistsError(file);
@@ -333,36 +318,19 @@ interface NewContent {
  * changed.
  */
 export const replaceKeyFiles = (contents: readonly NewContent[]): void => {
-  const tempFiles: [string, string][] = [];
-  let current = '';
   try {
-    for (const { file, content } of contents) {
-      current = file;
-      const path = realpathSync(file);
-      const tempPath = `${path}.new`;
-      rmSync(tempPath, { force: true });
-      write(tempPath, content, statSync(path));
-      tempFiles.push([tempPath, path]);
-    }
-    for (const [tempPath, path] of tempFiles) renameSync(tempPath, path);
+    replacePrivateFilesSync(
+      contents.map(({ file, content }) => ({
+        file: realpathSync(file),
+        text: formatKeyFile(content),
+        // The node runs as this user, and must be able to read a file that root has replaced.
+        owner: statSync(file),
+      })),
+    );
   } catch (error) {
-    for (const [tempPath] of tempFiles) rmSync(tempPath, { force: true });
-    throw new OperatorError(formatWriteError(current, error));
+    const { path = 'the key file' } = error as NodeJS.ErrnoException;
+    throw new OperatorError(formatWriteError(path, error));
   }
 };
 
-/**
- * Writes a new key file. When root replaces a file, the original owner is preserved. Otherwise the
- * node process, which runs as that owner, could no longer read the file.
- */
-const write = (file: string, content: KeyFile, owner?: Stats): void => {
-  const fd = openSync(file, 'wx', MODE);
-  try {
-    if (owner && process.getuid?.() === 0) fchownSync(fd, owner.uid, owner.gid);
-    fchmodSync(fd, MODE);
-    writeSync(fd, `${JSON.stringify(content, null, 2)}\n`);
-    fsyncSync(fd);
-  } finally {
-    closeSync(fd);
-  }
-};
+const formatKeyFile = (content: KeyFile): string => `${JSON.stringify(content, null, 2)}\n`;

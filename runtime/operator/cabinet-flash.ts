@@ -1,6 +1,7 @@
 /** Asks the lamp driver on this host to end its greens and latch to flashing. Needs no node. */
-import { connect } from 'node:net';
+
 import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import {
   parseLineFromDriver,
   serialiseLampLine,
@@ -22,7 +23,7 @@ export interface CabinetFlashResult {
 /** Resolves when the signals flash, or when the request has failed. */
 export const flashAtCabinet = (path: string, intersection: string): Promise<CabinetFlashResult> =>
   new Promise((resolve) => {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     let polls = 0;
     let timer: NodeJS.Timeout | undefined;
     const end = (refused?: string) => {

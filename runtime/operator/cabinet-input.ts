@@ -2,9 +2,10 @@
  * Sets an input of a cabinet on this host, emulating a hard-wired preemption input or pedestrian
  * push button. This requires only the lamp driver, not a running district.
  */
-import { connect } from 'node:net';
+
 import { cabinetSocket } from '../../cabinet/address.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
   type LampsInput,
@@ -37,7 +38,7 @@ export const setCabinetInput = ({
 }: InputRequest): Promise<number | null> => {
   const path = cabinetSocket(district, input.intersection);
   return new Promise((resolve, reject) => {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     let startMs = performance.now();
     const end = (finish: () => void) => {
       clearTimeout(timer);

@@ -3,10 +3,10 @@
  * performs the reset and reports the result. Otherwise the latch file is removed.
  */
 
-import { connect } from 'node:net';
 import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import {
   formatClearChallenge,
   parseLineFromDriver,
@@ -78,7 +78,7 @@ const requestClear = (
   keyring?: Keyring,
 ): Promise<ClearResult> =>
   new Promise((resolve) => {
-    const socket = connect({ path });
+    const socket = connectLocal({ path });
     const end = (result: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
       socket.destroy();
       resolve({ intersection, isRunning: true, ...result });

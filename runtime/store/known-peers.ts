@@ -7,7 +7,7 @@
 import { readFile } from 'node:fs/promises';
 import { isIPv4 } from 'node:net';
 import { join } from 'node:path';
-import { replaceAtomically } from '../../cabinet/file-latch.ts';
+import { replaceFile } from '../../cabinet/durable-file.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { parseSeed, SEEDS_MAX } from '../../transport/seed-peers.ts';
 import { formatWriteError } from '../files/system-errors.ts';
@@ -45,7 +45,7 @@ export const openKnownPeers = async (
     const text = peers.map(({ host, peer }) => `${host} ${peer}\n`).join('');
     if (text === stored) return;
     stored = text;
-    await replaceAtomically(file, text).catch((error) =>
+    await replaceFile(file, text).catch((error) =>
       report(`${formatWriteError(file, error)}; after a power cut, a seed peer must be running`),
     );
   };

@@ -11,6 +11,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
+import { syncDirectory } from '../../cabinet/durable-file.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
 const FILE = 'CONFIRMED';
@@ -66,9 +67,7 @@ export class LastConfirmed {
   async initialise(directory: string, write: number): Promise<void> {
     for (const _ of SLOTS) await this.record(write);
     await this.#file.sync();
-    if (process.platform === 'win32') return; // Windows cannot open a directory to sync it.
-    const folder = await open(directory);
-    await folder.sync().finally(() => folder.close());
+    await syncDirectory(directory);
   }
 
   /**

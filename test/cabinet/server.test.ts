@@ -4,13 +4,14 @@
  */
 import { generateKeyPairSync } from 'node:crypto';
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { connect, createServer, type Socket } from 'node:net';
+import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CabinetError, cabinetSocket, type SocketAddress } from '../../cabinet/address.ts';
 import type { OperatorAuthenticator } from '../../cabinet/connected-client.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import { type CabinetOptions, openCabinet, type Report } from '../../cabinet/server.ts';
 import {
   formatClearChallenge,
@@ -46,7 +47,7 @@ const openAt = async (
 /** Connects a raw client that can send arbitrary lines. */
 const connectClient = (address: SocketAddress) => {
   const received: LineFromDriver[] = [];
-  const socket: Socket = connect(address);
+  const socket: Socket = connectLocal(address);
   let text = '';
   socket.on('error', () => {});
   socket.on('data', (bytes) => {

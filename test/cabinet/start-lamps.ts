@@ -1,11 +1,11 @@
 /** Runs `greenwave lamps` from the built package as a child process, for process-level tests. */
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
+import { connectLocal } from '../../cabinet/local-socket.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
 
 export const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
@@ -79,7 +79,7 @@ export const send = (path: string, lines: number, node = 'x'.repeat(64)): Promis
   vi.waitFor(
     () =>
       new Promise<void>((resolve, reject) => {
-        const socket = connect({ path });
+        const socket = connectLocal({ path });
         socket.on('error', reject);
         const line = { type: 'lamps.enter', node, intersection: 'crossing', incarnation: 1 };
         const sendBatch = (left: number) =>

@@ -12,6 +12,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { HAS_SIGNALS } from '../../runtime/io/child-processes.ts';
 
 const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
 /**
@@ -196,7 +197,7 @@ export class Sandbox {
    */
   async clear(): Promise<void> {
     const running = this.#processes.filter(({ code }) => code === undefined);
-    for (const process of running) process.signal('SIGCONT');
+    if (HAS_SIGNALS) for (const process of running) process.signal('SIGCONT');
     for (const process of running) process.signal('SIGTERM');
     await Promise.all(
       running.map(async (process) => {

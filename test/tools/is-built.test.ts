@@ -17,9 +17,10 @@ test.each<[string, Record<string, number>, boolean]>([
   ['nothing has changed', built, true],
   ['only tests and docs have changed', { ...built, 'test/a.ts': 4, 'docs/a.md': 4 }, true],
   ['a source file has changed', { ...built, 'machines/deep/a.ts': 4 }, false],
+  ['the entry point has changed', { ...built, 'index.ts': 4 }, false],
   ['a dependency has changed', { ...built, 'package-lock.json': 4 }, false],
   ['a later build has failed', { ...built, 'dist/index.d.ts': 4 }, false],
-])('is-built.sh reports the correct build state when %s', (_, files, isBuilt) => {
+])('is-built.mjs reports the correct build state when %s', (_, files, isBuilt) => {
   const cwd = mkdtempSync(join(tmpdir(), 'greenwave-built-'));
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   for (const [name, changedS] of Object.entries(files)) {
@@ -28,5 +29,7 @@ test.each<[string, Record<string, number>, boolean]>([
     writeFileSync(file, '');
     utimesSync(file, changedS, changedS);
   }
-  expect(spawnSync('sh', [join(ROOT, 'tools/is-built.sh')], { cwd }).status === 0).toBe(isBuilt);
+  expect(
+    spawnSync(process.execPath, [join(ROOT, 'tools/is-built.mjs')], { cwd }).status === 0,
+  ).toBe(isBuilt);
 });

@@ -4,6 +4,7 @@
  * - Greenwave commands exit when their IPC channel closes (`runtime/io/supervision.ts`).
  * - `nats-server` has no such feature, so a shell stops it when its standard input closes.
  * - Another shell removes the directory when this process and all children have closed a pipe.
+ * - Windows ends the children itself, but the directory of a killed process remains there.
  *
  * Each child has its own process group. Otherwise it would receive Ctrl-C from the terminal as well
  * as SIGTERM from this process, and would take that as the request to exit immediately.
@@ -14,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { HAS_SIGNALS, WITHOUT_CTRL_C } from '../../../runtime/io/child-processes.ts';
 import { startGreenwave } from '../../../runtime/io/process-io.ts';
 import { supervisedEnvironment } from '../../../runtime/io/supervision.ts';
 import { captureStderr, stopChild } from '../child-process.ts';
@@ -46,10 +48,13 @@ export const requireNatsServer = (env = natsEnvironment()): void => {
 
 export class CityProcesses {
   readonly folder = mkdtempSync(join(tmpdir(), 'greenwave-city-'));
-  readonly #cleaner = spawn('/bin/sh', ['-c', REMOVE_AT_END_OF_INPUT, 'sh', this.folder], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
+  readonly #cleaner = HAS_SIGNALS
+    ? spawn('/bin/sh', ['-c', REMOVE_AT_END_OF_INPUT, 'sh', this.folder], {
+        stdio: ['pipe', 'ignore', 'ignore'],
+        detached: true,
+      })
+    : undefined;
+  readonly #stopping = new WeakSet<ChildProcess>();
   readonly #running = new Set<ChildProcess>();
   readonly #onFailure: (child: ChildProcess, message: string) => void;
 
@@ -59,10 +64,13 @@ export class CityProcesses {
   }
 
   startServer(name: string, config: string): ChildProcess {
-    const child = spawn('/bin/sh', ['-c', SERVE_UNTIL_END_OF_INPUT, 'sh', config], {
-      stdio: ['pipe', 'ignore', 'pipe', this.#cleaner.stdin],
+    const [program, args] = HAS_SIGNALS
+      ? ['/bin/sh', ['-c', SERVE_UNTIL_END_OF_INPUT, 'sh', config]]
+      : ['nats-server', ['-c', config]];
+    const child = spawn(program, args, {
+      stdio: ['pipe', 'ignore', 'pipe', this.#cleaner?.stdin],
       env: natsEnvironment(),
-      detached: true,
+      ...WITHOUT_CTRL_C,
     });
     // The server exits with code 1 on SIGTERM.
     return this.#watch(name, child, { stopCodes: [0, 1] });
@@ -71,14 +79,14 @@ export class CityProcesses {
   /** Starts a Greenwave command, and passes each line of its standard output to `onLine`. */
   startCommand(name: string, args: readonly string[], onLine?: (text: string) => void) {
     const child = startGreenwave(args, {
-      stdio: ['ignore', onLine ? 'pipe' : 'ignore', 'pipe', 'ipc', this.#cleaner.stdin],
+      stdio: ['ignore', onLine ? 'pipe' : 'ignore', 'pipe', 'ipc', this.#cleaner?.stdin],
       // Event logs and crash reports are stored under XDG_STATE_HOME.
       env: {
         ...supervisedEnvironment(),
         XDG_STATE_HOME: join(this.folder, 'state'),
         NO_COLOR: '1',
       },
-      detached: true,
+      ...WITHOUT_CTRL_C,
     });
     if (onLine && child.stdout) createInterface({ input: child.stdout }).on('line', onLine);
     return this.#watch(name, child, { stopCodes: [0] });
@@ -87,6 +95,7 @@ export class CityProcesses {
   /** Stops those of `children` that are running, and kills them after `timeoutMs`. */
   async stop(children: Iterable<ChildProcess>, timeoutMs: number): Promise<void> {
     const running = [...children].filter((child) => this.#running.has(child));
+    for (const child of running) this.#stopping.add(child);
     await Promise.all(running.map((child) => stopChild(child, timeoutMs)));
   }
 
@@ -94,8 +103,8 @@ export class CityProcesses {
   async close(timeoutMs: number): Promise<void> {
     await this.stop(this.#running, timeoutMs);
     rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 });
-    this.#cleaner.stdin.destroy();
-    this.#cleaner.unref();
+    this.#cleaner?.stdin.destroy();
+    this.#cleaner?.unref();
   }
 
   /** `stopCodes` are the exit codes that are normal after a request to stop. */
@@ -104,7 +113,11 @@ export class CityProcesses {
     const stderrLines = captureStderr(child);
     child.on('close', (code, signal) => {
       this.#running.delete(child);
-      if (child.killed && (code === null ? signal === 'SIGTERM' : stopCodes.includes(code))) return;
+      if (
+        this.#stopping.has(child) &&
+        (code === null ? signal === 'SIGTERM' : stopCodes.includes(code))
+      )
+        return;
       const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
       const problems = stderrLines.filter((text) => !text.includes(NATS_INFO_TAG));
       this.#onFailure(child, [`${name} ${how}`, ...problems].join('\n  '));

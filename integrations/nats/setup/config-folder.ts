@@ -3,8 +3,9 @@
  * generated once and kept in `passwords`, so that adding a district changes only the hub's files.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { replacePrivateFilesSync } from '../../../cabinet/durable-file.ts';
 import { withWriteErrors } from '../../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readLogin } from '../client/credentials.ts';
@@ -37,11 +38,8 @@ const loadPassword = (file: string, user: string): string => {
 /** Replaces a file atomically with one that only its owner can read. */
 const writePrivateFile = (file: string, text: string): void =>
   withWriteErrors(file, () => {
-    const temporary = `${file}.new`;
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-    rmSync(temporary, { force: true });
-    writeFileSync(temporary, text, { mode: 0o600, flag: 'wx' });
-    renameSync(temporary, file);
+    replacePrivateFilesSync([{ file, text }]);
   });
 
 /** Throws `OperatorError` before it writes anything if a stored password is unusable. */

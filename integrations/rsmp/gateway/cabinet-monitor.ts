@@ -2,9 +2,10 @@
  * Monitors the lamp states and sensor readings of an intersection through the same local sockets
  * that nodes use. A cabinet on another host cannot be monitored.
  */
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { cabinetSocket, sensorSocket } from '../../../cabinet/address.ts';
 import { readSocketLines } from '../../../cabinet/lines.ts';
+import { connectLocal } from '../../../cabinet/local-socket.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import {
   parseLineFromDriver,
@@ -35,7 +36,7 @@ export const monitorCabinet = (
   let timer: NodeJS.Timeout | undefined;
   let isClosed = false;
   const connectToDriver = () => {
-    const driver = connect({ path: cabinetSocket(district, id) });
+    const driver = connectLocal({ path: cabinetSocket(district, id) });
     socket = driver;
     driver.on('connect', () =>
       driver.write(serialiseLampLine({ type: 'lamps.watch', intersection: id })),

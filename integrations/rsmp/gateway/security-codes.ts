@@ -4,7 +4,8 @@
  * constant time and never logged, and repeated failures cause a temporary lockout.
  */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { closeSync, fstatSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
+import { replacePrivateFilesSync } from '../../../cabinet/durable-file.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
@@ -61,10 +62,8 @@ export class SecurityCodes {
   change(level: Level, next: string): void {
     const codes = { ...this.#codes, [level]: next };
     if (!isCodes(codes)) throw new OperatorError('a security code must have 1 to 200 characters');
-    const tempFile = `${this.#file}.new`;
     try {
-      writeFileSync(tempFile, `${JSON.stringify(codes)}\n`, { mode: 0o600 });
-      renameSync(tempFile, this.#file);
+      replacePrivateFilesSync([{ file: this.#file, text: `${JSON.stringify(codes)}\n` }]);
     } catch (error) {
       throw new OperatorError(`the security code cannot be stored: ${describeCause(error)}`);
     }

@@ -2,8 +2,9 @@
  * Persists a site's alarms and buffered messages in a file, so that the supervisor still receives
  * them after the gateway or its host restarts.
  */
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { replacePrivateFilesSync } from '../../../cabinet/durable-file.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { describeCause, formatWriteError } from '../../../runtime/files/system-errors.ts';
 import { type PersistedSiteState, persistedSiteStateSchema } from '../session/persisted-state.ts';
@@ -52,7 +53,9 @@ export class SiteStateFile {
     this.#savedMs = nowMs;
     const { changes } = site;
     try {
-      this.#write(JSON.stringify(site.toPersistedState()));
+      replacePrivateFilesSync([
+        { file: this.#file, text: JSON.stringify(site.toPersistedState()) },
+      ]);
       this.#savedChanges = changes;
       this.#lastError = '';
     } catch (error) {
@@ -60,21 +63,5 @@ export class SiteStateFile {
       if (errorMessage !== this.#lastError) this.#onError(errorMessage);
       this.#lastError = errorMessage;
     }
-  }
-
-  /**
-   * Replaces the file atomically, so that a power failure leaves either the old or the new
-   * contents.
-   */
-  #write(text: string): void {
-    const tempFile = `${this.#file}.new`;
-    const fd = openSync(tempFile, 'w', 0o600);
-    try {
-      writeFileSync(fd, text);
-      fsyncSync(fd);
-    } finally {
-      closeSync(fd);
-    }
-    renameSync(tempFile, this.#file);
   }
 }

@@ -1,0 +1,166 @@
+/**
+ * File changes that survive a power cut. A replacement writes a draft, syncs it, renames it and
+ * syncs the directory, so the file holds either the old text or the new text.
+ *
+ * Windows cannot sync a directory, so a power cut there may undo the last rename. It also refuses
+ * to replace a file that a reader or a virus scanner has open, so the rename is retried.
+ */
+import {
+  closeSync,
+  fchmodSync,
+  fchownSync,
+  fsyncSync,
+  openSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const IS_WINDOWS = process.platform === 'win32';
+const PRIVATE_MODE = 0o600;
+const RENAME_ATTEMPTS_MAX = 20;
+const RENAME_RETRY_MS = 50;
+
+/** Deletes the file and syncs its directory, so that the file cannot reappear after a power cut. */
+export const removeDurably = async (file: string): Promise<void> => {
+  await rm(file, { force: true });
+  try {
+    await syncDirectory(dirname(file));
+  } catch (error) {
+    // If the directory does not exist, there was no file to remove.
+    if (errorCodeOf(error) !== 'ENOENT') throw error;
+  }
+};
+
+/** Replaces a file atomically without blocking, and creates its directory if necessary. */
+export const replaceFile = async (file: string, text: string): Promise<void> => {
+  await createDirectory(dirname(file));
+  const draft = await open(`${file}.draft`, 'w');
+  try {
+    await draft.writeFile(text);
+    await draft.sync();
+  } finally {
+    await draft.close();
+  }
+  await renameWithRetry(`${file}.draft`, file);
+  await syncDirectory(dirname(file));
+};
+
+export interface PrivateFile {
+  readonly file: string;
+  readonly text: string;
+  /** The owner that the file gets if root writes it. */
+  readonly owner?: { readonly uid: number; readonly gid: number };
+}
+
+/** Creates a file that only its owner can read. Throws if it exists. */
+export const createPrivateFileSync = (content: PrivateFile): void => {
+  writeNewFileSync(content);
+  syncDirectorySync(dirname(content.file));
+};
+
+/**
+ * Replaces files atomically with ones that only their owner can read. If one of them cannot be
+ * written, none is changed. The `path` of an error is the file that failed.
+ */
+export const replacePrivateFilesSync = (contents: readonly PrivateFile[]): void => {
+  const drafts: string[] = [];
+  let path = '';
+  try {
+    for (const content of contents) {
+      path = content.file;
+      // A leftover draft may be a link, or be open in another user's process.
+      rmSync(`${path}.new`, { force: true });
+      drafts.push(`${path}.new`);
+      writeNewFileSync({ ...content, file: `${path}.new` });
+    }
+    const files = contents.map(({ file }) => file);
+    for (path of files) renameWithRetrySync(`${path}.new`, path);
+    for (path of files) syncDirectorySync(dirname(path));
+  } catch (error) {
+    for (const draft of drafts) rmSync(draft, { force: true });
+    throw Object.assign(error as Error, { path });
+  }
+};
+
+const writeNewFileSync = ({ file, text, owner }: PrivateFile): void => {
+  const fd = openSync(file, 'wx', PRIVATE_MODE);
+  try {
+    if (owner && process.getuid?.() === 0) fchownSync(fd, owner.uid, owner.gid);
+    if (!IS_WINDOWS) fchmodSync(fd, PRIVATE_MODE);
+    writeFileSync(fd, text);
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+};
+
+const canRetryRename = (error: unknown, attempt: number): boolean =>
+  IS_WINDOWS &&
+  attempt < RENAME_ATTEMPTS_MAX &&
+  ['EPERM', 'EACCES', 'EBUSY'].includes(errorCodeOf(error) ?? '');
+
+const renameWithRetry = async (from: string, to: string, attempt = 1): Promise<void> => {
+  try {
+    await rename(from, to);
+  } catch (error) {
+    if (!canRetryRename(error, attempt)) throw error;
+    await sleep(RENAME_RETRY_MS);
+    await renameWithRetry(from, to, attempt + 1);
+  }
+};
+
+const renameWithRetrySync = (from: string, to: string, attempt = 1): void => {
+  try {
+    renameSync(from, to);
+  } catch (error) {
+    if (!canRetryRename(error, attempt)) throw error;
+    // A synchronous sleep.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RENAME_RETRY_MS);
+    renameWithRetrySync(from, to, attempt + 1);
+  }
+};
+
+const syncDirectorySync = (folder: string): void => {
+  if (IS_WINDOWS) return;
+  const fd = openSync(folder, 'r');
+  try {
+    fsyncSync(fd);
+  } finally {
+    closeSync(fd);
+  }
+};
+
+/** Makes the creation, renaming or removal of a directory's files durable. */
+export const syncDirectory = async (folder: string): Promise<void> => {
+  if (IS_WINDOWS) return;
+  const handle = await open(folder, 'r');
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+};
+
+/**
+ * Creates a directory and its parents. Node's recursive `mkdir` is avoided because it loops forever
+ * on file systems that do not allow new directories, such as /proc.
+ */
+export const createDirectory = async (folder: string, mode?: number): Promise<void> => {
+  const create = () =>
+    mkdir(folder, { mode }).catch((error) => {
+      if (errorCodeOf(error) !== 'EEXIST') throw error;
+    });
+  try {
+    await create();
+  } catch (error) {
+    if (errorCodeOf(error) !== 'ENOENT' || dirname(folder) === folder) throw error;
+    await createDirectory(dirname(folder), mode);
+    await create();
+  }
+};
+
+const errorCodeOf = (error: unknown): string | undefined => (error as NodeJS.ErrnoException).code;

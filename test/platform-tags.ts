@@ -1,0 +1,20 @@
+/** Vitest tags for tests that need a certain operating system. Elsewhere they are skipped. */
+
+const needs = (name: string, isMet: boolean, description: string) => ({
+  name,
+  description,
+  ...(!isMet && { skip: true }),
+});
+
+export const platformTags = [
+  needs(
+    'linux',
+    process.platform === 'linux',
+    'need Linux (pins, /proc, several loopback addresses or the bundled Chromium)',
+  ),
+  needs(
+    'posix',
+    process.platform !== 'win32',
+    'need Linux or macOS (sh, signals, socket files, symbolic links or file modes)',
+  ),
+];

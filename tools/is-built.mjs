@@ -1,0 +1,28 @@
+/**
+ * Succeeds if the last build completed and no source file has changed since, so that `npm start` can
+ * skip the build. This is JavaScript because it runs before any TypeScript is compiled.
+ */
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+const NOT_BUILT = /^(\..*|dist|docs|node_modules|test)$/;
+const TOP_LEVEL_SOURCE = /^((package|tsconfig).*\.json|.*\.ts)$/;
+
+const modifiedMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Number.NaN;
+const list = (folder) => readdirSync(folder, { withFileTypes: true });
+
+const startedMs = modifiedMs('dist/index.d.ts');
+const finishedMs = modifiedMs('dist/page/centre.html');
+
+const hasChanged = (folder, entry) => {
+  const path = join(folder, entry.name);
+  return entry.isDirectory()
+    ? list(path).some((child) => hasChanged(path, child))
+    : modifiedMs(path) > startedMs;
+};
+
+const sources = list('.').filter((entry) =>
+  entry.isDirectory() ? !NOT_BUILT.test(entry.name) : TOP_LEVEL_SOURCE.test(entry.name),
+);
+const isBuilt = finishedMs > startedMs && !sources.some((entry) => hasChanged('.', entry));
+process.exitCode = isBuilt ? 0 : 1;
