@@ -182,10 +182,12 @@ export const nodeMachine = setup({
   },
 }).createMachine({
   id: 'node',
+  description: 'Supervises the machines and effect actors of one node.',
   context: ({ input }) => input,
   initial: 'running',
   states: {
     running: {
+      description: 'All child actors are running.',
       // The event bus starts first, so that it receives the events that the other actors emit
       // during start-up.
       invoke: [
@@ -373,9 +375,17 @@ export const nodeMachine = setup({
         { src: 'wire', systemId: 'wire', input: ({ context }) => context },
       ],
       on: {
-        'xstate.error.actor.*': { target: 'failSafe', actions: 'reportFailure' },
-        'node.failed': { target: 'failSafe', actions: 'reportFailure' },
-        'node.stop': 'stopped',
+        'xstate.error.actor.*': {
+          description: 'A child actor has thrown an error.',
+          target: 'failSafe',
+          actions: 'reportFailure',
+        },
+        'node.failed': {
+          description: 'An actor has reported a fatal failure.',
+          target: 'failSafe',
+          actions: 'reportFailure',
+        },
+        'node.stop': { description: 'Stops the node.', target: 'stopped' },
       },
     },
     /**
@@ -383,12 +393,16 @@ export const nodeMachine = setup({
      * and then plays its fallback cycle or flashes.
      */
     failSafe: {
+      description: 'All child actors have stopped after a failure.',
       on: {
-        'xstate.error.actor.*': { actions: 'reportFailure' },
-        'node.failed': { actions: 'reportFailure' },
-        'node.stop': 'stopped',
+        'xstate.error.actor.*': {
+          description: 'Reports a further failure.',
+          actions: 'reportFailure',
+        },
+        'node.failed': { description: 'Reports a further failure.', actions: 'reportFailure' },
+        'node.stop': { description: 'Stops the node.', target: 'stopped' },
       },
     },
-    stopped: { type: 'final' },
+    stopped: { description: 'The node has stopped.', type: 'final' },
   },
 });

@@ -69,31 +69,66 @@ export const outboxMachine = setup({
   },
 }).createMachine({
   id: 'outbox',
+  description: 'Publishes events to NATS in order, and retries each until it is stored.',
   context: { waiting: [], last: 0 },
   initial: 'empty',
   on: {
-    'outbox.add': [{ guard: 'isFull', actions: ['reportLoss', 'add'] }, { actions: 'add' }],
+    'outbox.add': [
+      {
+        description: 'The queue is full: drops the oldest events and reports the loss.',
+        guard: 'isFull',
+        actions: ['reportLoss', 'add'],
+      },
+      { description: 'Queues the event.', actions: 'add' },
+    ],
   },
   states: {
-    empty: { on: { 'outbox.add': { target: 'writing', actions: 'add' } } },
+    empty: {
+      description: 'No event is queued.',
+      on: {
+        'outbox.add': {
+          description: 'Queues the event and publishes it.',
+          target: 'writing',
+          actions: 'add',
+        },
+      },
+    },
     writing: {
+      description: 'Waits for the server to store the oldest event.',
       entry: 'write',
       on: {
         'engine.kept': [
-          { guard: 'isFirst', target: 'next' },
-          // The queue overflowed while the write was in progress, and the written event has already
-          // been dropped from the queue. Continue with the current head of the queue.
-          { target: 'writing', reenter: true },
+          {
+            description: 'The server has stored the oldest event.',
+            guard: 'isFirst',
+            target: 'next',
+          },
+          {
+            description: 'An overflow has already dropped the stored event: publishes the next.',
+            target: 'writing',
+            reenter: true,
+          },
         ],
-        'engine.failed': 'pausing',
+        'engine.failed': { description: 'The write failed.', target: 'pausing' },
       },
     },
     next: {
+      description: 'Removes the stored event from the queue.',
       always: [
-        { guard: 'hasMore', target: 'writing', actions: 'drop' },
-        { target: 'empty', actions: 'drop' },
+        {
+          description: 'More events are queued.',
+          guard: 'hasMore',
+          target: 'writing',
+          actions: 'drop',
+        },
+        { description: 'That was the last event.', target: 'empty', actions: 'drop' },
       ],
     },
-    pausing: { after: { again: 'writing' } },
+    pausing: {
+      description: 'Waits before retrying a failed write.',
+      after: {
+        again: { description: 'Retry delay: publishes the oldest event again.', target: 'writing' },
+      },
+    },
   },
 });

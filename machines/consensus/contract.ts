@@ -168,6 +168,8 @@ export const contractMachine = setup({
       return event.owner === 'contract';
     },
     hasPendingChange: ({ context }) => pendingChangeOf(context) !== undefined,
+    hasNothingToReport: not('mustReportReady'),
+    hasNoPendingChange: not('hasPendingChange'),
   },
   actions: {
     /**
@@ -231,6 +233,7 @@ export const contractMachine = setup({
   },
 }).createMachine({
   id: 'contract',
+  description: "Changes the cluster's timing configuration in two phases: prepare and switch.",
   context: ({ input: { agreed, ...input } }) => ({
     ...input,
     group: '',
@@ -243,44 +246,106 @@ export const contractMachine = setup({
   }),
   type: 'parallel',
   on: {
-    'genesis.formed': { actions: 'emitStoredContract' },
-    'membership.joined': { actions: 'updatePeers' },
-    'membership.left': { actions: 'updatePeers' },
-    'storage.written': { guard: 'isOwnWrite', actions: 'recordWrite' },
+    'genesis.formed': {
+      description: 'Publishes the stored configuration, which overrides the file.',
+      actions: 'emitStoredContract',
+    },
+    'membership.joined': { description: 'Records that the peer is live.', actions: 'updatePeers' },
+    'membership.left': { description: 'Records that the peer has left.', actions: 'updatePeers' },
+    'storage.written': {
+      description: 'The configuration is on disk.',
+      guard: 'isOwnWrite',
+      actions: 'recordWrite',
+    },
   },
   states: {
     part: {
+      description: "This node's role as a participant in a two-phase change.",
       initial: 'resting',
       on: {
-        'replica.committed': { actions: 'applyEntry' },
-        'replica.restored': { actions: 'applyEntry' },
+        'replica.committed': {
+          description: 'Persists and publishes a newer configuration, if there is one.',
+          actions: 'applyEntry',
+        },
+        'replica.restored': {
+          description: 'Persists and publishes a newer configuration, if there is one.',
+          actions: 'applyEntry',
+        },
       },
       states: {
-        resting: { always: { guard: 'mustReportReady', target: 'telling' } },
+        resting: {
+          description: 'This node has no readiness to report.',
+          always: {
+            description: 'A prepared change is on disk, but not yet reported.',
+            guard: 'mustReportReady',
+            target: 'telling',
+          },
+        },
         telling: {
+          description: 'Proposes a log entry that reports this node as ready.',
           entry: 'proposeReady',
-          always: { guard: not('mustReportReady'), target: 'resting' },
-          after: { retry: { target: 'telling', reenter: true } },
+          always: {
+            description: 'The report is committed, or no longer applies.',
+            guard: 'hasNothingToReport',
+            target: 'resting',
+          },
+          after: {
+            retry: {
+              description: 'Retry interval: repeats the proposal.',
+              target: 'telling',
+              reenter: true,
+            },
+          },
         },
       },
     },
     office: {
+      description: "The leader's role as the coordinator of a two-phase change.",
       initial: 'following',
       states: {
-        following: { on: { 'election.elected': { guard: 'isSelfElected', target: 'leading' } } },
+        following: {
+          description: 'This node is not the leader.',
+          on: {
+            'election.elected': {
+              description: 'This node was elected leader.',
+              guard: 'isSelfElected',
+              target: 'leading',
+            },
+          },
+        },
         leading: {
+          description: 'This node is the leader.',
           initial: 'quiet',
           on: {
-            'election.elected': [{ guard: 'isSelfElected' }, { target: 'following' }],
-            'election.lost': 'following',
+            'election.elected': [
+              { description: 'This node remains the leader.', guard: 'isSelfElected' },
+              { description: 'Another node was elected leader.', target: 'following' },
+            ],
+            'election.lost': { description: 'This node has stepped down.', target: 'following' },
           },
           states: {
-            quiet: { always: { guard: 'hasPendingChange', target: 'changing' } },
+            quiet: {
+              description: 'No change is pending.',
+              always: {
+                description: 'A change has been prepared.',
+                guard: 'hasPendingChange',
+                target: 'changing',
+              },
+            },
             changing: {
+              description: 'Waits until all live members are ready.',
               entry: ['recordPendingSince', 'scheduleCheck'],
-              always: { guard: not('hasPendingChange'), target: 'quiet' },
+              always: {
+                description: 'The change took effect or was withdrawn.',
+                guard: 'hasNoPendingChange',
+                target: 'quiet',
+              },
               on: {
-                'clock.due': { guard: 'isCheckDue', actions: ['proposeSwitch', 'scheduleCheck'] },
+                'clock.due': {
+                  description: 'Proposes the switch once all live members are ready.',
+                  guard: 'isCheckDue',
+                  actions: ['proposeSwitch', 'scheduleCheck'],
+                },
               },
             },
           },

@@ -262,6 +262,12 @@ export const electionMachine = setup({
       assertEvent(event, 'election.handover');
       return event.term === context.term;
     },
+    canVoteForPeer: and(['isFromPeer', 'canGrantVote']),
+    isPeerWithHigherTerm: and(['isFromPeer', 'hasHigherTerm']),
+    canVoteInTransfer: and(['isTransfer', 'isFromPeer', 'canGrantVote']),
+    canAcceptTransfer: and(['isCurrentTerm', 'isVoter']),
+    isValidVotePersisted: and(['isOwnWrite', 'isPendingVoteValid']),
+    passesQuorumCheck: and(['isQuorumCheck', 'hasQuorum']),
   },
   actions: {
     /**
@@ -460,6 +466,7 @@ export const electionMachine = setup({
   },
 }).createMachine({
   id: 'election',
+  description: 'Raft leader election with PreVote, CheckQuorum and leadership transfer.',
   context: ({ input: { id, store, timing, stored } }) => ({
     id,
     store,
@@ -482,48 +489,85 @@ export const electionMachine = setup({
   }),
   initial: 'follower',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
     // After a restart, the last log entry may have a higher term than the last vote, because
     // entries are persisted but the leader's term is not. Raft (section 5.1) requires the current
     // term to be at least the term of the last entry.
     'replica.appended': [
       {
+        description: 'The last log entry has a higher term: adopts that term.',
         guard: 'hasHigherTerm',
         target: '.follower.leaderless',
         actions: ['advanceTerm', 'recordLogEnd'],
       },
-      { actions: 'recordLogEnd' },
+      { description: 'Records the last log index and term.', actions: 'recordLogEnd' },
     ],
-    'replica.configured': { actions: 'recordVoters' },
-    'election.poll': { actions: 'replyToPreVote' },
+    'replica.configured': { description: 'Records the voter set.', actions: 'recordVoters' },
+    'election.poll': {
+      description: 'PreVote request: granted for a higher term and an up-to-date log.',
+      actions: 'replyToPreVote',
+    },
     'election.claim': [
       {
-        guard: and(['isFromPeer', 'canGrantVote']),
+        description: 'RequestVote: votes for the candidate.',
+        guard: 'canVoteForPeer',
         target: '.follower.voting',
         actions: ['advanceTerm', 'persistVote'],
       },
       {
-        guard: and(['isFromPeer', 'hasHigherTerm']),
+        description: 'RequestVote with an outdated log: adopts the term, but rejects it.',
+        guard: 'isPeerWithHigherTerm',
         target: '.follower.leaderless',
         actions: ['advanceTerm', 'replyToVoteRequest'],
       },
-      { actions: 'replyToVoteRequest' },
+      {
+        description: 'RequestVote: repeats a vote already cast, or rejects the request.',
+        actions: 'replyToVoteRequest',
+      },
     ],
     'election.lean': [
-      { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: 'advanceTerm' },
-      { guard: 'isOverdue', actions: 'slowDown' },
+      {
+        description: 'PreVote rejection with a higher term: adopts the term.',
+        guard: 'hasHigherTerm',
+        target: '.follower.leaderless',
+        actions: 'advanceTerm',
+      },
+      {
+        description: 'Late PreVote response: doubles the election timeouts.',
+        guard: 'isOverdue',
+        actions: 'slowDown',
+      },
     ],
     'election.vote': [
-      { guard: 'hasHigherTerm', target: '.follower.leaderless', actions: 'advanceTerm' },
-      { guard: 'isLateVote', target: '.candidate.asking', actions: 'slowDown' },
-      { guard: 'isOverdue', actions: 'slowDown' },
+      {
+        description: 'RequestVote response with a higher term: adopts the term.',
+        guard: 'hasHigherTerm',
+        target: '.follower.leaderless',
+        actions: 'advanceTerm',
+      },
+      {
+        description: 'A vote arrived after the timeout: resumes the same election.',
+        guard: 'isLateVote',
+        target: '.candidate.asking',
+        actions: 'slowDown',
+      },
+      {
+        description: 'Late RequestVote response: doubles the election timeouts.',
+        guard: 'isOverdue',
+        actions: 'slowDown',
+      },
     ],
     'detector.beat': {
+      description: 'Heartbeat from a new leader: follows it.',
       guard: 'isFromLeader',
       target: '.follower.following',
       actions: ['advanceTerm', 'recordLeader'],
     },
     'replica.prepare': {
+      description: 'AppendEntries from a new leader: follows it.',
       guard: 'isFromLeader',
       target: '.follower.following',
       actions: ['advanceTerm', 'recordLeader'],
@@ -531,36 +575,61 @@ export const electionMachine = setup({
   },
   states: {
     follower: {
+      description: 'Raft follower: responds to leaders and candidates.',
       initial: 'waiting',
       states: {
-        /** No election starts until the voter set is known. */
         waiting: {
+          description: 'No election starts until the voter set is known.',
           entry: 'emitStoredTerm',
           on: {
-            'replica.appended': { actions: ['advanceTerm', 'recordLogEnd'] },
+            'replica.appended': {
+              description: 'Records the last index and term of the stored log.',
+              actions: ['advanceTerm', 'recordLogEnd'],
+            },
             'replica.configured': {
+              description: 'The voter set is known.',
               target: 'leaderless',
               actions: 'recordVoters',
             },
           },
         },
         following: {
-          after: { leaderSilence: { target: 'leaderless', actions: 'clearLeader' } },
+          description: 'Follows a live leader.',
+          after: {
+            leaderSilence: {
+              description: 'Heartbeat timeout: the leader is presumed lost.',
+              target: 'leaderless',
+              actions: 'clearLeader',
+            },
+          },
           on: {
             'detector.suspected': {
+              description: 'The failure detector suspects the leader.',
               guard: 'isAboutLeader',
               target: 'leaderless',
               actions: 'clearLeader',
             },
             'membership.left': {
+              description: 'The leader has left the membership view.',
               guard: 'isAboutLeader',
               target: 'leaderless',
               actions: 'clearLeader',
             },
             'detector.beat': [
-              { guard: 'hasLeaderSteppedDown', target: 'leaderless', actions: 'clearLeader' },
-              { guard: 'isFromCurrentLeader', target: 'following', reenter: true },
               {
+                description: "The leader's heartbeat shows that it stepped down.",
+                guard: 'hasLeaderSteppedDown',
+                target: 'leaderless',
+                actions: 'clearLeader',
+              },
+              {
+                description: 'Leader heartbeat: resets the heartbeat timeout.',
+                guard: 'isFromCurrentLeader',
+                target: 'following',
+                reenter: true,
+              },
+              {
+                description: 'Heartbeat from a new leader: follows it.',
                 guard: 'isFromLeader',
                 target: 'following',
                 reenter: true,
@@ -568,89 +637,161 @@ export const electionMachine = setup({
               },
             ],
             'replica.prepare': [
-              { guard: 'isFromCurrentLeader', target: 'following', reenter: true },
               {
+                description: 'AppendEntries: resets the heartbeat timeout.',
+                guard: 'isFromCurrentLeader',
+                target: 'following',
+                reenter: true,
+              },
+              {
+                description: 'AppendEntries from a new leader: follows it.',
                 guard: 'isFromLeader',
                 target: 'following',
                 reenter: true,
                 actions: ['advanceTerm', 'recordLeader'],
               },
             ],
-            'election.poll': { actions: 'rejectPreVote' },
+            'election.poll': {
+              description: 'PreVote request: rejected while the leader is alive.',
+              actions: 'rejectPreVote',
+            },
             // A node with a live leader ignores vote requests, except during a leadership transfer
             // (Raft dissertation, section 4.2.3).
             'election.claim': [
               {
-                guard: and(['isTransfer', 'isFromPeer', 'canGrantVote']),
+                description: 'RequestVote in a leadership transfer: votes.',
+                guard: 'canVoteInTransfer',
                 target: 'voting',
                 actions: ['advanceTerm', 'persistVote'],
               },
-              { guard: 'isRepeatedVoteRequest', actions: 'replyToVoteRequest' },
-              {},
+              {
+                description: 'Duplicate RequestVote: responds again.',
+                guard: 'isRepeatedVoteRequest',
+                actions: 'replyToVoteRequest',
+              },
+              { description: 'Ignores RequestVote while the leader is alive.' },
             ],
             'election.handover': {
-              guard: and(['isCurrentTerm', 'isVoter']),
+              description: 'TimeoutNow: starts an election without PreVote.',
+              guard: 'canAcceptTransfer',
               target: '#election.candidate',
               actions: assign({ isTransfer: true }),
             },
           },
         },
         leaderless: {
+          description: 'No leader is known, and the election timeout is running.',
           entry: ['grantRejectedPreVote', assign({ granted: [], isTransfer: false })],
           after: {
             place: [
-              { guard: 'canCampaign', target: '#election.prospective' },
-              { target: 'leaderless', reenter: true },
+              {
+                description: 'Election timeout, staggered by rank: starts PreVote.',
+                guard: 'canCampaign',
+                target: '#election.prospective',
+              },
+              {
+                description: 'Election timeout: a learner keeps waiting.',
+                target: 'leaderless',
+                reenter: true,
+              },
             ],
           },
         },
         voting: {
+          description: 'Persists a vote before sending it.',
           on: {
-            'election.poll': {},
-            'election.claim': { guard: 'isRepeatedVoteRequest' },
+            'election.poll': { description: 'Ignores PreVote requests during the write.' },
+            'election.claim': {
+              description: 'Ignores a duplicate RequestVote during the write.',
+              guard: 'isRepeatedVoteRequest',
+            },
             'storage.written': [
               {
-                guard: and(['isOwnWrite', 'isPendingVoteValid']),
+                description: 'The vote is on disk: sends the RequestVote response.',
+                guard: 'isValidVotePersisted',
                 target: 'leaderless',
                 actions: ['sendVote', 'incrementAttempt'],
               },
-              { guard: 'isOwnWrite', target: 'leaderless' },
+              {
+                description: "Withholds the vote: the candidate's log is now behind.",
+                guard: 'isOwnWrite',
+                target: 'leaderless',
+              },
             ],
           },
         },
       },
     },
     prospective: {
+      description: 'Pre-candidate: sends PreVote requests without raising its term.',
       entry: 'requestPreVotes',
-      always: { guard: 'hasMajority', target: 'candidate' },
+      always: {
+        description: 'A majority has granted the PreVote.',
+        guard: 'hasMajority',
+        target: 'candidate',
+      },
       on: {
         'election.lean': [
-          { guard: 'isGrant', actions: 'recordGrant' },
-          { guard: 'hasHigherTerm', target: 'follower.leaderless', actions: 'advanceTerm' },
-          { guard: 'isVoterLogAhead', target: 'follower.leaderless', actions: 'incrementAttempt' },
+          {
+            description: 'PreVote response: counts the grant.',
+            guard: 'isGrant',
+            actions: 'recordGrant',
+          },
+          {
+            description: 'PreVote rejection with a higher term: adopts the term.',
+            guard: 'hasHigherTerm',
+            target: 'follower.leaderless',
+            actions: 'advanceTerm',
+          },
+          {
+            description: 'PreVote rejection by a voter with a newer log: backs off.',
+            guard: 'isVoterLogAhead',
+            target: 'follower.leaderless',
+            actions: 'incrementAttempt',
+          },
         ],
       },
       after: {
-        round: { target: 'follower.leaderless', actions: ['incrementAttempt', 'markOverdue'] },
+        round: {
+          description: 'PreVote timeout: no majority, so the node backs off.',
+          target: 'follower.leaderless',
+          actions: ['incrementAttempt', 'markOverdue'],
+        },
       },
     },
     candidate: {
+      description: 'Raft candidate: campaigns in a new term.',
       initial: 'writing',
       states: {
         writing: {
+          description: 'Increments the term and persists its own vote.',
           entry: 'becomeCandidate',
           on: {
-            'election.poll': {},
-            'storage.written': { guard: 'isOwnWrite', target: 'asking' },
+            'election.poll': { description: 'Ignores PreVote requests during the write.' },
+            'storage.written': {
+              description: 'The term and the vote are on disk.',
+              guard: 'isOwnWrite',
+              target: 'asking',
+            },
           },
         },
         asking: {
+          description: 'Sends RequestVote and counts the votes.',
           entry: 'requestVotes',
-          always: { guard: 'hasMajority', target: '#election.leader' },
+          always: {
+            description: 'A majority has voted for this node.',
+            guard: 'hasMajority',
+            target: '#election.leader',
+          },
           on: {
             'election.vote': [
-              { guard: 'isGrant', actions: 'recordGrant' },
               {
+                description: 'RequestVote response: counts the vote.',
+                guard: 'isGrant',
+                actions: 'recordGrant',
+              },
+              {
+                description: 'RequestVote response with a higher term: adopts the term.',
                 guard: 'hasHigherTerm',
                 target: '#election.follower.leaderless',
                 actions: 'advanceTerm',
@@ -659,6 +800,7 @@ export const electionMachine = setup({
           },
           after: {
             voteRound: {
+              description: 'RequestVote timeout: no majority, so the node backs off.',
               target: '#election.follower.leaderless',
               actions: ['incrementAttempt', 'markOverdue', 'markUndecided'],
             },
@@ -667,57 +809,85 @@ export const electionMachine = setup({
       },
     },
     leader: {
+      description: 'Raft leader of the current term.',
       entry: ['becomeLeader', 'scheduleQuorumCheck', 'resetBackoff'],
       on: {
         'detector.beat': [
           {
+            description: 'Heartbeat with a higher term: steps down.',
             guard: 'hasHigherTerm',
             target: 'follower.leaderless',
             actions: ['stepDown', 'advanceTerm'],
           },
-          { actions: 'recordFollowerHeartbeat' },
+          {
+            description: "Records a follower's heartbeat for CheckQuorum.",
+            actions: 'recordFollowerHeartbeat',
+          },
         ],
         'replica.prepare': {
+          description: 'AppendEntries with a higher term: follows the new leader.',
           guard: 'hasHigherTerm',
           target: 'follower.following',
           actions: ['stepDown', 'advanceTerm', 'recordLeader'],
         },
-        'election.poll': { actions: 'rejectPreVote' },
+        'election.poll': {
+          description: 'PreVote request: a leader rejects it.',
+          actions: 'rejectPreVote',
+        },
         'election.claim': [
           {
-            guard: and(['isFromPeer', 'canGrantVote']),
+            description: 'RequestVote with a higher term: steps down and votes.',
+            guard: 'canVoteForPeer',
             target: 'follower.voting',
             actions: ['stepDown', 'advanceTerm', 'persistVote'],
           },
           {
+            description: 'RequestVote with a higher term but an old log: steps down.',
             guard: 'hasHigherTerm',
             target: 'follower.leaderless',
             actions: ['stepDown', 'advanceTerm', 'replyToVoteRequest'],
           },
-          { actions: 'replyToVoteRequest' },
+          {
+            description: 'RequestVote without a higher term: rejects it.',
+            actions: 'replyToVoteRequest',
+          },
         ],
-        'election.lean': {},
+        'election.lean': { description: 'Ignores a late PreVote response.' },
         'election.vote': {
+          description: 'RequestVote response with a higher term: steps down.',
           guard: 'hasHigherTerm',
           target: 'follower.leaderless',
           actions: ['stepDown', 'advanceTerm'],
         },
         'clock.due': [
-          { guard: and(['isQuorumCheck', 'hasQuorum']), actions: 'scheduleQuorumCheck' },
           {
+            description: 'CheckQuorum: a majority has sent heartbeats.',
+            guard: 'passesQuorumCheck',
+            actions: 'scheduleQuorumCheck',
+          },
+          {
+            description: 'CheckQuorum failed: steps down.',
             guard: 'isQuorumCheck',
             target: 'follower.leaderless',
             actions: ['stepDown', 'campaignLast'],
           },
         ],
         'progress.stalled': {
+          description: 'The leader cannot commit: steps down.',
           target: 'follower.leaderless',
           actions: ['stepDown', 'campaignLast'],
         },
-        'replica.drained': { actions: 'transferLeadership' },
+        'replica.drained': {
+          description: 'Leadership transfer: sends TimeoutNow to a successor.',
+          actions: 'transferLeadership',
+        },
         // The leader must step down if its clock jumps, because that clock determines when
         // scheduled greens and the read lease end.
-        'clock.jumped': { target: 'follower.leaderless', actions: 'stepDown' },
+        'clock.jumped': {
+          description: 'The local clock jumped: steps down.',
+          target: 'follower.leaderless',
+          actions: 'stepDown',
+        },
       },
     },
   },

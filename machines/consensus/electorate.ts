@@ -135,6 +135,11 @@ export const electorateMachine = setup({
     mustTransferLeadership: ({ context }) =>
       isRetired(context.state, { node: context.id, store: context.store }) &&
       listActiveVoters(context).length > 0,
+    isTransferDue: and(['isCheckDue', 'mustTransferLeadership']),
+    isOtherLeader: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader !== context.id;
+    },
   },
   actions: {
     requestTransfer: emit(({ context }) => ({
@@ -176,6 +181,7 @@ export const electorateMachine = setup({
   },
 }).createMachine({
   id: 'electorate',
+  description: 'Raft membership changes: the leader adds and removes one voter at a time.',
   context: ({ input }) => ({
     ...input,
     state: initialState([]),
@@ -186,33 +192,60 @@ export const electorateMachine = setup({
   }),
   initial: 'following',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'membership.joined': { actions: 'updatePeers' },
-    'membership.left': { actions: 'updatePeers' },
-    'replica.committed': { actions: 'applyEntry' },
-    'replica.restored': { actions: 'applyEntry' },
-    'replica.configured': { actions: 'recordVoters' },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'membership.joined': { description: 'Records that the peer is live.', actions: 'updatePeers' },
+    'membership.left': {
+      description: 'Records when and how the peer left.',
+      actions: 'updatePeers',
+    },
+    'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
+    'replica.restored': {
+      description: 'Restores the state from a snapshot.',
+      actions: 'applyEntry',
+    },
+    'replica.configured': { description: 'Records the voter set.', actions: 'recordVoters' },
   },
   states: {
-    following: { on: { 'election.elected': { guard: 'isSelfElected', target: 'leading' } } },
+    following: {
+      description: 'This node is not the leader.',
+      on: {
+        'election.elected': {
+          description: 'This node was elected leader.',
+          guard: 'isSelfElected',
+          target: 'leading',
+        },
+      },
+    },
     leading: {
+      description: 'Reviews the voter set periodically.',
       entry: [assign({ electedAt: ({ event }) => event.at }), 'scheduleCheck'],
       on: {
         'clock.due': [
           {
             description: 'A retired leader hands over to a voter that stays.',
-            guard: and(['isCheckDue', 'mustTransferLeadership']),
+            guard: 'isTransferDue',
             actions: ['requestTransfer', 'scheduleCheck'],
           },
-          { guard: 'isCheckDue', actions: ['proposeChange', 'scheduleCheck'] },
+          {
+            description: 'Promotes a learner or removes a voter, if necessary.',
+            guard: 'isCheckDue',
+            actions: ['proposeChange', 'scheduleCheck'],
+          },
         ],
         // Nodes often leave together, so the check waits for further departures.
-        'membership.left': { actions: ['updatePeers', 'scheduleCheck'] },
+        'membership.left': {
+          description: 'Records the departure and postpones the review.',
+          actions: ['updatePeers', 'scheduleCheck'],
+        },
         'election.elected': {
-          guard: ({ context, event }) => event.leader !== context.id,
+          description: 'Another node was elected leader.',
+          guard: 'isOtherLeader',
           target: 'following',
         },
-        'election.lost': 'following',
+        'election.lost': { description: 'This node has stepped down.', target: 'following' },
       },
     },
   },

@@ -219,6 +219,7 @@ export const leaseMachine = setup({
       return event.id === TIMER_ID;
     },
     canRetry: ({ context }) => context.rounds < ROUNDS_MAX,
+    isRetryDue: and(['isRoundTimeout', 'canRetry']),
   },
   actions: {
     recordTerm: assign(({ context, event }) => {
@@ -317,6 +318,7 @@ export const leaseMachine = setup({
   },
 }).createMachine({
   id: 'lease',
+  description: 'Leader lease: serves monotonic reads without a quorum round for each one.',
   context: ({ input }) => ({
     ...input,
     longestLease: maxLeaseBound(input.timing, input.timing),
@@ -332,64 +334,136 @@ export const leaseMachine = setup({
   }),
   initial: 'following',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'election.advanced': { target: '.following', actions: 'recordTerm' },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'election.advanced': {
+      description: 'A new term ends any lease.',
+      target: '.following',
+      actions: 'recordTerm',
+    },
     'election.elected': [
-      { guard: 'isSelfElected', target: '.leading', reenter: true, actions: 'recordLeader' },
-      { target: '.following', actions: 'recordLeader' },
+      {
+        description: 'This node was elected leader.',
+        guard: 'isSelfElected',
+        target: '.leading',
+        reenter: true,
+        actions: 'recordLeader',
+      },
+      {
+        description: 'Another node was elected leader.',
+        target: '.following',
+        actions: 'recordLeader',
+      },
     ],
-    'election.lost': { target: '.following', actions: assign({ leader: null }) },
-    'replica.committed': { actions: 'recordCommit' },
-    'replica.restored': { actions: 'recordCommit' },
-    'replica.configured': { actions: 'recordVoters' },
-    'lease.ask': { actions: 'rejectAsFollower' },
-    'lease.renew': { guard: 'canGrant', actions: 'sendGrant' },
+    'election.lost': {
+      description: 'No leader is known any more.',
+      target: '.following',
+      actions: assign({ leader: null }),
+    },
+    'replica.committed': {
+      description: 'Records the commit index and the longest lease duration.',
+      actions: 'recordCommit',
+    },
+    'replica.restored': {
+      description: 'Records the commit index and the longest lease duration.',
+      actions: 'recordCommit',
+    },
+    'replica.configured': { description: 'Records the voter set.', actions: 'recordVoters' },
+    'lease.ask': {
+      description: 'Read request: rejected, because only a running leader serves reads.',
+      actions: 'rejectAsFollower',
+    },
+    'lease.renew': {
+      description: 'Renewal request: a voter in the same term grants it.',
+      guard: 'canGrant',
+      actions: 'sendGrant',
+    },
     // The read lease must end before leadership is transferred. It always does, because the lease
     // machine and the replica machine both handle `node.stopping` before the node sends any message
     // in response to that event.
-    'node.stopping': '.stopping',
+    'node.stopping': { description: 'The node is stopping.', target: '.stopping' },
   },
   states: {
-    following: {},
+    following: { description: 'This node is not the leader.' },
     leading: {
+      description: 'This node is the leader, and serves reads under its lease.',
       entry: 'blockReadsForOldLease',
       exit: 'rejectWaiting',
       initial: 'quiet',
       on: {
         'lease.ask': [
-          { guard: 'isBlocked', actions: 'rejectBlocked' },
-          { guard: 'hasValidLease', actions: 'serveRead' },
-          { target: '.renewing', actions: 'queueRead' },
+          {
+            description: 'Rejects reads until old leases expire and this term commits.',
+            guard: 'isBlocked',
+            actions: 'rejectBlocked',
+          },
+          {
+            description: 'Read request: served locally under the valid lease.',
+            guard: 'hasValidLease',
+            actions: 'serveRead',
+          },
+          {
+            description: 'Read request without a valid lease: queues it.',
+            target: '.renewing',
+            actions: 'queueRead',
+          },
         ],
       },
       states: {
-        /** No reads are waiting. The lease may or may not be valid. */
-        quiet: {},
-        /** A lease renewal round is in progress. */
+        quiet: { description: 'No reads are waiting. The lease may or may not be valid.' },
         renewing: {
+          description: 'A lease renewal round is in progress.',
           entry: 'beginRound',
-          always: { guard: 'hasTimelyMajority', target: 'quiet', actions: 'acquireLease' },
+          always: {
+            description: 'A majority granted the lease: serves the queued reads.',
+            guard: 'hasTimelyMajority',
+            target: 'quiet',
+            actions: 'acquireLease',
+          },
           on: {
             'lease.ask': [
-              { guard: 'isQueueFull', actions: 'rejectQueueFull' },
-              { actions: 'queueRead' },
+              {
+                description: 'Read request: rejected, because the queue is full.',
+                guard: 'isQueueFull',
+                actions: 'rejectQueueFull',
+              },
+              { description: 'Read request: queued until the round ends.', actions: 'queueRead' },
             ],
-            'lease.grant': { guard: 'isGrant', actions: 'recordGrant' },
+            'lease.grant': {
+              description: 'Renewal response: counts the grant.',
+              guard: 'isGrant',
+              actions: 'recordGrant',
+            },
             'clock.due': [
-              { guard: and(['isRoundTimeout', 'canRetry']), target: 'renewing', reenter: true },
-              { guard: 'isRoundTimeout', target: 'quiet', actions: 'rejectOnTimeout' },
+              {
+                description: 'Renewal timeout: starts another round.',
+                guard: 'isRetryDue',
+                target: 'renewing',
+                reenter: true,
+              },
+              {
+                description: 'Last renewal timeout: rejects the queued reads.',
+                guard: 'isRoundTimeout',
+                target: 'quiet',
+                actions: 'rejectOnTimeout',
+              },
             ],
           },
         },
       },
     },
-    /** A stopping node serves no reads, even if it is still the leader. */
     stopping: {
+      description: 'A stopping node serves no reads, even if it is still the leader.',
       on: {
-        'election.advanced': { actions: 'recordTerm' },
-        'election.elected': { actions: 'recordLeader' },
-        'election.lost': { actions: assign({ leader: null }) },
-        'node.stopping': {},
+        'election.advanced': { description: 'Records the new term.', actions: 'recordTerm' },
+        'election.elected': { description: 'Records the new leader.', actions: 'recordLeader' },
+        'election.lost': {
+          description: 'No leader is known any more.',
+          actions: assign({ leader: null }),
+        },
+        'node.stopping': { description: 'The node is already stopping.' },
       },
     },
   },

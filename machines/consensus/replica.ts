@@ -255,6 +255,7 @@ export const replicaMachine = setup({
     },
     isDrained: ({ context }) => isDrained(context),
     isSnapshotInstalled: ({ context }) => context.fetched.text === '' && hasBase(context),
+    isLeaderSnapshotAhead: and(['isFromLeader', 'isSnapshotAhead']),
   },
   actions: {
     adoptBootstrapState: assign(({ context: { base }, event }) => {
@@ -374,82 +375,190 @@ export const replicaMachine = setup({
   },
 }).createMachine({
   id: 'replica',
+  description: 'Raft log replication with snapshots.',
   context: ({ input }) => createInitialContext(input),
   initial: 'alone',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'enrolment.replanned': { actions: 'replacePlanIds' },
-    'storage.written': { guard: 'isOwnWrite', actions: ['recordDurableIndex', 'acknowledge'] },
-    'replica.answer': { actions: 'forwardResponse' },
-    'replica.propose': { actions: 'rejectAsFollower' },
-    'election.advanced': { actions: 'advanceTerm' },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'enrolment.replanned': {
+      description: 'Updates the plans that a timetable may name.',
+      actions: 'replacePlanIds',
+    },
+    'storage.written': {
+      description: 'Entries are on disk: sends the AppendEntries response.',
+      guard: 'isOwnWrite',
+      actions: ['recordDurableIndex', 'acknowledge'],
+    },
+    'replica.answer': {
+      description: "Passes the leader's response on to the local client.",
+      actions: 'forwardResponse',
+    },
+    'replica.propose': {
+      description: 'Client request: rejected, because this node accepts no commands.',
+      actions: 'rejectAsFollower',
+    },
+    'election.advanced': { description: 'Adopts a higher term.', actions: 'advanceTerm' },
   },
   states: {
-    /** The node has not joined a cluster yet, so it has no log. */
     alone: {
+      description: 'The node has not joined a cluster yet, so it has no log.',
       on: {
         'genesis.formed': [
-          { guard: 'isJoining', target: 'catchingUp' },
-          { target: 'backup', actions: ['adoptBootstrapState', 'emitInitialState'] },
+          {
+            description: 'Joined an existing cluster, so a snapshot is needed.',
+            guard: 'isJoining',
+            target: 'catchingUp',
+          },
+          {
+            description: 'Starts from the stored log or the initial voter set.',
+            target: 'backup',
+            actions: ['adoptBootstrapState', 'emitInitialState'],
+          },
         ],
       },
     },
     backup: {
+      description: "Raft follower: appends the leader's entries.",
       on: {
         'election.elected': [
-          { guard: 'isStale' },
-          { guard: 'isSelfElected', target: 'primary', actions: 'openTerm' },
-          { actions: 'followLeader' },
+          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+          {
+            description: 'Elected: appends the first entry of the term.',
+            guard: 'isSelfElected',
+            target: 'primary',
+            actions: 'openTerm',
+          },
+          { description: 'Follows the new leader.', actions: 'followLeader' },
         ],
-        'replica.prepare': { actions: 'appendEntries' },
-        'detector.beat': { guard: 'hasLeaderUpdate', actions: 'handleLeaderHeartbeat' },
+        'replica.prepare': {
+          description: 'AppendEntries: appends if the preceding entry matches.',
+          actions: 'appendEntries',
+        },
+        'detector.beat': {
+          description: 'Leader heartbeat: commits entries, or requests missing ones.',
+          guard: 'hasLeaderUpdate',
+          actions: 'handleLeaderHeartbeat',
+        },
         'replica.chunk': {
-          guard: and(['isFromLeader', 'isSnapshotAhead']),
+          description: "InstallSnapshot: the leader's snapshot is ahead of this log.",
+          guard: 'isLeaderSnapshotAhead',
           target: 'catchingUp',
           actions: 'receiveChunk',
         },
-        'replica.request': { actions: 'forwardRequest' },
+        'replica.request': {
+          description: 'Client request: forwards it to the leader.',
+          actions: 'forwardRequest',
+        },
       },
     },
     catchingUp: {
+      description: "Fetches the leader's snapshot in chunks (InstallSnapshot).",
       entry: 'fetchSnapshot',
-      always: { guard: 'isSnapshotInstalled', target: 'backup' },
-      after: { retry: { target: 'catchingUp', reenter: true } },
+      always: {
+        description: 'The snapshot is installed.',
+        guard: 'isSnapshotInstalled',
+        target: 'backup',
+      },
+      after: {
+        retry: {
+          description: 'Retry interval: requests the next chunk again.',
+          target: 'catchingUp',
+          reenter: true,
+        },
+      },
       on: {
         'election.elected': [
-          { guard: 'isStale' },
-          { guard: 'isSelfElected', target: 'primary', actions: 'openTerm' },
+          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+          {
+            description: 'Elected: appends the first entry of the term.',
+            guard: 'isSelfElected',
+            target: 'primary',
+            actions: 'openTerm',
+          },
           // Abort the snapshot transfer after a leader change. The new leader may be unable to
           // create a newer snapshot until this node acknowledges log entries.
-          { guard: 'hasBase', target: 'backup', actions: ['followLeader', 'dropPartialSnapshot'] },
-          { target: 'catchingUp', reenter: true, actions: 'followLeader' },
+          {
+            description: 'New leader: discards the partial snapshot.',
+            guard: 'hasBase',
+            target: 'backup',
+            actions: ['followLeader', 'dropPartialSnapshot'],
+          },
+          {
+            description: 'Fetches the first snapshot from the new leader.',
+            target: 'catchingUp',
+            reenter: true,
+            actions: 'followLeader',
+          },
         ],
-        'replica.chunk': { guard: 'isFromLeader', actions: 'receiveChunk' },
-        'replica.request': { actions: 'forwardRequest' },
+        'replica.chunk': {
+          description: 'InstallSnapshot: stores a chunk.',
+          guard: 'isFromLeader',
+          actions: 'receiveChunk',
+        },
+        'replica.request': {
+          description: 'Client request: forwards it to the leader.',
+          actions: 'forwardRequest',
+        },
       },
     },
     primary: {
+      description: 'Raft leader: orders commands and sends AppendEntries.',
       exit: 'writeUnsent',
       on: {
         'election.elected': [
-          { guard: 'isStale' },
-          { guard: 'isSelfElected', actions: 'openTerm' },
-          { target: 'backup', actions: 'followLeader' },
+          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+          {
+            description: 'Re-elected: appends the first entry of the new term.',
+            guard: 'isSelfElected',
+            actions: 'openTerm',
+          },
+          { description: 'Follows the new leader.', target: 'backup', actions: 'followLeader' },
         ],
-        'election.lost': 'backup',
-        'election.advanced': { target: 'backup', actions: 'advanceTerm' },
+        'election.lost': { description: 'This node has stepped down.', target: 'backup' },
+        'election.advanced': {
+          description: "A higher term ends this node's leadership.",
+          target: 'backup',
+          actions: 'advanceTerm',
+        },
         'storage.written': {
+          description: 'Entries are on disk, and count towards the majority.',
           guard: 'isOwnWrite',
           actions: ['recordDurableIndex', 'handleWriteCompleted'],
         },
-        'replica.propose': { actions: 'propose' },
-        'replica.request': { actions: 'propose' },
-        'merge.offer': { actions: 'takeOver' },
-        'replica.ack': { guard: 'isCurrentTerm', actions: 'handleAck' },
-        'replica.nack': { guard: 'isCurrentTerm', actions: 'handleNack' },
-        'replica.fetch': { actions: 'sendChunk' },
-        'detector.beat': { actions: 'handleFollowerHeartbeat' },
-        'node.stopping': 'draining',
+        'replica.propose': {
+          description: 'Forwarded client request: validates and appends the command.',
+          actions: 'propose',
+        },
+        'replica.request': {
+          description: 'Local client request: validates and appends the command.',
+          actions: 'propose',
+        },
+        'merge.offer': {
+          description: 'Appends the commands that a merging cluster hands over.',
+          actions: 'takeOver',
+        },
+        'replica.ack': {
+          description: 'AppendEntries succeeded: commits what a majority has.',
+          guard: 'isCurrentTerm',
+          actions: 'handleAck',
+        },
+        'replica.nack': {
+          description: 'AppendEntries failed: resends entries, or reports lost ones.',
+          guard: 'isCurrentTerm',
+          actions: 'handleNack',
+        },
+        'replica.fetch': {
+          description: 'InstallSnapshot: sends the requested chunk.',
+          actions: 'sendChunk',
+        },
+        'detector.beat': {
+          description: 'Follower heartbeat: tracks how far its log matches.',
+          actions: 'handleFollowerHeartbeat',
+        },
+        'node.stopping': { description: 'The node is stopping.', target: 'draining' },
       },
     },
     /**
@@ -457,29 +566,71 @@ export const replicaMachine = setup({
      * before the leadership transfer (Raft dissertation, section 3.10).
      */
     draining: {
+      description: 'Stopping leader: lets the followers catch up.',
       entry: 'resendUncommitted',
       initial: 'waiting',
       on: {
         'election.elected': [
-          { guard: 'isStale' },
-          { guard: 'isSelfElected', target: 'draining', reenter: true, actions: 'openTerm' },
-          { target: 'backup', actions: 'followLeader' },
+          { description: 'Ignores the election result of an older term.', guard: 'isStale' },
+          {
+            description: 'Re-elected: appends the first entry of the new term.',
+            guard: 'isSelfElected',
+            target: 'draining',
+            reenter: true,
+            actions: 'openTerm',
+          },
+          { description: 'Follows the new leader.', target: 'backup', actions: 'followLeader' },
         ],
-        'election.lost': 'backup',
-        'election.advanced': { target: 'backup', actions: 'advanceTerm' },
+        'election.lost': { description: 'This node has stepped down.', target: 'backup' },
+        'election.advanced': {
+          description: "A higher term ends this node's leadership.",
+          target: 'backup',
+          actions: 'advanceTerm',
+        },
         'storage.written': {
+          description: 'Entries are on disk, and count towards the majority.',
           guard: 'isOwnWrite',
           actions: ['recordDurableIndex', 'handleWriteCompleted'],
         },
-        'replica.request': { actions: 'rejectAsFollower' },
-        'replica.ack': { guard: 'isCurrentTerm', actions: 'handleAck' },
-        'replica.nack': { guard: 'isCurrentTerm', actions: 'handleNack' },
-        'replica.fetch': { actions: 'sendChunk' },
-        'detector.beat': { actions: 'handleFollowerHeartbeat' },
+        'replica.request': {
+          description: 'Client request: rejected during the leadership transfer.',
+          actions: 'rejectAsFollower',
+        },
+        'replica.ack': {
+          description: 'AppendEntries succeeded: commits what a majority has.',
+          guard: 'isCurrentTerm',
+          actions: 'handleAck',
+        },
+        'replica.nack': {
+          description: 'AppendEntries failed: resends entries, or reports lost ones.',
+          guard: 'isCurrentTerm',
+          actions: 'handleNack',
+        },
+        'replica.fetch': {
+          description: 'InstallSnapshot: sends the requested chunk.',
+          actions: 'sendChunk',
+        },
+        'detector.beat': {
+          description: 'Follower heartbeat: tracks how far its log matches.',
+          actions: 'handleFollowerHeartbeat',
+        },
       },
       states: {
-        waiting: { always: { guard: 'isDrained', target: 'drained' }, after: { drain: 'drained' } },
-        drained: { entry: 'emitDrained' },
+        waiting: {
+          description: 'Waits for a voter to acknowledge all entries.',
+          always: {
+            description: 'A voter has all entries, or there is no other voter.',
+            guard: 'isDrained',
+            target: 'drained',
+          },
+          after: {
+            drain: {
+              description: 'Catch-up timeout: transfers leadership anyway.',
+              target: 'drained',
+            },
+          },
+        },
+        drained: { description: 'Requests the leadership transfer.', entry: 'emitDrained' },
       },
     },
   },

@@ -164,6 +164,7 @@ export const timekeeperMachine = setup({
       assertEvent(event, 'timekeeper.tell');
       return contradictsEstimate(context, event);
     },
+    revealsClockJump: and(['isValidResponse', 'contradictsEstimate']),
   },
   actions: {
     recordLeader: assign(({ event }) => {
@@ -247,6 +248,7 @@ export const timekeeperMachine = setup({
   },
 }).createMachine({
   id: 'timekeeper',
+  description: "Synchronises cluster time with the leader's clock by Cristian's algorithm.",
   context: ({ input }) => ({
     ...input,
     ...unsyncedState,
@@ -257,39 +259,80 @@ export const timekeeperMachine = setup({
   }),
   initial: 'unsynced',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
     'election.elected': [
-      { guard: 'isSelfElected', target: '.keeping', actions: 'recordLeader' },
-      { target: '.asking', actions: 'recordLeader' },
+      {
+        description: 'This node was elected leader.',
+        guard: 'isSelfElected',
+        target: '.keeping',
+        actions: 'recordLeader',
+      },
+      {
+        description: 'Another node was elected leader.',
+        target: '.asking',
+        actions: 'recordLeader',
+      },
     ],
-    'holder.settled': { actions: assign({ settled: true }) },
-    'clock.jumped': { actions: 'discardEstimates' },
+    'holder.settled': {
+      description: 'All right-of-way leases of any previous cluster have expired.',
+      actions: assign({ settled: true }),
+    },
+    'clock.jumped': {
+      description: 'The local clock jumped: discards all estimates.',
+      actions: 'discardEstimates',
+    },
   },
   states: {
-    unsynced: {},
+    unsynced: { description: 'Neither requests nor serves the time until a leader is elected.' },
     asking: {
+      description: "Estimates the offset of the leader's clock from round trips.",
       entry: ['requestTime', 'scheduleRequest'],
       on: {
-        'clock.due': { guard: 'isRequestDue', actions: ['requestTime', 'scheduleRequest'] },
-        'clock.jumped': { target: 'asking', reenter: true, actions: 'discardEstimates' },
+        'clock.due': {
+          description: 'Sends the periodic time request.',
+          guard: 'isRequestDue',
+          actions: ['requestTime', 'scheduleRequest'],
+        },
+        'clock.jumped': {
+          description: 'The local clock jumped: synchronises from scratch.',
+          target: 'asking',
+          reenter: true,
+          actions: 'discardEstimates',
+        },
         'timekeeper.tell': [
           {
-            guard: and(['isValidResponse', 'contradictsEstimate']),
+            description: 'Time response beyond the error bounds: starts from scratch.',
+            guard: 'revealsClockJump',
             target: 'asking',
             reenter: true,
             actions: 'discardEstimates',
           },
-          { guard: 'isValidResponse', actions: 'recordSample' },
+          {
+            description: 'Time response: updates the offset and its error bound.',
+            guard: 'isValidResponse',
+            actions: 'recordSample',
+          },
         ],
       },
     },
     keeping: {
+      description: "This leader's clock defines cluster time.",
       entry: 'startTimescale',
       on: {
-        'timekeeper.ask': { actions: 'replyWithTime' },
+        'timekeeper.ask': {
+          description: 'Time request: responds with cluster time.',
+          actions: 'replyWithTime',
+        },
         // The leader's clock defines cluster time, which must not jump. After a clock jump, the
         // leader stops answering time requests for the rest of its term.
-        'clock.jumped': { target: 'unsynced', actions: 'discardEstimates' },
+        'clock.jumped': {
+          description: 'The local clock jumped: stops serving the time.',
+          target: 'unsynced',
+          actions: 'discardEstimates',
+        },
       },
     },
   },

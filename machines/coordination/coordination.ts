@@ -245,6 +245,7 @@ export const coordinationMachine = setup({
   },
 }).createMachine({
   id: 'coordination',
+  description: "Selects and proposes the district's signal plan while this node is the leader.",
   context: ({ input }) => ({
     ...input,
     configuredPlans: input.filed,
@@ -258,85 +259,177 @@ export const coordinationMachine = setup({
   }),
   initial: 'following',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'timekeeper.synced': { actions: assign({ clockOffsetMs: ({ event }) => event.offsetMs }) },
-    'replica.committed': { actions: 'applyEntry' },
-    'replica.restored': { actions: 'applyEntry' },
-    'enrolment.replanned': { actions: 'replacePlans' },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'timekeeper.synced': {
+      description: 'Records the offset of cluster time.',
+      actions: assign({ clockOffsetMs: ({ event }) => event.offsetMs }),
+    },
+    'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
+    'replica.restored': {
+      description: 'Restores the state from a snapshot.',
+      actions: 'applyEntry',
+    },
+    'enrolment.replanned': {
+      description: 'Stores the changed plans of the district file.',
+      actions: 'replacePlans',
+    },
     'election.elected': [
-      { guard: 'isSelfElected', target: '.elected', actions: 'recordTerm' },
-      { target: '.following' },
+      {
+        description: 'This node was elected leader.',
+        guard: 'isSelfElected',
+        target: '.elected',
+        actions: 'recordTerm',
+      },
+      { description: 'Another node was elected leader.', target: '.following' },
     ],
-    'election.lost': '.following',
+    'election.lost': { description: 'No leader is known any more.', target: '.following' },
   },
   states: {
-    following: {},
-    /**
-     * This node is the leader, but does not plan until an entry of its own term is committed (Raft,
-     * section 5.4.2).
-     */
+    following: { description: 'This node is not the leader.' },
     elected: {
+      description: 'The new leader waits for a commit in its own term (Raft, 5.4.2).',
       entry: 'requestTimeOfDay',
       on: {
-        'clock.told': { actions: 'recordTimeOfDay' },
+        'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
         'replica.committed': [
-          { guard: 'opensOwnTerm', target: 'planning', actions: 'applyEntry' },
-          { actions: 'applyEntry' },
+          {
+            description: 'The first entry of this term is committed.',
+            guard: 'opensOwnTerm',
+            target: 'planning',
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
         ],
       },
     },
     planning: {
+      description: 'Selects a plan, and proposes it unless it is active.',
       entry: 'proposePlan',
       // Retries the proposal if it has not been accepted.
-      after: { gather: [{ guard: 'isUnplanned', target: 'gathering' }, { target: 'planned' }] },
+      after: {
+        gather: [
+          {
+            description: 'Proposal timeout: no plan covers the district yet.',
+            guard: 'isUnplanned',
+            target: 'gathering',
+          },
+          {
+            description: 'Proposal timeout: the active plan covers the district.',
+            target: 'planned',
+          },
+        ],
+      },
       on: {
-        'clock.told': { actions: 'recordTimeOfDay' },
-        'replica.answered': { guard: 'isAccepted', target: 'proposed' },
+        'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
+        'replica.answered': {
+          description: 'The proposal was appended to the log.',
+          guard: 'isAccepted',
+          target: 'proposed',
+        },
         'replica.committed': [
-          { guard: 'invalidatesPlan', target: 'gathering', actions: 'applyEntry' },
-          { guard: 'releasesPlan', target: 'planning', reenter: true, actions: 'applyEntry' },
-          { actions: 'applyEntry' },
+          {
+            description: 'An intersection was added or removed.',
+            guard: 'invalidatesPlan',
+            target: 'gathering',
+            actions: 'applyEntry',
+          },
+          {
+            description: 'An operator has restored automatic plan selection.',
+            guard: 'releasesPlan',
+            target: 'planning',
+            reenter: true,
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
         ],
       },
     },
-    /**
-     * Waits for the proposed plan to commit. The proposal is not retried, even if disk writes are
-     * slow.
-     */
     proposed: {
+      description: 'Waits for the plan to commit, without retries even on slow disks.',
       on: {
-        'clock.told': { actions: 'recordTimeOfDay' },
+        'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
         'replica.committed': [
-          { guard: 'invalidatesPlan', target: 'gathering', actions: 'applyEntry' },
-          { guard: 'releasesPlan', target: 'planning', reenter: true, actions: 'applyEntry' },
-          { guard: 'adoptsPlan', target: 'planned', actions: 'applyEntry' },
-          { actions: 'applyEntry' },
+          {
+            description: 'An intersection was added or removed.',
+            guard: 'invalidatesPlan',
+            target: 'gathering',
+            actions: 'applyEntry',
+          },
+          {
+            description: 'An operator has restored automatic plan selection.',
+            guard: 'releasesPlan',
+            target: 'planning',
+            reenter: true,
+            actions: 'applyEntry',
+          },
+          {
+            description: 'A plan is committed.',
+            guard: 'adoptsPlan',
+            target: 'planned',
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
         ],
       },
     },
-    /** The active plan covers all intersections, and the leader reviews it once a minute. */
     planned: {
+      description: 'The active plan covers all intersections.',
       entry: 'requestTimeOfDay',
-      after: { review: { target: 'planned', reenter: true, actions: 'reviewPlan' } },
+      after: {
+        review: {
+          description: 'Review interval (one minute): proposes a better plan, if any.',
+          target: 'planned',
+          reenter: true,
+          actions: 'reviewPlan',
+        },
+      },
       on: {
         'clock.told': [
-          { guard: 'isTimedChangeDue', target: 'planning', actions: 'recordTimeOfDay' },
-          { actions: 'recordTimeOfDay' },
+          {
+            description: 'The time-of-day schedule calls for another plan.',
+            guard: 'isTimedChangeDue',
+            target: 'planning',
+            actions: 'recordTimeOfDay',
+          },
+          { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
         ],
-        'enrolment.replanned': { target: 'gathering', actions: 'replacePlans' },
-        'arrivals.tell': { actions: 'recordFlows' },
-        'arrivals.counted': { actions: 'recordFlows' },
+        'enrolment.replanned': {
+          description: 'The plans of the district file have changed.',
+          target: 'gathering',
+          actions: 'replacePlans',
+        },
+        'arrivals.tell': {
+          description: 'Records the traffic flows that a peer has measured.',
+          actions: 'recordFlows',
+        },
+        'arrivals.counted': {
+          description: 'Records the traffic flows that this node has measured.',
+          actions: 'recordFlows',
+        },
         'replica.committed': [
-          { guard: 'invalidatesPlan', target: 'gathering', actions: 'applyEntry' },
-          { guard: 'releasesPlan', target: 'planning', reenter: true, actions: 'applyEntry' },
-          { actions: 'applyEntry' },
+          {
+            description: 'An intersection was added or removed.',
+            guard: 'invalidatesPlan',
+            target: 'gathering',
+            actions: 'applyEntry',
+          },
+          {
+            description: 'An operator has restored automatic plan selection.',
+            guard: 'releasesPlan',
+            target: 'planning',
+            reenter: true,
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
         ],
       },
     },
-    /**
-     * Delays planning briefly, so that several nodes that join or leave together cause only one
-     * plan change.
-     */
-    gathering: { after: { gather: 'planning' } },
+    gathering: {
+      description: 'Debounces planning, so that several changes cause only one new plan.',
+      after: { gather: { description: 'Debounce delay: selects a plan.', target: 'planning' } },
+    },
   },
 });

@@ -77,6 +77,10 @@ export const fallbackMachine = setup({
       assertEvent(event, 'timekeeper.synced');
       return offsetMs === null || Math.abs(event.offsetMs - offsetMs) > OFFSET_TOLERANCE_MS;
     },
+    isNotSoleController: not('isSoleController'),
+    isCycleForbidden: or(['isOverridden', not('allowsGreen')]),
+    isCycleAllowed: and(['allowsGreen', not('isOverridden')]),
+    cannotStayArmed: or(['isOverridden', not('allowsGreen'), not('hasDriver')]),
   },
   actions: {
     storePlan: assign(({ context, event }) => {
@@ -129,6 +133,7 @@ export const fallbackMachine = setup({
   },
 }).createMachine({
   id: 'fallback',
+  description: 'Arms the lamp driver with a cycle to play if the node fails.',
   context: ({ input }) => ({
     ...input,
     offsetMs: null,
@@ -141,65 +146,145 @@ export const fallbackMachine = setup({
   initial: 'starting',
   states: {
     starting: {
+      description: 'Checks whether a fallback cycle applies.',
       always: [
-        { guard: not('isSoleController'), target: 'idle' },
-        { guard: 'isEnabled', target: 'enabled' },
-        { target: 'disabled' },
+        {
+          description: 'The node has no intersection, or shares it.',
+          guard: 'isNotSoleController',
+          target: 'idle',
+        },
+        {
+          description: 'The district enables fallback cycles.',
+          guard: 'isEnabled',
+          target: 'enabled',
+        },
+        { description: 'The district does not enable fallback cycles.', target: 'disabled' },
       ],
     },
     disabled: {
       description: 'The setting is off, but may have been on for an earlier incarnation.',
-      on: { 'description.checked': { target: 'idle', actions: 'withdraw' } },
+      on: {
+        'description.checked': {
+          description: 'Withdraws any cycle of an earlier incarnation.',
+          target: 'idle',
+          actions: 'withdraw',
+        },
+      },
     },
     enabled: {
+      description: 'Arms the cycle whenever no override or preemption is in force.',
       initial: 'unsettled',
       on: {
-        'replica.committed': { actions: ['storePlan', 'updateCalls'] },
-        'replica.restored': { actions: ['storePlan', 'updateCalls'] },
-        'timekeeper.synced': { guard: 'hasClockMoved', actions: 'storeClockOffset' },
-        'orders.changed': { actions: ['storeOrders', 'updateCalls'] },
-        'description.checked': { actions: 'storeCheck' },
-        'lamps.input': { actions: 'updateCalls' },
-        'lamps.ready': { actions: 'recordDriver' },
-        'lamps.lost': { actions: ['recordDriverLoss', 'updateCalls'] },
-        'node.stopping': 'idle',
+        'replica.committed': {
+          description: 'Updates the plan and the preemptions.',
+          actions: ['storePlan', 'updateCalls'],
+        },
+        'replica.restored': {
+          description: 'Updates the plan and the preemptions.',
+          actions: ['storePlan', 'updateCalls'],
+        },
+        'timekeeper.synced': {
+          description: 'Records the offset of cluster time.',
+          guard: 'hasClockMoved',
+          actions: 'storeClockOffset',
+        },
+        'orders.changed': {
+          description: 'Records the active operator overrides.',
+          actions: ['storeOrders', 'updateCalls'],
+        },
+        'description.checked': {
+          description: 'Records whether the intersection description allows greens.',
+          actions: 'storeCheck',
+        },
+        'lamps.input': {
+          description: 'Updates the preemptions from a cabinet input.',
+          actions: 'updateCalls',
+        },
+        'lamps.ready': { description: 'The lamp driver has connected.', actions: 'recordDriver' },
+        'lamps.lost': {
+          description: 'The lamp driver has disconnected.',
+          actions: ['recordDriverLoss', 'updateCalls'],
+        },
+        'node.stopping': { description: 'The node is stopping.', target: 'idle' },
       },
       states: {
         unsettled: {
           description: 'The node may be a duplicate, which must not command the driver.',
-          always: { guard: 'isChecked', target: 'waiting' },
+          always: {
+            description: "The node's id and description have been checked.",
+            guard: 'isChecked',
+            target: 'waiting',
+          },
         },
         waiting: {
           description: 'The node cannot command the lamps yet. A cycle that is playing continues.',
           always: [
-            { guard: or(['isOverridden', not('allowsGreen')]), target: 'withdrawn' },
-            { guard: 'hasDriver', target: 'armed' },
+            {
+              description: 'An override, a preemption or the description forbids it.',
+              guard: 'isCycleForbidden',
+              target: 'withdrawn',
+            },
+            { description: 'The lamp driver is connected.', guard: 'hasDriver', target: 'armed' },
           ],
         },
         withdrawn: {
           description: 'The signals flash if the node fails.',
           entry: 'withdraw',
-          always: { guard: and(['allowsGreen', not('isOverridden')]), target: 'waiting' },
-          on: { 'phases.changed': { actions: 'removeExpiredCalls' } },
+          always: {
+            description: 'Nothing forbids the cycle any more.',
+            guard: 'isCycleAllowed',
+            target: 'waiting',
+          },
+          on: {
+            'phases.changed': {
+              description: 'A green starts: removes expired preemptions.',
+              actions: 'removeExpiredCalls',
+            },
+          },
         },
         armed: {
           description: 'The signals keep cycling if the node fails.',
           initial: 'takingOver',
           always: [
             {
-              guard: or(['isOverridden', not('allowsGreen'), not('hasDriver')]),
+              description: 'The cycle is forbidden, or the driver has disconnected.',
+              guard: 'cannotStayArmed',
               target: 'waiting',
             },
-            { guard: 'isStale', actions: 'arm' },
+            {
+              description: 'The plan or cluster time changed: sends a new cycle.',
+              guard: 'isStale',
+              actions: 'arm',
+            },
           ],
-          on: { 'phases.changed': { target: '.inControl', actions: 'arm' } },
+          on: {
+            'phases.changed': {
+              description: 'A green starts: arms the driver again.',
+              target: '.inControl',
+              actions: 'arm',
+            },
+          },
           states: {
             takingOver: {
               description: 'Repeats the request until the node starts a green.',
               entry: 'arm',
-              after: { retry: { target: 'takingOver', reenter: true } },
+              after: {
+                retry: {
+                  description: 'Retry interval: repeats the request.',
+                  target: 'takingOver',
+                  reenter: true,
+                },
+              },
             },
-            inControl: { on: { 'lamps.refused': 'takingOver' } },
+            inControl: {
+              description: 'The node commands the lamps.',
+              on: {
+                'lamps.refused': {
+                  description: 'The lamp driver has rejected a sequence.',
+                  target: 'takingOver',
+                },
+              },
+            },
           },
         },
       },

@@ -133,6 +133,7 @@ export const descriptionMachine = setup({
       if (!descriptions?.agreed.isUnverified || descriptions.objection !== null) return false;
       return event.digest !== digestOf(descriptions.choice.running);
     },
+    forbidsGreen: not('allowsGreen'),
   },
   actions: {
     compareWithState: enqueueActions(({ context, event, enqueue }) => {
@@ -196,6 +197,7 @@ export const descriptionMachine = setup({
   },
 }).createMachine({
   id: 'description',
+  description: 'Keeps the node on the intersection description that the district agreed on.',
   context: ({ input: { id, store, incarnation, file, agreed } }) => ({
     id,
     incarnation,
@@ -215,86 +217,177 @@ export const descriptionMachine = setup({
   }),
   initial: 'unsettled',
   on: {
-    'node.fileChanged': { actions: ['recordFile', 'reportDifference'] },
-    'lamps.ready': { actions: 'recordDriver' },
-    'lamps.lost': { actions: 'recordDriverLoss' },
-    'lamps.shown': { actions: 'recordDisplay' },
+    'node.fileChanged': {
+      description: 'Stores the changed district file and reports any difference.',
+      actions: ['recordFile', 'reportDifference'],
+    },
+    'lamps.ready': { description: 'The lamp driver has connected.', actions: 'recordDriver' },
+    'lamps.lost': { description: 'The lamp driver has disconnected.', actions: 'recordDriverLoss' },
+    'lamps.shown': {
+      description: 'Records whether the lamps are red, flashing or cycling.',
+      actions: 'recordDisplay',
+    },
   },
   states: {
     unsettled: {
       description: 'The duplicate id check is running, or the node has no lamps.',
-      on: { 'membership.settled': { guard: 'hasIntersection', target: 'tracking' } },
+      on: {
+        'membership.settled': {
+          description: 'The duplicate id check has passed.',
+          guard: 'hasIntersection',
+          target: 'tracking',
+        },
+      },
     },
     tracking: {
+      description: 'Compares the running description with the agreed one.',
       type: 'parallel',
       entry: 'reportDifference',
       on: {
-        'replica.committed': { actions: 'compareWithState' },
-        'replica.restored': { actions: 'compareWithState' },
-        'enrolment.refused': { actions: ['recordRefusal', 'reportDifference'] },
+        'replica.committed': {
+          description: 'Reads the agreed description from the replicated state.',
+          actions: 'compareWithState',
+        },
+        'replica.restored': {
+          description: 'Reads the agreed description from the replicated state.',
+          actions: 'compareWithState',
+        },
+        'enrolment.refused': {
+          description: 'Reports why the leader rejected this node.',
+          actions: ['recordRefusal', 'reportDifference'],
+        },
         'startup.answer': {
+          description: "A peer's digest contradicts the unverified file.",
           guard: 'isContradiction',
           actions: ['recordContradiction', 'reportDifference'],
         },
       },
       states: {
         greens: {
+          description: 'Whether the node may show greens.',
           initial: 'checking',
           states: {
             checking: {
-              always: [{ guard: 'allowsGreen', target: 'allowed' }, { target: 'blocked' }],
+              description: 'Makes the initial decision.',
+              always: [
+                {
+                  description: 'The running description allows greens.',
+                  guard: 'allowsGreen',
+                  target: 'allowed',
+                },
+                {
+                  description: 'The description differs, or a changeover is pending.',
+                  target: 'blocked',
+                },
+              ],
             },
             allowed: {
               description: 'The node runs the agreed description, or a stricter one.',
               entry: 'allowGreens',
               always: [
-                { guard: 'mayRunWrongFile', target: 'blocked', actions: 'endGreens' },
-                { guard: not('allowsGreen'), target: 'blocked' },
+                {
+                  description: 'The file is wrong: ends the greens in red flash.',
+                  guard: 'mayRunWrongFile',
+                  target: 'blocked',
+                  actions: 'endGreens',
+                },
+                {
+                  description: 'The description differs, or a changeover is pending.',
+                  guard: 'forbidsGreen',
+                  target: 'blocked',
+                },
               ],
             },
             blocked: {
               description: 'Only flash and dark commands reach the lamp driver.',
               entry: 'blockGreens',
-              always: { guard: 'allowsGreen', target: 'allowed' },
+              always: {
+                description: 'The running description allows greens.',
+                guard: 'allowsGreen',
+                target: 'allowed',
+              },
             },
           },
         },
         restart: {
+          description: 'Restarts the node when its description is outdated.',
           initial: 'idle',
           states: {
-            idle: { always: { guard: 'hasRestartCause', target: 'pending' } },
+            idle: {
+              description: 'No restart is pending.',
+              always: {
+                description: 'The node may need another description.',
+                guard: 'hasRestartCause',
+                target: 'pending',
+              },
+            },
             pending: {
               description: 'Waits until the agreed description is stable.',
               entry: 'clearRestartCause',
-              always: { guard: 'hasRestartCause', target: 'pending', reenter: true },
+              always: {
+                description: 'Another change restarts the debounce delay.',
+                guard: 'hasRestartCause',
+                target: 'pending',
+                reenter: true,
+              },
               after: {
                 restart: [
-                  { guard: 'isOutdated', target: 'idle', actions: 'requestRestart' },
-                  { target: 'idle' },
+                  {
+                    description: 'Debounce delay: requests a restart.',
+                    guard: 'isOutdated',
+                    target: 'idle',
+                    actions: 'requestRestart',
+                  },
+                  {
+                    description: 'Debounce delay: the description is still current.',
+                    target: 'idle',
+                  },
                 ],
               },
             },
           },
         },
         changeover: {
+          description: 'Confirms the all-red before a new description takes effect.',
           initial: 'idle',
           states: {
             idle: {
-              always: { guard: 'isRedForChangeover', target: 'red' },
+              description: 'There is no all-red to confirm.',
+              always: {
+                description: 'A changeover awaits this node, whose greens have ended.',
+                guard: 'isRedForChangeover',
+                target: 'red',
+              },
             },
             red: {
               description: 'The driver has loaded the new description, and shows red.',
               entry: 'recordTimedChange',
               always: {
+                description: 'The red was interrupted, or this changeover is over.',
                 guard: 'isRedInterrupted',
                 target: 'idle',
               },
               initial: 'clearing',
               states: {
-                clearing: { after: { clearance: 'confirming' } },
+                clearing: {
+                  description: 'Times the red clearance.',
+                  after: {
+                    clearance: {
+                      description: 'The red clearance time has elapsed.',
+                      target: 'confirming',
+                    },
+                  },
+                },
                 confirming: {
+                  description: 'Proposes a log entry that confirms the red.',
                   entry: 'confirmChangeover',
-                  after: { retry: { target: 'confirming', reenter: true } },
+                  after: {
+                    retry: {
+                      description: 'Retry interval: repeats the proposal.',
+                      target: 'confirming',
+                      reenter: true,
+                    },
+                  },
                 },
               },
             },

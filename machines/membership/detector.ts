@@ -258,6 +258,10 @@ export const detectorMachine = setup({
      * heartbeat when it steps down, so that all nodes are notified.
      */
     mustAnnounceStepDown: ({ context }) => context.leader === context.id && !isSmall(context.ring),
+    isSelfElected: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
   },
   actions: {
     sendHeartbeat: enqueueActions(({ context, enqueue }) => {
@@ -434,6 +438,7 @@ export const detectorMachine = setup({
   },
 }).createMachine({
   id: 'detector',
+  description: "φ-accrual failure detector with SWIM's indirect probes.",
   context: ({ input }) => ({
     ...input,
     peers: {},
@@ -447,63 +452,145 @@ export const detectorMachine = setup({
   }),
   initial: 'quiet',
   on: {
-    'contract.changed': { actions: 'applyTiming' },
-    'membership.joined': { actions: 'addPeer' },
-    'membership.left': { actions: 'removePeer' },
-    'membership.doubted': { actions: 'probeUnconfirmedPeer' },
+    'contract.changed': {
+      description: 'Applies new timing parameters and recomputes the deadlines.',
+      actions: 'applyTiming',
+    },
+    'membership.joined': {
+      description: 'Adds the peer and reassigns the monitors.',
+      actions: 'addPeer',
+    },
+    'membership.left': {
+      description: 'Removes the peer and reassigns the monitors.',
+      actions: 'removePeer',
+    },
+    'membership.doubted': {
+      description: "Pings a peer that is missing from the leader's view.",
+      actions: 'probeUnconfirmedPeer',
+    },
     'detector.beat': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive'] },
-      { guard: 'isMonitored', actions: 'recordAlive' },
+      {
+        description: 'Heartbeat from a suspected peer: clears the suspicion.',
+        guard: 'isSuspected',
+        actions: ['clearSuspicion', 'recordAlive'],
+      },
+      {
+        description: 'Heartbeat: records its arrival time.',
+        guard: 'isMonitored',
+        actions: 'recordAlive',
+      },
     ],
     'detector.pulse': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive'] },
-      { guard: 'isMonitored', actions: 'recordAlive' },
+      {
+        description: 'Ring heartbeat from a suspected peer: clears the suspicion.',
+        guard: 'isSuspected',
+        actions: ['clearSuspicion', 'recordAlive'],
+      },
+      {
+        description: 'Ring heartbeat: records its arrival time.',
+        guard: 'isMonitored',
+        actions: 'recordAlive',
+      },
     ],
     'detector.probe': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive', 'sendProbeAck'] },
-      { actions: ['recordAlive', 'sendProbeAck'] },
+      {
+        description: 'Ping from a suspected peer: clears the suspicion and sends an ack.',
+        guard: 'isSuspected',
+        actions: ['clearSuspicion', 'recordAlive', 'sendProbeAck'],
+      },
+      { description: 'Ping: sends an ack.', actions: ['recordAlive', 'sendProbeAck'] },
     ],
     'detector.alive': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive', 'sendIndirectAck'] },
-      { actions: ['recordAlive', 'sendIndirectAck'] },
+      {
+        description: 'Ack from a suspected peer: clears it, and answers any ping-req.',
+        guard: 'isSuspected',
+        actions: ['clearSuspicion', 'recordAlive', 'sendIndirectAck'],
+      },
+      {
+        description: 'Ack: the peer is alive. Answers any ping-req.',
+        actions: ['recordAlive', 'sendIndirectAck'],
+      },
     ],
     'detector.vouch': [
-      { guard: 'isSuspected', actions: ['clearSuspicion', 'recordAlive'] },
-      { actions: 'recordAlive' },
+      {
+        description: 'Indirect ack for a suspected peer: clears the suspicion.',
+        guard: 'isSuspected',
+        actions: ['clearSuspicion', 'recordAlive'],
+      },
+      { description: 'Indirect ack: the peer is alive.', actions: 'recordAlive' },
     ],
-    'detector.ask': { actions: 'relayProbe' },
-    'detector.obituary': { actions: 'handleDeadNotice' },
-    'wire.lost': { actions: 'handleConnectionLoss' },
-    'clock.due': { guard: 'isCheckDue', actions: 'checkTimeouts' },
-    'election.advanced': { actions: assign({ term: ({ event }) => event.term }) },
-    'election.elected': { actions: 'recordLeader' },
-    'election.lost': { actions: 'recordLeader' },
+    'detector.ask': {
+      description: 'Ping-req: pings a peer on behalf of the sender.',
+      actions: 'relayProbe',
+    },
+    'detector.obituary': {
+      description: 'Dead notice: marks the peer as failed, unless it was seen recently.',
+      actions: 'handleDeadNotice',
+    },
+    'wire.lost': {
+      description: 'Pings the peer after a reset; a refused connection means failure.',
+      actions: 'handleConnectionLoss',
+    },
+    'clock.due': {
+      description: 'Suspects, pings or fails each peer whose deadline has passed.',
+      guard: 'isCheckDue',
+      actions: 'checkTimeouts',
+    },
+    'election.advanced': {
+      description: 'Records the term for the heartbeats.',
+      actions: assign({ term: ({ event }) => event.term }),
+    },
+    'election.elected': { description: 'Monitors the new leader.', actions: 'recordLeader' },
+    'election.lost': { description: 'Records that no leader is known.', actions: 'recordLeader' },
     'replica.appended': {
+      description: 'Records the match index and commit index for the heartbeats.',
       actions: assign({ index: ({ event }) => event.matched, commit: ({ event }) => event.commit }),
     },
-    'replica.configured': { actions: assign({ voters: ({ event }) => event.voters }) },
+    'replica.configured': {
+      description: 'Records the voter set.',
+      actions: assign({ voters: ({ event }) => event.voters }),
+    },
   },
   states: {
-    /** A node sends no heartbeats while it is not a member of a cluster. */
-    quiet: { on: { 'genesis.formed': 'beating' } },
+    quiet: {
+      description: 'A node sends no heartbeats while it is not a member of a cluster.',
+      on: {
+        'genesis.formed': { description: 'The node has joined a cluster.', target: 'beating' },
+      },
+    },
     beating: {
+      description: 'Sends periodic heartbeats.',
       entry: 'sendHeartbeat',
-      after: { beat: { target: 'beating', reenter: true } },
+      after: {
+        beat: {
+          description: 'Heartbeat interval: sends the next heartbeat.',
+          target: 'beating',
+          reenter: true,
+        },
+      },
       on: {
         // A new leader sends its first heartbeat immediately, to stop the other candidates'
         // election timers.
         'election.elected': {
-          guard: ({ context, event }) => event.leader === context.id,
+          description: 'Elected: sends a heartbeat immediately.',
+          guard: 'isSelfElected',
           target: 'beating',
           reenter: true,
           actions: 'recordLeader',
         },
         'election.lost': [
-          { guard: 'mustAnnounceStepDown', actions: ['announceStepDown', 'recordLeader'] },
-          { actions: 'recordLeader' },
+          {
+            description: 'Multicasts that this leader of a large cluster stepped down.',
+            guard: 'mustAnnounceStepDown',
+            actions: ['announceStepDown', 'recordLeader'],
+          },
+          { description: 'Records that no leader is known.', actions: 'recordLeader' },
         ],
-        'node.stopping': 'quiet',
-        'enrolment.refused': 'quiet',
+        'node.stopping': { description: 'The node is stopping.', target: 'quiet' },
+        'enrolment.refused': {
+          description: "The leader has rejected this node's registration.",
+          target: 'quiet',
+        },
       },
     },
   },

@@ -131,6 +131,7 @@ export const enrolmentMachine = setup({
       );
       return event.owner === 'enrolment' && isFinal && !event.transient;
     },
+    isEligible: not('isExcluded'),
   },
   actions: {
     requestAdmission: emit(({ context }) => {
@@ -149,52 +150,137 @@ export const enrolmentMachine = setup({
   },
 }).createMachine({
   id: 'enrolment',
+  description: 'Registers the node and its intersection in the replicated state.',
   context: ({ input }) => input,
   initial: 'waiting',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'lamps.ready': { guard: 'hasDriverChanged', actions: 'recordDriver' },
-    'replica.restored': { guard: 'isExcluded', target: '.excluded' },
-    'replica.committed': { guard: 'isExcluded', target: '.excluded' },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'lamps.ready': {
+      description: 'Records whether the lamp driver supports overrides.',
+      guard: 'hasDriverChanged',
+      actions: 'recordDriver',
+    },
+    'replica.restored': {
+      description: 'The node is retired, or its intersection does not name it.',
+      guard: 'isExcluded',
+      target: '.excluded',
+    },
+    'replica.committed': {
+      description: 'The node is retired, or its intersection does not name it.',
+      guard: 'isExcluded',
+      target: '.excluded',
+    },
   },
   states: {
     waiting: {
+      description: 'Waits for a leader.',
       on: {
-        'replica.restored': { guard: 'isAdmitted', target: 'enrolled' },
-        'replica.committed': { guard: 'isAdmitted', target: 'enrolled' },
-        'election.elected': { guard: 'isParticipant', target: 'asking' },
+        'replica.restored': {
+          description: 'The snapshot contains this registration.',
+          guard: 'isAdmitted',
+          target: 'enrolled',
+        },
+        'replica.committed': {
+          description: 'The registration is committed.',
+          guard: 'isAdmitted',
+          target: 'enrolled',
+        },
+        'election.elected': {
+          description: 'A leader is known, and this node is not an observer.',
+          guard: 'isParticipant',
+          target: 'asking',
+        },
       },
     },
     asking: {
+      description: 'Proposes the registration.',
       entry: 'requestAdmission',
-      after: { retry: { target: 'asking', reenter: true } },
+      after: {
+        retry: {
+          description: 'Retry interval: repeats the proposal.',
+          target: 'asking',
+          reenter: true,
+        },
+      },
       on: {
-        'replica.restored': { guard: 'isAdmitted', target: 'enrolled' },
-        'replica.committed': { guard: 'isAdmitted', target: 'enrolled' },
-        'replica.answered': { guard: 'isRejected', target: 'refused', actions: 'reportRejected' },
+        'replica.restored': {
+          description: 'The snapshot contains this registration.',
+          guard: 'isAdmitted',
+          target: 'enrolled',
+        },
+        'replica.committed': {
+          description: 'The registration is committed.',
+          guard: 'isAdmitted',
+          target: 'enrolled',
+        },
+        'replica.answered': {
+          description: 'The leader has rejected the registration permanently.',
+          guard: 'isRejected',
+          target: 'refused',
+          actions: 'reportRejected',
+        },
       },
     },
     enrolled: {
+      description: 'The node is registered.',
       entry: 'reportEnrolled',
       on: {
         'replica.restored': [
-          { guard: 'isExcluded', target: 'excluded' },
-          { guard: 'isDismissed', target: 'asking' },
+          {
+            description: 'The node is retired, or its intersection does not name it.',
+            guard: 'isExcluded',
+            target: 'excluded',
+          },
+          {
+            description: 'The registration was removed or replaced.',
+            guard: 'isDismissed',
+            target: 'asking',
+          },
         ],
         'replica.committed': [
-          { guard: 'isExcluded', target: 'excluded' },
-          { guard: 'isDismissed', target: 'asking' },
+          {
+            description: 'The node is retired, or its intersection does not name it.',
+            guard: 'isExcluded',
+            target: 'excluded',
+          },
+          {
+            description: 'The registration was removed or replaced.',
+            guard: 'isDismissed',
+            target: 'asking',
+          },
         ],
-        'lamps.ready': { guard: 'hasDriverChanged', target: 'asking', actions: 'recordDriver' },
+        'lamps.ready': {
+          description: "The lamp driver's features have changed: registers again.",
+          guard: 'hasDriverChanged',
+          target: 'asking',
+          actions: 'recordDriver',
+        },
       },
     },
     excluded: {
       description: 'The roster has no place for this node, which only follows the log.',
       on: {
-        'replica.restored': { guard: not('isExcluded'), target: 'asking' },
-        'replica.committed': { guard: not('isExcluded'), target: 'asking' },
+        'replica.restored': {
+          description: 'The node is no longer excluded.',
+          guard: 'isEligible',
+          target: 'asking',
+        },
+        'replica.committed': {
+          description: 'The node is no longer excluded.',
+          guard: 'isEligible',
+          target: 'asking',
+        },
       },
     },
-    refused: { on: { 'replica.restored': {}, 'replica.committed': {} } },
+    refused: {
+      description: 'The leader has rejected the node, which does not retry.',
+      on: {
+        'replica.restored': { description: 'Ignores snapshots.' },
+        'replica.committed': { description: 'Ignores committed entries.' },
+      },
+    },
   },
 });

@@ -217,6 +217,8 @@ export const genesisMachine = setup({
       return event.owner === 'genesis' && event.ticket === context.ticket;
     },
     isOwnBallot: ({ context }) => isOwnBallot(context, context.promised),
+    isOtherWrite: not('isOwnWrite'),
+    hasUnanimousQuorum: and(['isUnanimous', 'hasQuorum']),
   },
   actions: {
     recordCandidate: assign(({ context, event }) => {
@@ -372,6 +374,7 @@ export const genesisMachine = setup({
   },
 }).createMachine({
   id: 'genesis',
+  description: 'Joins an existing cluster, or bootstraps one with single-decree Paxos.',
   context: ({ input: { ballot, ...input } }) => ({
     ...input,
     ...(ballot ?? { promised: null, accepted: null }),
@@ -389,30 +392,40 @@ export const genesisMachine = setup({
   }),
   initial: 'unsettled',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
   },
   states: {
-    /**
-     * A node sends no Paxos promises until it has verified that no other node uses the same node
-     * id.
-     */
     unsettled: {
+      description: 'Sends no Paxos message while the duplicate id check is running.',
       on: {
-        'membership.sighted': { actions: 'recordCandidate' },
+        'membership.sighted': {
+          description: 'Records whether the peer can take part in a bootstrap.',
+          actions: 'recordCandidate',
+        },
         'membership.settled': [
-          { guard: 'hasStoredCluster', target: 'formed', actions: 'restoreCluster' },
-          { guard: 'isObserver', target: 'watching' },
-          { target: 'groupless' },
+          {
+            description: 'Resumes the stored cluster.',
+            guard: 'hasStoredCluster',
+            target: 'formed',
+            actions: 'restoreCluster',
+          },
+          {
+            description: 'This node may join a cluster, but not create one.',
+            guard: 'isObserver',
+            target: 'watching',
+          },
+          { description: 'No cluster is stored.', target: 'groupless' },
         ],
       },
     },
-    /**
-     * An observer (a client that follows the cluster without joining) does not take part in Paxos
-     * ballots.
-     */
     watching: {
+      description: 'Waits for an existing cluster, and takes no part in Paxos.',
       on: {
         'membership.sighted': {
+          description: 'A peer already belongs to a cluster: joins it.',
           guard: 'isPeerInCluster',
           target: 'joining',
           actions: 'joinCluster',
@@ -420,99 +433,206 @@ export const genesisMachine = setup({
       },
     },
     groupless: {
+      description: 'Has no cluster, and acts as Paxos proposer, acceptor and learner.',
       initial: 'seeking',
       on: {
         'membership.sighted': [
-          { guard: 'isPeerInCluster', target: 'joining', actions: 'joinCluster' },
-          { actions: 'recordCandidate' },
+          {
+            description: 'A peer already belongs to a cluster: joins it.',
+            guard: 'isPeerInCluster',
+            target: 'joining',
+            actions: 'joinCluster',
+          },
+          {
+            description: 'Records whether the peer can take part in a bootstrap.',
+            actions: 'recordCandidate',
+          },
         ],
         'genesis.prepare': {
+          description: 'Prepare (phase 1a) with a higher ballot: promises it.',
           guard: 'isHigherBallot',
           target: '.promising',
           actions: ['promise', 'recordRound'],
         },
         'genesis.propose': {
+          description: 'Accept request (phase 2a): accepts the proposal.',
           guard: 'isAcceptable',
           target: '.accepting',
           actions: ['accept', 'recordRound'],
         },
-        'genesis.promise': { actions: 'recordRound' },
-        'genesis.accept': { actions: ['countAcceptance', 'recordRound'] },
+        'genesis.promise': {
+          description: 'Promise (phase 1b): records the highest round.',
+          actions: 'recordRound',
+        },
+        'genesis.accept': {
+          description: 'Accepted (phase 2b): counts the acceptance.',
+          actions: ['countAcceptance', 'recordRound'],
+        },
       },
       states: {
         seeking: {
+          description: 'Discovers peers, and waits for its turn to propose.',
           always: [
-            { guard: 'isChosen', target: '#genesis.joining', actions: 'adoptChosenCluster' },
-            { guard: 'canProposeImmediately', target: 'promising', actions: 'startBallot' },
+            {
+              description: 'A majority has accepted: the cluster is chosen.',
+              guard: 'isChosen',
+              target: '#genesis.joining',
+              actions: 'adoptChosenCluster',
+            },
+            {
+              description: 'All expected nodes are present: the lowest id proposes.',
+              guard: 'canProposeImmediately',
+              target: 'promising',
+              actions: 'startBallot',
+            },
           ],
           on: {
             'genesis.prepare': [
-              { guard: 'isHigherBallot', target: 'promising', actions: ['promise', 'recordRound'] },
-              { actions: 'sendPromise' },
+              {
+                description: 'Prepare (phase 1a) with a higher ballot: promises it.',
+                guard: 'isHigherBallot',
+                target: 'promising',
+                actions: ['promise', 'recordRound'],
+              },
+              {
+                description: 'Prepare without a higher ballot: repeats the promise.',
+                actions: 'sendPromise',
+              },
             ],
             'genesis.propose': [
-              { guard: 'isAcceptable', target: 'accepting', actions: ['accept', 'recordRound'] },
-              { guard: 'isAccepted', actions: 'sendAccept' },
-              { actions: 'sendPromise' },
+              {
+                description: 'Accept request (phase 2a): accepts the proposal.',
+                guard: 'isAcceptable',
+                target: 'accepting',
+                actions: ['accept', 'recordRound'],
+              },
+              {
+                description: 'Duplicate Accept request: repeats Accepted.',
+                guard: 'isAccepted',
+                actions: 'sendAccept',
+              },
+              {
+                description: 'Outdated Accept request: repeats the promise.',
+                actions: 'sendPromise',
+              },
             ],
           },
           after: {
             discovery: [
-              { guard: 'isOwnTurn', target: 'promising', actions: 'startBallot' },
-              { target: 'seeking', reenter: true, actions: 'removeAbsentNodes' },
+              {
+                description: "Discovery window over: it is this node's turn to propose.",
+                guard: 'isOwnTurn',
+                target: 'promising',
+                actions: 'startBallot',
+              },
+              {
+                description: 'Discovery window over: drops absent nodes and waits.',
+                target: 'seeking',
+                reenter: true,
+                actions: 'removeAbsentNodes',
+              },
             ],
           },
         },
         promising: {
+          description: 'Persists a promise before sending it.',
           entry: 'persistBallot',
           on: {
             'storage.written': [
-              { guard: not('isOwnWrite') },
-              { guard: 'isOwnBallot', target: 'preparing', actions: 'countOwnPromise' },
-              { target: 'seeking', actions: 'sendPromise' },
+              { description: 'Ignores the completion of another write.', guard: 'isOtherWrite' },
+              {
+                description: "This node's own ballot is on disk.",
+                guard: 'isOwnBallot',
+                target: 'preparing',
+                actions: 'countOwnPromise',
+              },
+              {
+                description: 'The promise is on disk: sends Promise (phase 1b).',
+                target: 'seeking',
+                actions: 'sendPromise',
+              },
             ],
           },
         },
         preparing: {
+          description: 'Sends Prepare (phase 1a) and collects promises.',
           entry: 'sendPrepare',
           always: {
-            guard: and(['isUnanimous', 'hasQuorum']),
+            description: 'All discovered nodes have promised, and form a quorum.',
+            guard: 'hasUnanimousQuorum',
             target: 'accepting',
             actions: 'chooseProposal',
           },
           on: {
             'genesis.promise': [
-              { guard: 'isForOwnBallot', actions: 'countPromise' },
-              { guard: 'isHigherBallot', target: 'seeking', actions: 'recordRound' },
+              {
+                description: 'Promise (phase 1b): counts it.',
+                guard: 'isForOwnBallot',
+                actions: 'countPromise',
+              },
+              {
+                description: 'A higher ballot was promised: abandons this one.',
+                guard: 'isHigherBallot',
+                target: 'seeking',
+                actions: 'recordRound',
+              },
             ],
           },
           after: {
             retry: [
-              { guard: 'hasQuorum', target: 'accepting', actions: 'chooseProposal' },
               {
+                description: 'Prepare timeout: continues with a majority.',
+                guard: 'hasQuorum',
+                target: 'accepting',
+                actions: 'chooseProposal',
+              },
+              {
+                description: 'Last timeout: lets the other nodes propose first.',
                 guard: 'isOutOfRetries',
                 target: 'seeking',
                 actions: ['removeAbsentNodes', 'yieldTurn'],
               },
-              { target: 'preparing', reenter: true, actions: 'incrementRetries' },
+              {
+                description: 'Prepare timeout: sends Prepare again.',
+                target: 'preparing',
+                reenter: true,
+                actions: 'incrementRetries',
+              },
             ],
           },
         },
         accepting: {
+          description: 'Persists an accepted proposal before announcing it.',
           entry: 'persistBallot',
           on: {
             'storage.written': [
-              { guard: not('isOwnWrite') },
-              { guard: 'isOwnBallot', target: 'proposing', actions: 'countOwnAcceptance' },
-              { target: 'seeking', actions: ['countOwnAcceptance', 'sendAccept'] },
+              { description: 'Ignores the completion of another write.', guard: 'isOtherWrite' },
+              {
+                description: "This node's own proposal is on disk.",
+                guard: 'isOwnBallot',
+                target: 'proposing',
+                actions: 'countOwnAcceptance',
+              },
+              {
+                description: 'The proposal is on disk: sends Accepted (phase 2b).',
+                target: 'seeking',
+                actions: ['countOwnAcceptance', 'sendAccept'],
+              },
             ],
           },
         },
         proposing: {
+          description: 'Sends the Accept request (phase 2a) and awaits a majority.',
           entry: ['sendPropose', 'sendAccept'],
-          always: { guard: 'isChosen', target: '#genesis.joining', actions: 'adoptChosenCluster' },
+          always: {
+            description: 'A majority has accepted: the cluster is chosen.',
+            guard: 'isChosen',
+            target: '#genesis.joining',
+            actions: 'adoptChosenCluster',
+          },
           on: {
             'genesis.promise': {
+              description: 'A higher ballot was promised: abandons this one.',
               guard: 'isHigherBallot',
               target: 'seeking',
               actions: 'recordRound',
@@ -521,20 +641,33 @@ export const genesisMachine = setup({
           after: {
             retry: [
               {
+                description: 'Last timeout: lets the other nodes propose first.',
                 guard: 'isOutOfRetries',
                 target: 'seeking',
                 actions: ['removeAbsentNodes', 'yieldTurn'],
               },
-              { target: 'proposing', reenter: true, actions: 'incrementRetries' },
+              {
+                description: 'Accept timeout: sends the request again.',
+                target: 'proposing',
+                reenter: true,
+                actions: 'incrementRetries',
+              },
             ],
           },
         },
       },
     },
     joining: {
+      description: 'Persists the cluster name and the initial voters.',
       entry: 'persistCluster',
-      on: { 'storage.written': { guard: 'isOwnWrite', target: 'formed' } },
+      on: {
+        'storage.written': {
+          description: 'The cluster is on disk.',
+          guard: 'isOwnWrite',
+          target: 'formed',
+        },
+      },
     },
-    formed: { entry: 'reportCluster' },
+    formed: { description: 'The node belongs to a cluster.', entry: 'reportCluster' },
   },
 });

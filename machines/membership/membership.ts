@@ -402,6 +402,7 @@ export const membershipMachine = setup({
       assertEvent(event, 'election.elected');
       return event.leader === context.id && !isSmall(context);
     },
+    shouldRepeatAnnouncement: not('isAnnouncementBurst'),
   },
   actions: {
     announceJoining: enqueueActions(({ context, enqueue }) => {
@@ -673,6 +674,7 @@ export const membershipMachine = setup({
   },
 }).createMachine({
   id: 'membership',
+  description: 'Discovers peers by multicast and maintains the view of live nodes.',
   context: ({ input: { filed, agreed, ...input } }) => ({
     ...input,
     timing: input.contract.timing,
@@ -699,187 +701,406 @@ export const membershipMachine = setup({
   }),
   initial: 'offline',
   on: {
-    'contract.changed': { actions: 'applyContract' },
-    'membership.announce': { actions: 'handleAnnouncement' },
-    'membership.contract': { actions: 'compareContracts' },
-    'membership.goodbye': { actions: 'removePeer' },
-    'membership.life': { actions: 'recordReportedIncarnation' },
-    'lamps.outlived': { actions: 'recordReportedIncarnation' },
-    'holder.outlived': { actions: 'recordReportedIncarnation' },
-    'detector.failed': { actions: 'removePeer' },
-    'election.elected': { actions: 'recordLeader' },
+    'contract.changed': {
+      description: 'Applies the cluster configuration.',
+      actions: 'applyContract',
+    },
+    'membership.announce': {
+      description: 'Announcement: checks the peer and updates the view.',
+      actions: 'handleAnnouncement',
+    },
+    'membership.contract': {
+      description: "Reports how an incompatible peer's configuration differs.",
+      actions: 'compareContracts',
+    },
+    'membership.goodbye': {
+      description: 'Leave message: removes the peer from the view.',
+      actions: 'removePeer',
+    },
+    'membership.life': {
+      description: 'A peer knows a higher incarnation of this node.',
+      actions: 'recordReportedIncarnation',
+    },
+    'lamps.outlived': {
+      description: 'The lamp driver knows a higher incarnation of this node.',
+      actions: 'recordReportedIncarnation',
+    },
+    'holder.outlived': {
+      description: 'The log contains a higher incarnation of this node.',
+      actions: 'recordReportedIncarnation',
+    },
+    'detector.failed': {
+      description: 'Removes the failed peer from the view.',
+      actions: 'removePeer',
+    },
+    'election.elected': { description: 'Records the new leader.', actions: 'recordLeader' },
     'election.lost': {
+      description: 'Records that no leader is known.',
       actions: assign({ leader: null, leaderSinceAt: null }),
     },
     // A clock jump means that the host was suspended, so this node has not been continuously
     // connected to the cluster.
     'clock.jumped': {
+      description: 'The local clock jumped: resets the time connected to a leader.',
       actions: assign({
         leaderSinceAt: ({ context: { leader }, event }) => (leader === null ? null : event.at),
       }),
     },
-    'genesis.formed': { actions: assign({ group: ({ event }) => event.group }) },
+    'genesis.formed': {
+      description: 'Records the cluster name.',
+      actions: assign({ group: ({ event }) => event.group }),
+    },
   },
   states: {
     offline: {
+      description: 'Waits for the transport to open.',
       on: {
         'wire.opened': {
+          description: "Records this node's address.",
           target: 'joining',
           actions: assign({ address: ({ event }) => ({ host: event.host, port: event.port }) }),
         },
       },
     },
     joining: {
+      description: 'Announces the node, and checks that its id is unique.',
       initial: 'listening',
       entry: 'announceJoining',
       on: {
         'membership.announce': [
-          { guard: 'isDuplicate', target: '.challenging', actions: 'sendChallenge' },
-          { actions: 'handleAnnouncement' },
+          {
+            description: 'Another node uses this id: challenges it.',
+            guard: 'isDuplicate',
+            target: '.challenging',
+            actions: 'sendChallenge',
+          },
+          {
+            description: 'Announcement: checks the peer and updates the view.',
+            actions: 'handleAnnouncement',
+          },
         ],
-        'membership.challenge': { guard: 'winsTieBreak', actions: 'replyToChallenge' },
+        'membership.challenge': {
+          description: 'Two joining nodes share an id, and this one wins: responds.',
+          guard: 'winsTieBreak',
+          actions: 'replyToChallenge',
+        },
         'membership.present': {
+          description: 'Another node with this id has answered the challenge.',
           guard: 'isFromOwnId',
           target: 'duplicate',
           actions: 'reportDuplicate',
         },
-        'node.stopping': 'left',
+        'node.stopping': { description: 'The node is stopping.', target: 'left' },
       },
       states: {
         listening: {
+          description: 'Listens for another node with this id.',
           after: {
             listen: [
-              { guard: 'isSuperseded', target: '#membership.outlived' },
-              { target: '#membership.member' },
+              {
+                description: 'Listening period over: a higher incarnation is known.',
+                guard: 'isSuperseded',
+                target: '#membership.outlived',
+              },
+              {
+                description: 'Listening period over: no duplicate was found.',
+                target: '#membership.member',
+              },
             ],
-            joinAnnounce: { guard: not('isAnnouncementBurst'), actions: 'announceJoining' },
+            joinAnnounce: {
+              description: 'Repeat delay: announces again, unless many nodes are starting.',
+              guard: 'shouldRepeatAnnouncement',
+              actions: 'announceJoining',
+            },
           },
         },
         challenging: {
+          description: 'Waits for the other node with this id to respond.',
           after: {
             challenge: [
-              { guard: 'isSuperseded', target: '#membership.outlived' },
-              { target: '#membership.member' },
+              {
+                description: 'Challenge timeout: a higher incarnation is known.',
+                guard: 'isSuperseded',
+                target: '#membership.outlived',
+              },
+              {
+                description: 'Challenge timeout: the other node is presumed gone.',
+                target: '#membership.member',
+              },
             ],
           },
         },
       },
     },
-    duplicate: {},
+    duplicate: { description: 'Another node owns this id, so this one must stop.' },
     member: {
+      description: 'The node has passed the duplicate id check.',
       initial: 'settled',
       entry: ['reportSettled', 'requestAnnouncements'],
       on: {
         'membership.challenge': [
-          { guard: 'isChallengerEstablished', target: 'duplicate', actions: 'reportDuplicate' },
-          { actions: 'replyToChallenge' },
+          {
+            description: 'A node with this id has been connected for longer.',
+            guard: 'isChallengerEstablished',
+            target: 'duplicate',
+            actions: 'reportDuplicate',
+          },
+          {
+            description: 'Duplicate id challenge: responds that the id is in use.',
+            actions: 'replyToChallenge',
+          },
         ],
         'membership.present': {
+          description: 'Another node with this id has answered the challenge.',
           guard: 'isFromOwnId',
           target: 'duplicate',
           actions: 'reportDuplicate',
         },
-        'membership.compare': { actions: 'sendViewParts' },
-        'membership.view': { actions: 'mergeView' },
+        'membership.compare': {
+          description: 'Anti-entropy: the leader sends the parts of its view that differ.',
+          actions: 'sendViewParts',
+        },
+        'membership.view': {
+          description: "Anti-entropy: merges a part of the leader's view.",
+          actions: 'mergeView',
+        },
         'detector.beat': [
-          { guard: 'shouldCompareViews', actions: 'compareView' },
-          { actions: 'recordHeartbeat' },
+          {
+            description: 'Leader heartbeat: compares the view checksums.',
+            guard: 'shouldCompareViews',
+            actions: 'compareView',
+          },
+          { description: 'Records the time of the last heartbeat.', actions: 'recordHeartbeat' },
         ],
         'genesis.formed': {
+          description: 'The node has joined a cluster.',
           target: '.asking',
           actions: assign({ group: ({ event }) => event.group }),
         },
-        'enrolment.refused': 'refused',
-        'node.stopping': [{ guard: 'isLeader', target: 'handingOver' }, { target: 'leaving' }],
+        'enrolment.refused': {
+          description: "The leader has rejected this node's registration.",
+          target: 'refused',
+        },
+        'node.stopping': [
+          {
+            description: 'The leader is stopping, and transfers leadership first.',
+            guard: 'isLeader',
+            target: 'handingOver',
+          },
+          { description: 'The node is stopping.', target: 'leaving' },
+        ],
       },
       states: {
         settled: {
-          always: { guard: 'isSuperseded', target: 'doubting' },
-          after: { announce: { target: 'settled', reenter: true, actions: 'announce' } },
+          description: 'Announces the node periodically.',
+          always: {
+            description: 'A higher incarnation of this node was reported.',
+            guard: 'isSuperseded',
+            target: 'doubting',
+          },
+          after: {
+            announce: {
+              description: 'Announcement interval: announces the node.',
+              target: 'settled',
+              reenter: true,
+              actions: 'announce',
+            },
+          },
           on: {
             'membership.announce': [
-              { guard: 'isNewerDuplicate', actions: 'sendChallenge' },
-              { guard: 'shouldRespond', target: 'answering', actions: 'handleAnnouncement' },
-              { guard: 'isDuplicate', target: 'answering' },
-              { actions: 'handleAnnouncement' },
+              {
+                description: 'A newer member uses this id: challenges it.',
+                guard: 'isNewerDuplicate',
+                actions: 'sendChallenge',
+              },
+              {
+                description: 'A peer requests announcements.',
+                guard: 'shouldRespond',
+                target: 'answering',
+                actions: 'handleAnnouncement',
+              },
+              {
+                description: 'Another node uses this id: announces this one.',
+                guard: 'isDuplicate',
+                target: 'answering',
+              },
+              {
+                description: 'Announcement: checks the peer and updates the view.',
+                actions: 'handleAnnouncement',
+              },
             ],
             'detector.beat': [
-              { guard: 'isUnknownPeer', target: 'asking' },
-              { guard: 'shouldCompareViews', actions: 'compareView' },
+              {
+                description: 'Heartbeat from a node that is not in the view.',
+                guard: 'isUnknownPeer',
+                target: 'asking',
+              },
+              {
+                description: 'Leader heartbeat: compares the view checksums.',
+                guard: 'shouldCompareViews',
+                actions: 'compareView',
+              },
             ],
-            'detector.obituary': { guard: 'isOwnDeadNotice', target: 'answering' },
+            'detector.obituary': {
+              description: 'Refutes a dead notice about this node.',
+              guard: 'isOwnDeadNotice',
+              target: 'answering',
+            },
             // When new timing parameters take effect, the node announces its new configuration
             // digest.
             'contract.changed': [
-              { guard: 'hasTimingChanged', target: 'answering', actions: 'applyContract' },
-              { actions: 'applyContract' },
+              {
+                description: 'New timing parameters have taken effect.',
+                guard: 'hasTimingChanged',
+                target: 'answering',
+                actions: 'applyContract',
+              },
+              { description: 'Applies the cluster configuration.', actions: 'applyContract' },
             ],
             'membership.view': [
-              { guard: 'isMissingFromLeaderView', target: 'answering', actions: 'mergeView' },
-              { actions: 'mergeView' },
+              {
+                description: "This node is missing from the leader's view.",
+                guard: 'isMissingFromLeaderView',
+                target: 'answering',
+                actions: 'mergeView',
+              },
+              {
+                description: "Anti-entropy: merges a part of the leader's view.",
+                actions: 'mergeView',
+              },
             ],
             // In a large cluster, a new leader announces itself, because nodes that joined while
             // there was no leader received no response.
             'election.elected': [
-              { guard: 'isElectedInLargeView', target: 'answering', actions: 'recordLeader' },
-              { actions: 'recordLeader' },
+              {
+                description: 'This node has become the leader of a large cluster.',
+                guard: 'isElectedInLargeView',
+                target: 'answering',
+                actions: 'recordLeader',
+              },
+              { description: 'Records the new leader.', actions: 'recordLeader' },
             ],
           },
         },
-        /**
-         * A higher incarnation of this node has been reported. The node checks whether another node
-         * is using its id.
-         */
         doubting: {
+          description: 'Checks whether a node with the higher incarnation is running.',
           entry: 'requestAnnouncements',
-          after: { listen: '#membership.outlived' },
+          after: {
+            listen: {
+              description: 'Listening period over: no duplicate was found.',
+              target: '#membership.outlived',
+            },
+          },
           on: {
             'membership.announce': [
-              { guard: 'isNewerDuplicate', actions: 'sendChallenge' },
-              { guard: 'isDuplicate', actions: 'announceInResponse' },
-              { actions: 'handleAnnouncement' },
+              {
+                description: 'A newer member uses this id: challenges it.',
+                guard: 'isNewerDuplicate',
+                actions: 'sendChallenge',
+              },
+              {
+                description: 'Another node uses this id: announces this one.',
+                guard: 'isDuplicate',
+                actions: 'announceInResponse',
+              },
+              {
+                description: 'Announcement: checks the peer and updates the view.',
+                actions: 'handleAnnouncement',
+              },
             ],
           },
         },
-        answering: { after: { answer: { target: 'settled', actions: 'announceInResponse' } } },
-        asking: { after: { answer: { target: 'settled', actions: 'requestAnnouncements' } } },
+        answering: {
+          description: 'Batches the reasons to announce into one announcement.',
+          after: {
+            answer: {
+              description: 'Batching delay: sends the announcement.',
+              target: 'settled',
+              actions: 'announceInResponse',
+            },
+          },
+        },
+        asking: {
+          description: 'Is about to request announcements from the peers.',
+          after: {
+            answer: {
+              description: 'Batching delay: sends the request.',
+              target: 'settled',
+              actions: 'requestAnnouncements',
+            },
+          },
+        },
       },
     },
-    /**
-     * Peers have seen a higher incarnation number for this node and reject the current one. No
-     * other running node uses this node's id.
-     */
     outlived: {
+      description: 'A higher incarnation supersedes this one, but no duplicate responds.',
       always: [
-        { guard: 'canRestart', target: 'outbidding' },
-        { target: 'duplicate', actions: 'reportUnreachableDuplicate' },
+        {
+          description: 'The restart limit has not been reached.',
+          guard: 'canRestart',
+          target: 'outbidding',
+        },
+        {
+          description: 'Too many restarts: assumes an unreachable duplicate.',
+          target: 'duplicate',
+          actions: 'reportUnreachableDuplicate',
+        },
       ],
     },
-    /** The process stops the node and restarts it with a higher incarnation number. */
-    outbidding: { entry: 'reportSuperseded', on: { 'node.stopping': 'left' } },
-    /**
-     * The leader rejected this node's enrolment. The leave message is sent twice, because a
-     * datagram may be lost.
-     */
+    outbidding: {
+      description: 'Waits to be restarted with a higher incarnation number.',
+      entry: 'reportSuperseded',
+      on: { 'node.stopping': { description: 'The node is stopping.', target: 'left' } },
+    },
     refused: {
+      description: 'The leader has rejected this node, which leaves the view.',
       initial: 'saying',
       entry: 'sendLeaveAsRejected',
-      always: { guard: 'isSuperseded', target: 'outlived' },
-      on: { 'node.stopping': 'left' },
+      always: {
+        description: 'A higher incarnation of this node was reported.',
+        guard: 'isSuperseded',
+        target: 'outlived',
+      },
+      on: { 'node.stopping': { description: 'The node is stopping.', target: 'left' } },
       states: {
-        saying: { after: { repeat: { target: 'said', actions: 'sendLeaveAsRejected' } } },
-        said: {},
+        saying: {
+          description: 'Has sent a leave message, which may be lost.',
+          after: {
+            repeat: {
+              description: 'Repeat delay: sends the leave message again.',
+              target: 'said',
+              actions: 'sendLeaveAsRejected',
+            },
+          },
+        },
+        said: { description: 'Has sent the leave message twice.' },
       },
     },
     handingOver: {
-      on: { 'election.elected': { target: 'leaving', actions: 'recordLeader' } },
-      after: { handover: 'leaving' },
+      description: 'Waits for the leadership transfer.',
+      on: {
+        'election.elected': {
+          description: 'A successor was elected.',
+          target: 'leaving',
+          actions: 'recordLeader',
+        },
+      },
+      after: {
+        handover: { description: 'Leadership transfer timeout: leaves anyway.', target: 'leaving' },
+      },
     },
     leaving: {
+      description: 'Has sent a leave message, which may be lost.',
       entry: 'sendLeave',
-      after: { repeat: { target: 'left', actions: 'sendLeave' } },
+      after: {
+        repeat: {
+          description: 'Repeat delay: sends the leave message again.',
+          target: 'left',
+          actions: 'sendLeave',
+        },
+      },
     },
-    left: {},
+    left: { description: 'The node has left the cluster.' },
   },
 });
 

@@ -315,6 +315,7 @@ export const mergeMachine = setup({
   },
 }).createMachine({
   id: 'merge',
+  description: 'Merges clusters of one district that formed separately.',
   context: ({ input: { stored, ...input } }) => ({
     ...input,
     address: null,
@@ -330,21 +331,45 @@ export const mergeMachine = setup({
   }),
   initial: 'alone',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
     'wire.opened': {
+      description: "Records this node's address.",
       actions: assign({ address: ({ event }) => ({ host: event.host, port: event.port }) }),
     },
-    'election.elected': { actions: 'recordLeader' },
-    'election.lost': { actions: 'clearLeader' },
-    'storage.write': { actions: 'recordWrite' },
-    'replica.committed': { guard: 'hasNewRecords', actions: 'recordMerges' },
-    'replica.restored': { guard: 'hasNewRecords', actions: 'recordMerges' },
-    'clock.due': { guard: 'isUnblockTimer', actions: 'reportUnblocked' },
+    'election.elected': { description: 'Records the new leader.', actions: 'recordLeader' },
+    'election.lost': {
+      description: 'Records since when there has been no leader.',
+      actions: 'clearLeader',
+    },
+    'storage.write': {
+      description: 'Tracks the stored log and countdowns, for a later handover.',
+      actions: 'recordWrite',
+    },
+    'replica.committed': {
+      description: 'Records the committed merge decisions.',
+      guard: 'hasNewRecords',
+      actions: 'recordMerges',
+    },
+    'replica.restored': {
+      description: 'Records the committed merge decisions.',
+      guard: 'hasNewRecords',
+      actions: 'recordMerges',
+    },
+    'clock.due': {
+      description: 'No attempt has failed recently: the merge is no longer blocked.',
+      guard: 'isUnblockTimer',
+      actions: 'reportUnblocked',
+    },
   },
   states: {
     alone: {
+      description: 'The node has no cluster yet.',
       on: {
         'genesis.formed': {
+          description: 'The node has joined a cluster.',
           target: 'watching',
           actions: assign({
             group: ({ event }) => event.group,
@@ -354,21 +379,54 @@ export const mergeMachine = setup({
       },
     },
     watching: {
-      description: 'On a slow link, the response to a request arrives only in this state.',
+      description: 'Watches for other clusters, and handles late merge responses.',
       on: {
         'membership.sighted': [
-          { guard: 'isMergeTarget', target: 'asking', actions: 'recordTarget' },
-          { guard: 'isLeaderlessBesideOther', actions: 'reportBlocked' },
+          {
+            description: 'Found another cluster that this node may join.',
+            guard: 'isMergeTarget',
+            target: 'asking',
+            actions: 'recordTarget',
+          },
+          {
+            description: 'Has no leader, but may not join the other cluster: reports it.',
+            guard: 'isLeaderlessBesideOther',
+            actions: 'reportBlocked',
+          },
         ],
-        'merge.ask': { guard: 'isLeaderOfTarget', actions: 'respond' },
+        'merge.ask': {
+          description: 'Merge request: the leader decides and responds.',
+          guard: 'isLeaderOfTarget',
+          actions: 'respond',
+        },
         'merge.invite': [
-          { guard: 'isHandoverTooLarge', actions: 'reportBlocked' },
-          { guard: 'isFromTarget', target: 'offering' },
+          {
+            description: 'The state is too large to hand over: reports it.',
+            guard: 'isHandoverTooLarge',
+            actions: 'reportBlocked',
+          },
+          {
+            description: "The other leader requests this node's state.",
+            guard: 'isFromTarget',
+            target: 'offering',
+          },
         ],
-        'merge.refuse': { guard: 'isFromTarget', actions: 'reportBlocked' },
+        'merge.refuse': {
+          description: 'The other leader rejects the merge: reports it.',
+          guard: 'isFromTarget',
+          actions: 'reportBlocked',
+        },
         'merge.welcome': [
-          { guard: 'isHandoverConfirmed', target: 'yielding' },
-          { guard: 'wouldLoseCommands', actions: 'reportBlocked' },
+          {
+            description: 'The other cluster has committed the handover.',
+            guard: 'isHandoverConfirmed',
+            target: 'yielding',
+          },
+          {
+            description: 'An older leader cannot take over the commands: reports it.',
+            guard: 'wouldLoseCommands',
+            actions: 'reportBlocked',
+          },
         ],
       },
     },
@@ -376,34 +434,87 @@ export const mergeMachine = setup({
       description: 'The node has asked the leader of the other cluster whether it may join.',
       entry: 'requestMerge',
       on: {
-        'merge.ask': { guard: 'isLeaderOfTarget', actions: 'respond' },
+        'merge.ask': {
+          description: 'Merge request: the leader decides and responds.',
+          guard: 'isLeaderOfTarget',
+          actions: 'respond',
+        },
         'merge.invite': [
-          { guard: 'isHandoverTooLarge', actions: 'reportBlocked' },
-          { guard: 'isFromTarget', target: 'offering' },
+          {
+            description: 'The state is too large to hand over: reports it.',
+            guard: 'isHandoverTooLarge',
+            actions: 'reportBlocked',
+          },
+          {
+            description: "The other leader requests this node's state.",
+            guard: 'isFromTarget',
+            target: 'offering',
+          },
         ],
-        'merge.refuse': { guard: 'isFromTarget', actions: 'reportBlocked' },
+        'merge.refuse': {
+          description: 'The other leader rejects the merge: reports it.',
+          guard: 'isFromTarget',
+          actions: 'reportBlocked',
+        },
         'merge.welcome': [
-          { guard: 'isHandoverConfirmed', target: 'yielding' },
-          { guard: 'hasNothingToLose', target: 'yielding' },
-          { guard: 'wouldLoseCommands', actions: 'reportBlocked' },
+          {
+            description: 'The other cluster has committed the handover.',
+            guard: 'isHandoverConfirmed',
+            target: 'yielding',
+          },
+          {
+            description: 'Accepted, with no operator commands to hand over.',
+            guard: 'hasNothingToLose',
+            target: 'yielding',
+          },
+          {
+            description: 'An older leader cannot take over the commands: reports it.',
+            guard: 'wouldLoseCommands',
+            actions: 'reportBlocked',
+          },
         ],
       },
-      after: { retry: 'watching' },
+      after: {
+        retry: {
+          description: 'Response timeout: waits for the next announcement.',
+          target: 'watching',
+        },
+      },
     },
     offering: {
       description: 'The other cluster commits the handover, and the node then asks again.',
       entry: 'sendHandover',
       on: {
-        'merge.refuse': { guard: 'isFromTarget', target: 'watching', actions: 'reportBlocked' },
-        'merge.welcome': { guard: 'isHandoverConfirmed', target: 'yielding' },
+        'merge.refuse': {
+          description: 'The other leader rejects the merge: reports it.',
+          guard: 'isFromTarget',
+          target: 'watching',
+          actions: 'reportBlocked',
+        },
+        'merge.welcome': {
+          description: 'The other cluster has committed the handover.',
+          guard: 'isHandoverConfirmed',
+          target: 'yielding',
+        },
       },
-      after: { retry: 'asking' },
+      after: {
+        retry: {
+          description: 'Retry interval: asks whether the handover is committed.',
+          target: 'asking',
+        },
+      },
     },
     yielding: {
       description: 'The store is being reset, and the node sends no more messages.',
       entry: 'resetStore',
-      on: { 'storage.written': { guard: 'isOwnWrite', target: 'yielded' } },
+      on: {
+        'storage.written': {
+          description: 'The store has been reset.',
+          guard: 'isOwnWrite',
+          target: 'yielded',
+        },
+      },
     },
-    yielded: { entry: 'reportMerged' },
+    yielded: { description: 'The node must restart in the other cluster.', entry: 'reportMerged' },
   },
 });

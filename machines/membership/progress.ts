@@ -205,6 +205,7 @@ export const progressMachine = setup({
   },
 }).createMachine({
   id: 'progress',
+  description: 'Makes a leader step down if it cannot commit, and reports unreachable peers.',
   context: ({ input: { id, timing } }) => ({
     id,
     timing,
@@ -218,29 +219,63 @@ export const progressMachine = setup({
   }),
   initial: 'following',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'wire.opened': { actions: assign({ host: ({ event }) => event.host }) },
-    'replica.configured': { actions: assign({ voters: ({ event }) => event.voters }) },
-    'membership.joined': { actions: 'addPeer' },
-    'membership.left': { actions: ['resetPeer', 'resetBeats', 'removePeer'] },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'wire.opened': {
+      description: "Records this node's address.",
+      actions: assign({ host: ({ event }) => event.host }),
+    },
+    'replica.configured': {
+      description: 'Records the voter set.',
+      actions: assign({ voters: ({ event }) => event.voters }),
+    },
+    'membership.joined': { description: "Records the peer's address.", actions: 'addPeer' },
+    'membership.left': {
+      description: 'Removes the peer and clears any report about it.',
+      actions: ['resetPeer', 'resetBeats', 'removePeer'],
+    },
   },
   states: {
     following: {
       description: 'Only the leader checks progress.',
       entry: 'resetAllPeers',
-      on: { 'election.elected': { guard: 'isSelfElected', target: 'leading' } },
+      on: {
+        'election.elected': {
+          description: 'This node was elected leader.',
+          guard: 'isSelfElected',
+          target: 'leading',
+        },
+      },
     },
     leading: {
+      description: 'The leader checks its connections and its commit index.',
       type: 'parallel',
       on: {
-        'election.lost': 'following',
-        'timekeeper.ask': { guard: 'isSenderTrusted', actions: 'resetPeer' },
-        'detector.alive': { actions: 'resetPeer' },
-        'detector.beat': { guard: 'isBeatAwaited', actions: 'resetBeats' },
-        'wire.lost': { actions: 'startProbing' },
+        'election.lost': { description: 'This node has stepped down.', target: 'following' },
+        'timekeeper.ask': {
+          description: 'A time request shows that TCP from the peer works.',
+          guard: 'isSenderTrusted',
+          actions: 'resetPeer',
+        },
+        'detector.alive': {
+          description: 'An ack shows that TCP works in both directions.',
+          actions: 'resetPeer',
+        },
+        'detector.beat': {
+          description: 'A heartbeat shows that UDP from the peer works.',
+          guard: 'isBeatAwaited',
+          actions: 'resetBeats',
+        },
+        'wire.lost': {
+          description: 'A connection has failed: starts probing the peer.',
+          actions: 'startProbing',
+        },
       },
       states: {
         connections: {
+          description: 'Whether TCP and UDP reach each peer.',
           initial: 'checking',
           states: {
             checking: {
@@ -248,34 +283,60 @@ export const progressMachine = setup({
               after: {
                 checkInterval: [
                   {
+                    description: 'Check interval: TCP reaches no majority of voters.',
                     guard: 'lacksReachableQuorum',
                     target: '#progress.following',
                     actions: 'reportUnreachableQuorum',
                   },
-                  { target: 'checking', reenter: true, actions: ['checkBeats', 'checkPeers'] },
+                  {
+                    description: 'Check interval: probes or reports silent peers.',
+                    target: 'checking',
+                    reenter: true,
+                    actions: ['checkBeats', 'checkPeers'],
+                  },
                 ],
               },
             },
           },
         },
         log: {
+          description: 'Whether entries are committed in time.',
           initial: 'committed',
           states: {
             committed: {
               description: 'Every entry is committed.',
-              on: { 'replica.appended': { guard: 'hasUncommittedEntries', target: 'committing' } },
+              on: {
+                'replica.appended': {
+                  description: 'An entry awaits its commit.',
+                  guard: 'hasUncommittedEntries',
+                  target: 'committing',
+                },
+              },
             },
             committing: {
               description: 'The commit index must advance before the timeout.',
               entry: 'recordCommit',
               on: {
                 'replica.appended': [
-                  { guard: 'isLogCommitted', target: 'committed' },
-                  { guard: 'hasCommitAdvanced', target: 'committing', reenter: true },
+                  {
+                    description: 'The last entry is committed.',
+                    guard: 'isLogCommitted',
+                    target: 'committed',
+                  },
+                  {
+                    description: 'The commit index advanced: resets the timeout.',
+                    guard: 'hasCommitAdvanced',
+                    target: 'committing',
+                    reenter: true,
+                  },
                 ],
               },
               after: {
-                commitTimeout: { target: '#progress.following', actions: 'reportCommitTimeout' },
+                commitTimeout: {
+                  description: 'Commit timeout: makes the leader step down.',
+                  target: '#progress.following',
+                  actions: 'reportCommitTimeout',
+                },
               },
             },
           },

@@ -19,36 +19,71 @@ export const reloadMachine = setup({
       assertEvent(event, 'lamps.compared');
       return event.needsReload;
     },
+    needsNoReload: not('needsReload'),
   },
   actions: { requestReload: emit({ type: 'reload.requested' as const }) },
 }).createMachine({
   id: 'reload',
+  description: "Asks the lamp driver to load the node's intersection description.",
   initial: 'unsettled',
   states: {
     unsettled: {
       description: 'The duplicate id check is running.',
       on: {
-        'lamps.compared': { guard: 'needsReload', target: 'deferred' },
+        'lamps.compared': {
+          description: 'The driver has another description.',
+          guard: 'needsReload',
+          target: 'deferred',
+        },
         // A custom `LampPort` that never reports `lamps.compared` relies on this one request.
-        'membership.settled': { target: 'idle', actions: 'requestReload' },
+        'membership.settled': {
+          description: 'The duplicate id check has passed.',
+          target: 'idle',
+          actions: 'requestReload',
+        },
       },
     },
     deferred: {
       description: 'The driver has another description, but this node may be a duplicate.',
       on: {
-        'lamps.compared': { guard: not('needsReload'), target: 'unsettled' },
-        'membership.settled': 'asking',
+        'lamps.compared': {
+          description: 'The driver no longer needs to load the description.',
+          guard: 'needsNoReload',
+          target: 'unsettled',
+        },
+        'membership.settled': {
+          description: 'The duplicate id check has passed.',
+          target: 'asking',
+        },
       },
     },
     idle: {
       description: 'No connected driver needs to load a description.',
-      on: { 'lamps.compared': { guard: 'needsReload', target: 'asking' } },
+      on: {
+        'lamps.compared': {
+          description: 'The driver has another description.',
+          guard: 'needsReload',
+          target: 'asking',
+        },
+      },
     },
     asking: {
       description: 'The driver closes the connection once it has loaded the description.',
       entry: 'requestReload',
-      after: { retry: { target: 'asking', reenter: true } },
-      on: { 'lamps.compared': { guard: not('needsReload'), target: 'idle' } },
+      after: {
+        retry: {
+          description: 'Retry interval: repeats the request.',
+          target: 'asking',
+          reenter: true,
+        },
+      },
+      on: {
+        'lamps.compared': {
+          description: 'The driver no longer needs to load the description.',
+          guard: 'needsNoReload',
+          target: 'idle',
+        },
+      },
     },
   },
 });

@@ -142,6 +142,7 @@ export const startupMachine = setup({
       assertEvent(event, 'startup.answer');
       return event.node === context.id && !context.mustWait;
     },
+    expectsNoLog: not('expectsLog'),
   },
   actions: {
     recordAnnouncement: assign(({ context, event }) => {
@@ -190,6 +191,7 @@ export const startupMachine = setup({
   },
 }).createMachine({
   id: 'startup',
+  description: 'Delays the first lamp command until overrides and description are known.',
   context: ({ input }) => ({
     ...input,
     cluster: '',
@@ -206,68 +208,167 @@ export const startupMachine = setup({
       description: 'The node sends no lamp command.',
       initial: 'unsettled',
       on: {
-        'membership.announce': { guard: 'isFromMember', actions: 'recordAnnouncement' },
-        'genesis.formed': { actions: 'recordCluster' },
-        'detector.beat': { guard: 'isFromLeader', actions: 'recordTarget' },
-        'election.elected': { guard: 'isSelfElected', actions: 'recordTarget' },
-        'replica.committed': { actions: 'recordState' },
-        'replica.restored': { actions: 'recordState' },
-        'orders.changed': { actions: 'recordOrders' },
+        'membership.announce': {
+          description: 'Records the cluster that a peer belongs to.',
+          guard: 'isFromMember',
+          actions: 'recordAnnouncement',
+        },
+        'genesis.formed': {
+          description: 'Records the cluster, and whether this node bootstrapped it.',
+          actions: 'recordCluster',
+        },
+        'detector.beat': {
+          description: 'Leader heartbeat: records the commit index to catch up to.',
+          guard: 'isFromLeader',
+          actions: 'recordTarget',
+        },
+        'election.elected': {
+          description: 'Elected: must commit an entry of its own term.',
+          guard: 'isSelfElected',
+          actions: 'recordTarget',
+        },
+        'replica.committed': {
+          description: 'Records whether the applied log verifies the description.',
+          actions: 'recordState',
+        },
+        'replica.restored': {
+          description: 'Records whether the applied log verifies the description.',
+          actions: 'recordState',
+        },
+        'orders.changed': {
+          description: 'Records whether a flash or dark override outlasts the wait.',
+          actions: 'recordOrders',
+        },
       },
       states: {
         unsettled: {
           description: 'The duplicate id check is running.',
-          always: { guard: 'hasNoIntersection', target: '#startup.idle' },
+          always: {
+            description: 'The node controls no intersection.',
+            guard: 'hasNoIntersection',
+            target: '#startup.idle',
+          },
           on: {
             'membership.settled': [
-              { guard: 'isShared', target: '#startup.released' },
-              { guard: 'isVerified', target: 'syncing' },
-              { target: 'listening' },
+              {
+                description: 'At a shared intersection, every green needs the log anyway.',
+                guard: 'isShared',
+                target: '#startup.released',
+              },
+              {
+                description: 'The stored description is verified.',
+                guard: 'isVerified',
+                target: 'syncing',
+              },
+              { description: 'The description is unverified.', target: 'listening' },
             ],
           },
         },
         listening: {
           description: 'The description is unverified, and the district may be in reach.',
           always: [
-            { guard: 'canBeVerified', target: 'contacted' },
-            { guard: 'isNewDistrict', target: '#startup.released.checked' },
+            {
+              description: 'An existing cluster can verify the description.',
+              guard: 'canBeVerified',
+              target: 'contacted',
+            },
+            {
+              description: 'The district is new, so the file applies.',
+              guard: 'isNewDistrict',
+              target: '#startup.released.checked',
+            },
           ],
           after: {
-            districtWait: [{ guard: 'mustWait', actions: 'reportHeld' }, { target: 'syncing' }],
+            districtWait: [
+              {
+                description: 'Discovery timeout: reports that the node must keep waiting.',
+                guard: 'mustWait',
+                actions: 'reportHeld',
+              },
+              { description: 'Discovery timeout: continues with the file.', target: 'syncing' },
+            ],
           },
         },
         syncing: {
           description: 'Waits a limited time for the current overrides.',
           always: [
-            { guard: 'canBeVerified', target: 'contacted' },
-            { guard: not('expectsLog'), target: '#startup.released' },
-            { guard: 'isCurrent', target: '#startup.released' },
-            { guard: 'hasLastingOrder', target: '#startup.released' },
+            {
+              description: 'An existing cluster can verify the description.',
+              guard: 'canBeVerified',
+              target: 'contacted',
+            },
+            {
+              description: 'There is neither a stored log nor a cluster in reach.',
+              guard: 'expectsNoLog',
+              target: '#startup.released',
+            },
+            {
+              description: 'The node has applied all that the leader committed.',
+              guard: 'isCurrent',
+              target: '#startup.released',
+            },
+            {
+              description: 'A stored flash or dark override outlasts the wait.',
+              guard: 'hasLastingOrder',
+              target: '#startup.released',
+            },
           ],
-          after: { logWait: '#startup.released' },
+          after: {
+            logWait: {
+              description: 'Catch-up timeout: relies on the store.',
+              target: '#startup.released',
+            },
+          },
         },
         contacted: {
           description:
             'The district is in reach, so the file must be compared with its description.',
           initial: 'fetching',
           always: {
+            description: 'The node has applied all that the leader committed.',
             guard: 'isCurrentInOnlyCluster',
             target: '#startup.released',
           },
           states: {
-            fetching: { after: { logWait: 'asking' } },
+            fetching: {
+              description: "Waits for the leader's log.",
+              after: {
+                logWait: {
+                  description: 'Catch-up timeout: asks the peers for the digest.',
+                  target: 'asking',
+                },
+              },
+            },
             asking: {
+              description: 'Asks the peers for the digest of the agreed description.',
               entry: ['askPeers', 'countRequest'],
               after: {
                 ask: [
-                  { guard: 'mayGiveUp', target: '#startup.released' },
-                  { target: 'asking', reenter: true, actions: 'reportHeld' },
+                  {
+                    description: 'Request timeout: the district is no longer in reach.',
+                    guard: 'mayGiveUp',
+                    target: '#startup.released',
+                  },
+                  {
+                    description: 'Request timeout: reports the wait and asks again.',
+                    target: 'asking',
+                    reenter: true,
+                    actions: 'reportHeld',
+                  },
                 ],
               },
               on: {
                 'startup.answer': [
-                  { guard: 'isAgreedDigest', target: '#startup.released.checked' },
-                  { guard: 'mayStartAsNew', target: '#startup.released' },
+                  {
+                    description: 'A peer reports the digest of the agreed description.',
+                    guard: 'isAgreedDigest',
+                    target: '#startup.released.checked',
+                  },
+                  {
+                    description: 'A peer has no record of the intersection.',
+                    guard: 'mayStartAsNew',
+                    target: '#startup.released',
+                  },
                 ],
               },
             },
@@ -283,25 +384,50 @@ export const startupMachine = setup({
         unchecked: {
           description: 'The node follows its file until first contact.',
           initial: 'alone',
-          always: { guard: 'isVerified', target: 'checked' },
+          always: {
+            description: 'A log has verified the description.',
+            guard: 'isVerified',
+            target: 'checked',
+          },
           on: {
-            'replica.committed': { actions: 'recordState' },
-            'replica.restored': { actions: 'recordState' },
-            'startup.answer': { guard: 'isAgreedDigest', target: 'checked' },
+            'replica.committed': {
+              description: 'Records whether the applied log verifies the description.',
+              actions: 'recordState',
+            },
+            'replica.restored': {
+              description: 'Records whether the applied log verifies the description.',
+              actions: 'recordState',
+            },
+            'startup.answer': {
+              description: 'A peer reports the digest of the agreed description.',
+              guard: 'isAgreedDigest',
+              target: 'checked',
+            },
           },
           states: {
             alone: {
+              description: 'Waits for an announcement from a cluster.',
               on: {
                 'membership.announce': {
+                  description: 'A cluster member is in reach.',
                   guard: 'isFromCluster',
                   target: 'fetching',
                 },
               },
             },
-            fetching: { after: { ask: { target: 'alone', actions: 'askPeers' } } },
+            fetching: {
+              description: "Waits for the leader's log.",
+              after: {
+                ask: {
+                  description: 'Catch-up timeout: asks the peers for the digest.',
+                  target: 'alone',
+                  actions: 'askPeers',
+                },
+              },
+            },
           },
         },
-        checked: {},
+        checked: { description: 'The start-up check is complete.' },
       },
     },
     idle: { description: 'The node has no lamps.' },

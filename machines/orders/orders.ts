@@ -197,6 +197,7 @@ export const ordersMachine = setup({
   },
 }).createMachine({
   id: 'orders',
+  description: 'Tracks the operator overrides at this intersection, and ends expired ones.',
   context: ({ input }) => ({
     ...input,
     orders: input.stored.orders,
@@ -210,29 +211,54 @@ export const ordersMachine = setup({
   initial: 'starting',
   states: {
     starting: {
-      always: { guard: 'hasNoIntersection', target: 'idle' },
+      description: 'Collects overrides while the duplicate id check is running.',
+      always: {
+        description: 'The node controls no intersection.',
+        guard: 'hasNoIntersection',
+        target: 'idle',
+      },
       on: {
         // The node sends no lamp commands until it has verified that its id is unique
         // (`membership.settled`), so operator overrides need not be published earlier.
         'membership.settled': {
+          description: 'Resumes the countdowns and publishes the active overrides.',
           target: 'following',
           actions: ['resumeCountdowns', 'publishOrders'],
         },
-        'replica.committed': { guard: 'affectsOrders', actions: 'updateFromLog' },
-        'replica.restored': { actions: 'updateFromLog' },
+        'replica.committed': {
+          description: 'Reads the overrides from the replicated state.',
+          guard: 'affectsOrders',
+          actions: 'updateFromLog',
+        },
+        'replica.restored': {
+          description: 'Reads the overrides from the replicated state.',
+          actions: 'updateFromLog',
+        },
       },
     },
     following: {
+      description: 'Publishes every change of the active overrides.',
       on: {
         'replica.committed': {
+          description: 'Reads the overrides from the replicated state and publishes them.',
           guard: 'affectsOrders',
           actions: ['updateFromLog', 'publishOrders'],
         },
-        'replica.restored': { actions: ['updateFromLog', 'publishOrders'] },
-        'clock.due': { guard: 'isPollTimer', actions: 'publishOrders' },
-        'clock.told': { actions: 'publishOrders' },
+        'replica.restored': {
+          description: 'Reads the overrides from the replicated state and publishes them.',
+          actions: ['updateFromLog', 'publishOrders'],
+        },
+        'clock.due': {
+          description: 'The countdowns are due to be checked.',
+          guard: 'isPollTimer',
+          actions: 'publishOrders',
+        },
+        'clock.told': {
+          description: 'The time of day was read: updates countdowns and overrides.',
+          actions: 'publishOrders',
+        },
       },
     },
-    idle: {},
+    idle: { description: 'The node controls no intersection.' },
   },
 });

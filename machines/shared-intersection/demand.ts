@@ -59,11 +59,6 @@ export type Events =
   | FactOf<'lamps.shown' | 'election.elected' | 'replica.committed' | 'replica.answered'>
   | FactOf<'contract.changed'>;
 
-const areLampsUnavailable = or([
-  stateIn({ shared: { driver: 'dark' } }),
-  stateIn({ shared: { driver: 'refused' } }),
-]);
-
 /**
  * Reports the demand at a node's cabinet at a shared intersection. Sends pedestrian calls and lamp
  * availability to the leader (`demand.tell`), and proposes a preemption for each active preempt
@@ -94,6 +89,13 @@ export const demandMachine = setup({
     hasCalls: ({ context }) => context.calls.length > 0,
     hasInputs: ({ context: { inputs, endedInputs } }) =>
       sortedKeys(inputs).length > 0 || endedInputs.length > 0,
+    areLampsUnavailable: or([
+      stateIn({ shared: { driver: 'dark' } }),
+      stateIn({ shared: { driver: 'refused' } }),
+    ]),
+    areLampsAvailable: not('areLampsUnavailable'),
+    hasNoCalls: not('hasCalls'),
+    hasNoInputs: not('hasInputs'),
   },
   actions: {
     recordLeader: assign(({ event }) => {
@@ -168,6 +170,7 @@ export const demandMachine = setup({
   },
 }).createMachine({
   id: 'demand',
+  description: 'Reports calls and lamp availability at a shared intersection to the leader.',
   context: ({ input }) => ({
     ...input,
     leader: null,
@@ -178,87 +181,223 @@ export const demandMachine = setup({
   }),
   initial: 'alone',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
   },
   states: {
-    /** The intersection is not shared, or this node controls no intersection. */
-    alone: { always: { guard: 'isShared', target: 'shared' } },
+    alone: {
+      description: 'The intersection is not shared, or this node controls no intersection.',
+      always: {
+        description: 'Several nodes share the intersection.',
+        guard: 'isShared',
+        target: 'shared',
+      },
+    },
     shared: {
+      description: "Reports the demand at this node's cabinet.",
       type: 'parallel',
       states: {
         knowledge: {
+          description: 'Tracks the leader, the calls and the preempt inputs.',
           on: {
-            'election.elected': { actions: 'recordLeader' },
-            'lamps.input': { actions: 'applyInput' },
-            'lamps.lost': { actions: 'endAllInputs' },
-            'lamps.shown': { actions: 'recordLampState' },
-            'replica.committed': { actions: 'applyEntry' },
-            'replica.answered': { actions: 'dropEndedInputs' },
+            'election.elected': { description: 'Records the new leader.', actions: 'recordLeader' },
+            'lamps.input': {
+              description: 'Records a pedestrian call or a preempt input.',
+              actions: 'applyInput',
+            },
+            'lamps.lost': {
+              description: 'The lamp driver has disconnected: ends all preempt inputs.',
+              actions: 'endAllInputs',
+            },
+            'lamps.shown': {
+              description: 'Clears the calls of signal groups that are green.',
+              actions: 'recordLampState',
+            },
+            'replica.committed': {
+              description: 'Records which preemption requests are committed.',
+              actions: 'applyEntry',
+            },
+            'replica.answered': {
+              description: 'Stops cancelling a preemption that no longer exists.',
+              actions: 'dropEndedInputs',
+            },
           },
         },
         driver: {
+          description: 'Whether the lamps are available.',
           initial: 'absent',
           states: {
-            /**
-             * Waits briefly before reporting the lamps as unavailable, because the driver may
-             * reconnect immediately.
-             */
-            absent: { on: { 'lamps.ready': 'present' }, after: { retry: 'dark' } },
-            dark: { on: { 'lamps.ready': 'present' } },
-            present: { on: { 'lamps.lost': 'absent', 'lamps.refused': 'refusing' } },
-            refusing: {
-              on: { 'lamps.lost': 'absent', 'lamps.accepted': 'present' },
-              after: { doubt: 'refused' },
+            absent: {
+              description: 'No driver is connected, but it may reconnect at once.',
+              on: {
+                'lamps.ready': { description: 'The lamp driver has connected.', target: 'present' },
+              },
+              after: {
+                retry: {
+                  description: 'Reconnection timeout: the lamps are unavailable.',
+                  target: 'dark',
+                },
+              },
             },
-            /**
-             * The lamp driver keeps rejecting sequences, for example because it is latched to
-             * flashing.
-             */
+            dark: {
+              description: 'The lamps are unavailable: no driver is connected.',
+              on: {
+                'lamps.ready': { description: 'The lamp driver has connected.', target: 'present' },
+              },
+            },
+            present: {
+              description: 'The lamps are available.',
+              on: {
+                'lamps.lost': {
+                  description: 'The lamp driver has disconnected.',
+                  target: 'absent',
+                },
+                'lamps.refused': {
+                  description: 'The lamp driver has rejected a sequence.',
+                  target: 'refusing',
+                },
+              },
+            },
+            refusing: {
+              description: 'One rejection may only mean that a sequence was late.',
+              on: {
+                'lamps.lost': {
+                  description: 'The lamp driver has disconnected.',
+                  target: 'absent',
+                },
+                'lamps.accepted': {
+                  description: 'The lamp driver has accepted a sequence.',
+                  target: 'present',
+                },
+              },
+              after: {
+                doubt: {
+                  description: 'Timeout: no sequence has been accepted since.',
+                  target: 'refused',
+                },
+              },
+            },
             refused: {
-              on: { 'lamps.lost': 'absent', 'lamps.accepted': 'present' },
-              after: { probation: 'present' },
+              description: 'The driver keeps rejecting sequences, as in latched flash.',
+              on: {
+                'lamps.lost': {
+                  description: 'The lamp driver has disconnected.',
+                  target: 'absent',
+                },
+                'lamps.accepted': {
+                  description: 'The lamp driver has accepted a sequence.',
+                  target: 'present',
+                },
+              },
+              after: {
+                probation: {
+                  description: 'Retry delay: offers the lamps to the leader again.',
+                  target: 'present',
+                },
+              },
             },
           },
         },
-        /**
-         * Reports pedestrian calls and unavailable lamps to the leader periodically, and sends a
-         * final report when none remain.
-         */
         words: {
+          description: 'Reports pedestrian calls and unavailable lamps to the leader.',
           initial: 'none',
-          on: { 'election.elected': '.none', 'lamps.input': '.none' },
+          on: {
+            'election.elected': {
+              description: 'Reports to the new leader at once.',
+              target: '.none',
+            },
+            'lamps.input': { description: 'Reports a changed input at once.', target: '.none' },
+          },
           states: {
             none: {
+              description: 'There is nothing to report.',
               always: [
-                { guard: areLampsUnavailable, target: 'dark' },
-                { guard: 'hasCalls', target: 'calls' },
+                {
+                  description: 'The lamps have become unavailable.',
+                  guard: 'areLampsUnavailable',
+                  target: 'dark',
+                },
+                {
+                  description: 'A pedestrian call is waiting.',
+                  guard: 'hasCalls',
+                  target: 'calls',
+                },
               ],
             },
             dark: {
+              description: 'Reports that the lamps are unavailable.',
               entry: { type: 'sendDemand', params: { isDark: true } },
-              always: { guard: not(areLampsUnavailable), target: 'over' },
-              after: { retry: { target: 'dark', reenter: true } },
+              always: {
+                description: 'The lamps are available again.',
+                guard: 'areLampsAvailable',
+                target: 'over',
+              },
+              after: {
+                retry: {
+                  description: 'Retry interval: repeats the report.',
+                  target: 'dark',
+                  reenter: true,
+                },
+              },
             },
             calls: {
+              description: 'Reports the waiting pedestrian calls.',
               entry: { type: 'sendDemand', params: { isDark: false } },
               always: [
-                { guard: areLampsUnavailable, target: 'dark' },
-                { guard: not('hasCalls'), target: 'over' },
+                {
+                  description: 'The lamps have become unavailable.',
+                  guard: 'areLampsUnavailable',
+                  target: 'dark',
+                },
+                { description: 'All calls have been served.', guard: 'hasNoCalls', target: 'over' },
               ],
-              after: { retry: { target: 'calls', reenter: true } },
+              after: {
+                retry: {
+                  description: 'Retry interval: repeats the report.',
+                  target: 'calls',
+                  reenter: true,
+                },
+              },
             },
-            over: { entry: { type: 'sendDemand', params: { isDark: false } }, always: 'none' },
+            over: {
+              description: 'Sends a final report that replaces the previous one.',
+              entry: { type: 'sendDemand', params: { isDark: false } },
+              always: { description: 'The final report has been sent.', target: 'none' },
+            },
           },
         },
         preempts: {
+          description: "Proposes preemptions for the cabinet's preempt inputs.",
           initial: 'none',
-          on: { 'lamps.input': '.none' },
+          on: {
+            'lamps.input': { description: 'Handles a changed input at once.', target: '.none' },
+          },
           states: {
-            none: { always: { guard: 'hasInputs', target: 'standing' } },
+            none: {
+              description: 'No preempt input needs a log entry.',
+              always: {
+                description: 'A preempt input is active or has just ended.',
+                guard: 'hasInputs',
+                target: 'standing',
+              },
+            },
             standing: {
+              description: 'Proposes, renews or cancels the preemptions.',
               entry: 'proposePreemptions',
-              always: { guard: not('hasInputs'), target: 'none' },
-              after: { retry: { target: 'standing', reenter: true } },
+              always: {
+                description: 'All inputs have ended and are cancelled.',
+                guard: 'hasNoInputs',
+                target: 'none',
+              },
+              after: {
+                retry: {
+                  description: 'Retry interval: sends the proposals that are due.',
+                  target: 'standing',
+                  reenter: true,
+                },
+              },
             },
           },
         },

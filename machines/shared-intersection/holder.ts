@@ -162,6 +162,8 @@ export const holderMachine = setup({
     isRegistered: ({ context: { state, id, incarnation } }) =>
       registeredIncarnationOf(state, id) === incarnation,
     mayCommandLamps: stateIn({ active: { standing: 'following', driver: 'present' } }),
+    isUnregistered: not('isRegistered'),
+    mayNotCommandLamps: not('mayCommandLamps'),
   },
   actions: {
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
@@ -334,6 +336,7 @@ export const holderMachine = setup({
   },
 }).createMachine({
   id: 'holder',
+  description: 'Shows green at a shared intersection only during right-of-way leases.',
   context: ({ input }) => ({
     ...input,
     cluster: '',
@@ -350,107 +353,229 @@ export const holderMachine = setup({
   }),
   initial: 'inactive',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
   },
   states: {
-    inactive: { always: { guard: 'isShared', target: 'active' } },
+    inactive: {
+      description: 'The intersection is not shared, or this node controls no intersection.',
+      always: {
+        description: 'Several nodes share the intersection.',
+        guard: 'isShared',
+        target: 'active',
+      },
+    },
     active: {
+      description: "Controls this node's signal groups of the shared intersection.",
       type: 'parallel',
       states: {
         knowledge: {
+          description: "Tracks the leases and the leaders' clocks.",
           on: {
-            'replica.committed': { actions: 'applyEntry' },
-            'replica.restored': { actions: 'applyEntry' },
-            'timekeeper.synced': { actions: 'recordClockEstimate' },
-            'timekeeper.voided': { actions: assign({ estimates: [] }) },
+            'replica.committed': {
+              description: 'Applies a committed entry.',
+              actions: 'applyEntry',
+            },
+            'replica.restored': {
+              description: 'Restores the state from a snapshot.',
+              actions: 'applyEntry',
+            },
+            'timekeeper.synced': {
+              description: 'Records a clock offset and its error bound.',
+              actions: 'recordClockEstimate',
+            },
+            'timekeeper.voided': {
+              description: 'A clock jumped: discards all clock estimates.',
+              actions: assign({ estimates: [] }),
+            },
           },
         },
         standing: {
+          description: 'Whether this incarnation may use leases.',
           initial: 'outside',
           states: {
             outside: {
+              description: 'The node has no cluster yet.',
               on: {
                 'genesis.formed': {
+                  description: 'The node has joined a cluster.',
                   target: 'joining',
                   actions: [assign({ cluster: ({ event }) => event.group }), 'startSettlingTimer'],
                 },
               },
             },
             joining: {
-              always: [{ guard: 'hasSettledInCluster', target: 'settled' }, { target: 'settling' }],
+              description: "Checks whether another cluster's leases may be valid.",
+              always: [
+                {
+                  description: 'The node has already waited in this cluster.',
+                  guard: 'hasSettledInCluster',
+                  target: 'settled',
+                },
+                { description: 'The node has not yet waited in this cluster.', target: 'settling' },
+              ],
             },
             settling: {
+              description: 'Waits for the leases of any previous cluster to expire.',
               entry: { type: 'reportMode', params: { mode: 'settling' } },
-              on: { 'clock.due': { guard: 'isSettlingTimer', target: 'writing' } },
+              on: {
+                'clock.due': {
+                  description: 'All earlier leases have expired.',
+                  guard: 'isSettlingTimer',
+                  target: 'writing',
+                },
+              },
             },
             writing: {
+              description: 'Persists that the wait is over.',
               entry: 'persistSettled',
-              on: { 'storage.written': { guard: 'isSettledPersisted', target: 'settled' } },
+              on: {
+                'storage.written': {
+                  description: 'The record is on disk.',
+                  guard: 'isSettledPersisted',
+                  target: 'settled',
+                },
+              },
             },
-            settled: { entry: 'reportSettled', always: 'entering' },
+            settled: {
+              description: 'Notifies the other machines that the wait is over.',
+              entry: 'reportSettled',
+              always: { description: 'Continues with the registration.', target: 'entering' },
+            },
             entering: {
+              description: 'Registers this incarnation in the log.',
               entry: ['requestRegistration', { type: 'reportMode', params: { mode: 'entering' } }],
-              always: { guard: 'isRegistered', target: 'following' },
-              after: { retry: { target: 'entering', reenter: true } },
+              always: {
+                description: 'The registration is committed.',
+                guard: 'isRegistered',
+                target: 'following',
+              },
+              after: {
+                retry: {
+                  description: 'Retry interval: repeats the proposal.',
+                  target: 'entering',
+                  reenter: true,
+                },
+              },
             },
             following: {
+              description: 'Uses the leases in the log.',
               entry: { type: 'reportMode', params: { mode: 'following' } },
-              always: [{ guard: not('isRegistered'), target: 'entering' }],
+              always: [
+                {
+                  description: 'The log no longer registers this incarnation.',
+                  guard: 'isUnregistered',
+                  target: 'entering',
+                },
+              ],
             },
           },
         },
         driver: {
+          description: 'The connection to the lamp driver.',
           initial: 'absent',
           states: {
             absent: {
+              description: 'No lamp driver is connected.',
               on: {
-                'lamps.ready': { target: 'present', actions: 'recordLampClockBound' },
+                'lamps.ready': {
+                  description: 'The lamp driver has connected.',
+                  target: 'present',
+                  actions: 'recordLampClockBound',
+                },
               },
             },
             present: {
+              description: 'The lamp driver is connected.',
               on: {
-                'lamps.lost': 'absent',
+                'lamps.lost': {
+                  description: 'The lamp driver has disconnected.',
+                  target: 'absent',
+                },
                 // The maximum error of the lamp driver's clock has changed, so the lamp sequence
                 // must be resent.
-                'lamps.ready': { actions: ['recordLampClockBound', 'clearSentSequence'] },
-                'lamps.refused': { actions: ['clearSentSequence', 'startRetryTimer'] },
+                'lamps.ready': {
+                  description: "Records the new error bound of the driver's clock.",
+                  actions: ['recordLampClockBound', 'clearSentSequence'],
+                },
+                'lamps.refused': {
+                  description: 'The driver has rejected a sequence: schedules a retry.',
+                  actions: ['clearSentSequence', 'startRetryTimer'],
+                },
               },
             },
           },
         },
-        /**
-         * Sends a new lamp sequence to the lamp driver whenever the intervals in which this node
-         * may show green change.
-         */
         lamps: {
+          description: 'Converts the leases into lamp sequences.',
           initial: 'silent',
-          on: { 'node.stopping': { target: '.left', actions: 'leaveLampDriver' } },
+          on: {
+            'node.stopping': {
+              description: 'The node is stopping.',
+              target: '.left',
+              actions: 'leaveLampDriver',
+            },
+          },
           states: {
-            silent: { always: { guard: 'mayCommandLamps', target: 'speaking' } },
+            silent: {
+              description: 'Sends no lamp sequences.',
+              always: {
+                description: 'The node is registered and the driver is connected.',
+                guard: 'mayCommandLamps',
+                target: 'speaking',
+              },
+            },
             speaking: {
+              description: 'Sends a new sequence whenever the permitted greens change.',
               entry: ['releaseForPreemption', 'sendLampSequence'],
               exit: 'assumeSentAccepted',
-              always: { guard: not('mayCommandLamps'), target: 'silent' },
+              always: {
+                description: 'The registration or the driver was lost.',
+                guard: 'mayNotCommandLamps',
+                target: 'silent',
+              },
               on: {
-                'replica.committed': { actions: ['releaseForPreemption', 'sendLampSequence'] },
-                'replica.restored': { actions: ['releaseForPreemption', 'sendLampSequence'] },
-                'timekeeper.synced': { actions: 'sendLampSequence' },
-                'timekeeper.voided': { actions: 'sendLampSequence' },
-                'lamps.ready': { actions: 'sendLampSequence' },
+                'replica.committed': {
+                  description: 'Updates the sequence for leases and preemptions.',
+                  actions: ['releaseForPreemption', 'sendLampSequence'],
+                },
+                'replica.restored': {
+                  description: 'Updates the sequence for leases and preemptions.',
+                  actions: ['releaseForPreemption', 'sendLampSequence'],
+                },
+                'timekeeper.synced': {
+                  description: 'Updates the sequence for the new clock estimate.',
+                  actions: 'sendLampSequence',
+                },
+                'timekeeper.voided': {
+                  description: 'Updates the sequence without a clock estimate.',
+                  actions: 'sendLampSequence',
+                },
+                'lamps.ready': {
+                  description: 'Resends the sequence with the new error bound.',
+                  actions: 'sendLampSequence',
+                },
                 'lamps.accepted': {
+                  description: 'Sequence accepted: releases leases or confirms flash.',
                   actions: ['recordAcceptedSequence', 'requestReleases', 'reportReady'],
                 },
                 'clock.due': [
-                  { guard: 'isRetryTimer', actions: ['clearSentSequence', 'sendLampSequence'] },
                   {
+                    description: 'Sends the sequence or the flash command again.',
+                    guard: 'isRetryTimer',
+                    actions: ['clearSentSequence', 'sendLampSequence'],
+                  },
+                  {
+                    description: 'A preemption starts or ends: updates the sequence.',
                     guard: 'isPreemptionTimer',
                     actions: ['releaseForPreemption', 'sendLampSequence'],
                   },
                 ],
               },
             },
-            /** The node is stopping. The lamp driver runs the last sequence to its end. */
-            left: {},
+            left: { description: 'The lamp driver runs the last sequence to its end.' },
           },
         },
       },

@@ -324,6 +324,7 @@ export const scheduleMachine = setup({
   },
 }).createMachine({
   id: 'schedule',
+  description: 'Grants right-of-way leases at shared intersections while this node is the leader.',
   context: ({ input }) => ({
     ...input,
     state: initialState([]),
@@ -340,35 +341,86 @@ export const scheduleMachine = setup({
   }),
   initial: 'following',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'membership.joined': { actions: 'updatePeers' },
-    'membership.left': { actions: 'updatePeers' },
-    'replica.committed': { actions: 'applyEntry' },
-    'replica.restored': { actions: 'applyEntry' },
-    'demand.tell': { actions: 'recordCabinetReport' },
-    'demand.changed': { actions: 'recordCabinetReport' },
-    'holder.settled': { actions: assign({ hasSettled: true }) },
-    'timekeeper.kept': { target: '.idle', actions: 'startTimescale' },
-    'election.elected': { guard: 'isOtherLeader', target: '.following' },
-    'election.lost': '.following',
-    'clock.jumped': '.following',
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'membership.joined': { description: 'Records that the peer is live.', actions: 'updatePeers' },
+    'membership.left': { description: 'Records that the peer has left.', actions: 'updatePeers' },
+    'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
+    'replica.restored': {
+      description: 'Restores the state from a snapshot.',
+      actions: 'applyEntry',
+    },
+    'demand.tell': {
+      description: "Records a peer's pedestrian calls and lamp availability.",
+      actions: 'recordCabinetReport',
+    },
+    'demand.changed': {
+      description: "Records this node's pedestrian calls and lamp availability.",
+      actions: 'recordCabinetReport',
+    },
+    'holder.settled': {
+      description: 'All right-of-way leases of any previous cluster have expired.',
+      actions: assign({ hasSettled: true }),
+    },
+    'timekeeper.kept': {
+      description: 'This node is the leader, and its clock defines cluster time.',
+      target: '.idle',
+      actions: 'startTimescale',
+    },
+    'election.elected': {
+      description: 'Another node was elected leader.',
+      guard: 'isOtherLeader',
+      target: '.following',
+    },
+    'election.lost': { description: 'No leader is known any more.', target: '.following' },
+    'clock.jumped': {
+      description: 'The local clock jumped: grants no more leases in this term.',
+      target: '.following',
+    },
   },
   states: {
-    following: { entry: assign({ timescale: null, deadlines: {} }) },
-    /** This node is the leader, but the district has no shared intersections. */
+    following: {
+      description: 'This node grants no leases.',
+      entry: assign({ timescale: null, deadlines: {} }),
+    },
     idle: {
-      always: { guard: 'hasSharedIntersections', target: 'scheduling' },
-      on: { 'replica.committed': { actions: 'applyEntry' } },
+      description: 'This node is the leader, but the district has no shared intersections.',
+      always: {
+        description: 'The district has a shared intersection.',
+        guard: 'hasSharedIntersections',
+        target: 'scheduling',
+      },
+      on: {
+        'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
+      },
     },
     scheduling: {
+      description: 'Proposes leases ahead of time, one stage at a time.',
       entry: ['propose', 'startProposalTimer'],
       on: {
-        'clock.due': { guard: 'isProposalTimer', actions: ['propose', 'startProposalTimer'] },
-        'timekeeper.present': { actions: 'recordPresence' },
-        'replica.answered': { guard: 'isRejection', actions: 'dropRejectedProposal' },
+        'clock.due': {
+          description: 'Proposes the leases that are due.',
+          guard: 'isProposalTimer',
+          actions: ['propose', 'startProposalTimer'],
+        },
+        'timekeeper.present': {
+          description: 'Records when a peer was last known to be in this cluster.',
+          actions: 'recordPresence',
+        },
+        'replica.answered': {
+          description: 'A proposal was rejected, and may be made again.',
+          guard: 'isRejection',
+          actions: 'dropRejectedProposal',
+        },
         'replica.committed': [
-          { guard: 'affectsSchedule', actions: ['applyEntry', 'propose'] },
-          { actions: 'applyEntry' },
+          {
+            description: 'A lease, call or override is committed: proposes what is due.',
+            guard: 'affectsSchedule',
+            actions: ['applyEntry', 'propose'],
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
         ],
       },
     },

@@ -248,30 +248,69 @@ export const witnessMachine = setup({
   },
 }).createMachine({
   id: 'witness',
+  description: 'Reports the stage that a shared intersection shows to subscribed operators.',
   context: ({ input }) => ({ ...input, subscribers: [], stages: [], offsets: [], shown: null }),
   initial: 'absent',
   states: {
-    /** The intersection is not shared, or this node controls no intersection. */
-    absent: { always: { guard: 'isShared', target: 'present' } },
+    absent: {
+      description: 'The intersection is not shared, or this node controls no intersection.',
+      always: {
+        description: 'Several nodes share the intersection.',
+        guard: 'isShared',
+        target: 'present',
+      },
+    },
     present: {
+      description: 'Tracks the scheduled stages and the actual signal states.',
       initial: 'unwatched',
       on: {
-        'timekeeper.synced': { actions: 'recordClockOffset' },
-        'lamps.shown': { actions: 'recordLampState' },
-        'lamps.lost': { actions: 'recordLampState' },
-        'replica.committed': { actions: 'recordGrant' },
-        'phases.ask': { target: '.watched', actions: 'addSubscriber' },
+        'timekeeper.synced': {
+          description: 'Records the offset of cluster time.',
+          actions: 'recordClockOffset',
+        },
+        'lamps.shown': {
+          description: 'Records the signal states that the lamp driver reports.',
+          actions: 'recordLampState',
+        },
+        'lamps.lost': {
+          description: 'The lamp driver has disconnected: the signal states are unknown.',
+          actions: 'recordLampState',
+        },
+        'replica.committed': {
+          description: 'Records a stage that the leader has scheduled.',
+          actions: 'recordGrant',
+        },
+        'phases.ask': {
+          description: 'Status request: responds, and subscribes the operator.',
+          target: '.watched',
+          actions: 'addSubscriber',
+        },
       },
       states: {
-        unwatched: {},
+        unwatched: { description: 'There are no subscribers.' },
         watched: {
+          description: 'Reports each stage when it turns green.',
           entry: 'reportLitStage',
           on: {
-            'lamps.shown': { actions: ['recordLampState', 'reportLitStage'] },
-            'replica.committed': { actions: ['acknowledge', 'recordGrant', 'reportLitStage'] },
+            'lamps.shown': {
+              description: 'Reports a stage that has turned green.',
+              actions: ['recordLampState', 'reportLitStage'],
+            },
+            'replica.committed': {
+              description: 'Acknowledges commands and records scheduled stages.',
+              actions: ['acknowledge', 'recordGrant', 'reportLitStage'],
+            },
             'clock.due': [
-              { guard: 'isStageTimer', actions: 'reportLitStage' },
-              { guard: 'haveSubscriptionsExpired', target: 'unwatched' },
+              {
+                description: 'The next stage is due: reports it if it is green.',
+                guard: 'isStageTimer',
+                actions: 'reportLitStage',
+              },
+              {
+                description: 'All subscriptions have expired.',
+                guard: 'haveSubscriptionsExpired',
+                target: 'unwatched',
+              },
             ],
           },
         },

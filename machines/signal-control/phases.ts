@@ -395,6 +395,7 @@ export const phasesMachine = setup({
       return isSensorDriven(state) && !activePriority(context.calls, event.at);
     },
     hasNext: ({ context }) => context.next !== null,
+    mustExtendHold: and(['isDecisionTimer', 'isPreemptionServed']),
   },
   actions: {
     storePlan: assign(({ context, event }) => {
@@ -757,6 +758,7 @@ export const phasesMachine = setup({
   },
 }).createMachine({
   id: 'phases',
+  description: 'Stage controller: chooses the stages and sends timed sequences to the lamp driver.',
   context: ({ input }) => ({
     ...input,
     plan: input.plan ?? null,
@@ -778,189 +780,413 @@ export const phasesMachine = setup({
   }),
   initial: 'dark',
   on: {
-    'contract.changed': { actions: assign({ timing: ({ event }) => event.timing }) },
-    'replica.committed': { actions: ['storePlan', 'updateCalls', 'acknowledge'] },
-    'replica.restored': { actions: ['storePlan', 'updateCalls'] },
-    'timekeeper.synced': { actions: 'storeClockOffset' },
-    'arrivals.expected': { actions: 'storeEstimate' },
-    'arrivals.lost': { actions: 'storeEstimate' },
-    'lamps.shown': { actions: 'storeLampStates' },
-    'lamps.input': { actions: ['updateCalls', 'storePedestrianCall'] },
-    'lamps.lost': { target: '.dark', actions: 'updateCalls' },
-    'lamps.refused': '.startUp',
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'replica.committed': {
+      description: 'Updates the plan and the calls, and acknowledges operator commands.',
+      actions: ['storePlan', 'updateCalls', 'acknowledge'],
+    },
+    'replica.restored': {
+      description: 'Reads the plan and the calls from a snapshot.',
+      actions: ['storePlan', 'updateCalls'],
+    },
+    'timekeeper.synced': {
+      description: 'Records the offset of cluster time.',
+      actions: 'storeClockOffset',
+    },
+    'arrivals.expected': { description: 'Stores the traffic estimate.', actions: 'storeEstimate' },
+    'arrivals.lost': {
+      description: 'Vehicle detection has failed: discards the traffic estimate.',
+      actions: 'storeEstimate',
+    },
+    'lamps.shown': {
+      description: 'Records the signal states that the lamp driver reports.',
+      actions: 'storeLampStates',
+    },
+    'lamps.input': {
+      description: 'Records a call or a preempt input from the cabinet.',
+      actions: ['updateCalls', 'storePedestrianCall'],
+    },
+    'lamps.lost': {
+      description: 'The lamp driver has disconnected.',
+      target: '.dark',
+      actions: 'updateCalls',
+    },
+    'lamps.refused': {
+      description: 'The lamp driver has rejected a sequence: restarts from all-red.',
+      target: '.startUp',
+    },
     'orders.changed': [
-      { guard: 'hasOrderedLamps', target: '.ordered', actions: ['storeOrders', 'updateCalls'] },
-      { actions: ['storeOrders', 'updateCalls'] },
+      {
+        description: 'An operator override requests flash or dark.',
+        guard: 'hasOrderedLamps',
+        target: '.ordered',
+        actions: ['storeOrders', 'updateCalls'],
+      },
+      {
+        description: 'Records the active operator overrides.',
+        actions: ['storeOrders', 'updateCalls'],
+      },
     ],
-    'clock.due': { guard: 'isCallTimer', actions: 'selectCalls' },
-    'phases.ask': { actions: 'addSubscriber' },
-    'node.stopping': { target: '.stopped', actions: 'releaseLamps' },
+    'clock.due': {
+      description: 'Selects the preemption or priority call to serve.',
+      guard: 'isCallTimer',
+      actions: 'selectCalls',
+    },
+    'phases.ask': {
+      description: 'Status request: responds, and subscribes the operator.',
+      actions: 'addSubscriber',
+    },
+    'node.stopping': {
+      description: 'The node is stopping: releases the lamp driver.',
+      target: '.stopped',
+      actions: 'releaseLamps',
+    },
   },
   states: {
-    /** No lamp driver is connected, so this node controls no lamps. */
     dark: {
+      description: 'No lamp driver is connected, so this node controls no lamps.',
       on: {
         'lamps.ready': [
-          { guard: 'hasNoIntersection' },
-          { guard: 'isShared', target: 'awaitingRightOfWay' },
-          { target: 'startUp', actions: 'storeConnectionTime' },
+          { description: 'The node controls no intersection.', guard: 'hasNoIntersection' },
+          {
+            description: 'Several nodes share the intersection.',
+            guard: 'isShared',
+            target: 'awaitingRightOfWay',
+          },
+          {
+            description: 'The lamp driver has connected.',
+            target: 'startUp',
+            actions: 'storeConnectionTime',
+          },
         ],
         // The lamp driver rejected this node, for example because the driver and the node have
         // different descriptions of the intersection. Ignore the event, because the controller
         // cannot restart without a driver connection.
-        'lamps.refused': {},
-        'orders.changed': { actions: ['storeOrders', 'updateCalls'] },
+        'lamps.refused': { description: 'Ignored without a driver connection.' },
+        'orders.changed': {
+          description: 'Records the active operator overrides.',
+          actions: ['storeOrders', 'updateCalls'],
+        },
       },
     },
-    /**
-     * At a shared intersection, `holder.ts` controls the lamps instead of this machine. It shows
-     * green only while the node holds a right-of-way lease from the leader.
-     */
-    awaitingRightOfWay: { on: { 'lamps.refused': {}, 'orders.changed': {} } },
+    awaitingRightOfWay: {
+      description: 'At a shared intersection, the holder machine controls the lamps.',
+      on: {
+        'lamps.refused': { description: 'Left to the holder machine.' },
+        'orders.changed': { description: 'Left to the holder machine.' },
+      },
+    },
     startUp: {
+      description: 'Prepares the start-up sequence.',
       initial: 'waiting',
-      on: { 'orders.changed': { actions: ['storeOrders', 'updateCalls'] } },
-      states: {
-        /** Waits for `retryMs`, so that a rejected sequence is not retried immediately. */
-        waiting: {
-          entry: 'scheduleStart',
-          on: { 'clock.due': { guard: 'isStartTimer', target: 'clearing' } },
+      on: {
+        'orders.changed': {
+          description: 'Records the active operator overrides.',
+          actions: ['storeOrders', 'updateCalls'],
         },
-        /**
-         * Waits until all signals are red, because an earlier lamp sequence may still be showing
-         * green.
-         */
+      },
+      states: {
+        waiting: {
+          description: 'Waits, so that a rejected sequence is not retried immediately.',
+          entry: 'scheduleStart',
+          on: {
+            'clock.due': {
+              description: 'The retry delay has elapsed.',
+              guard: 'isStartTimer',
+              target: 'clearing',
+            },
+          },
+        },
         clearing: {
+          description: 'Waits for the greens and ambers of an earlier sequence to end.',
           always: [
-            { guard: 'hasOrderedLamps', target: '#phases.ordered' },
-            { guard: 'isAllRed', target: '#phases.allRed' },
+            {
+              description: 'An operator override requests flash or dark.',
+              guard: 'hasOrderedLamps',
+              target: '#phases.ordered',
+            },
+            {
+              description: 'All signals are red, flashing or dark.',
+              guard: 'isAllRed',
+              target: '#phases.allRed',
+            },
           ],
         },
       },
     },
-    /** An operator override for flashing or dark lamps is active. */
     ordered: {
+      description: 'An operator override for flashing or dark lamps is active.',
       entry: 'flashLamps',
       on: {
         'clock.due': [
-          { guard: 'isFlashTimer', target: 'ordered', reenter: true },
-          { guard: 'isCallTimer', actions: 'selectCalls' },
+          {
+            description: 'Renews the flash or dark command.',
+            guard: 'isFlashTimer',
+            target: 'ordered',
+            reenter: true,
+          },
+          {
+            description: 'Selects the preemption or priority call to serve.',
+            guard: 'isCallTimer',
+            actions: 'selectCalls',
+          },
         ],
         'orders.changed': [
           {
+            description: 'The changed overrides still request flash or dark.',
             guard: 'hasOrderedLamps',
             target: 'ordered',
             reenter: true,
             actions: ['storeOrders', 'updateCalls'],
           },
-          { target: 'startUp', actions: ['storeOrders', 'updateCalls'] },
+          {
+            description: 'The flash or dark override has ended.',
+            target: 'startUp',
+            actions: ['storeOrders', 'updateCalls'],
+          },
         ],
       },
     },
     allRed: {
+      description: 'Start-up all-red, before the first stage.',
       entry: 'sendFirstStage',
-      on: { 'clock.due': { guard: 'isChangeTimer', target: 'green' } },
+      on: {
+        'clock.due': {
+          description: 'The start-up all-red has ended.',
+          guard: 'isChangeTimer',
+          target: 'green',
+        },
+      },
     },
     green: {
+      description: 'A stage is green.',
       entry: 'beginGreen',
       initial: 'undecided',
       states: {
         undecided: {
+          description: 'The green runs to its planned end; no next stage is chosen yet.',
           always: [
-            { guard: 'isPreemptionServed', target: 'held' },
-            { guard: 'needsPreemptionStage', target: 'decided' },
-            { guard: 'hasPriority', target: 'undecided', reenter: true, actions: 'applyPriority' },
+            {
+              description: 'This stage serves a preemption: holds it.',
+              guard: 'isPreemptionServed',
+              target: 'held',
+            },
+            {
+              description: 'A preemption needs another stage.',
+              guard: 'needsPreemptionStage',
+              target: 'decided',
+            },
+            {
+              description: 'Transit signal priority: extends or shortens the green.',
+              guard: 'hasPriority',
+              target: 'undecided',
+              reenter: true,
+              actions: 'applyPriority',
+            },
           ],
           on: {
-            'clock.due': { guard: 'isDecisionTimer', target: 'decided' },
+            'clock.due': {
+              description: 'The green is about to reach its planned end.',
+              guard: 'isDecisionTimer',
+              target: 'decided',
+            },
             'arrivals.expected': [
-              { guard: 'isSensorControlled', target: 'sensing', actions: 'storeEstimate' },
-              { actions: 'storeEstimate' },
+              {
+                description: 'Vehicle detection takes over the timing of the green.',
+                guard: 'isSensorControlled',
+                target: 'sensing',
+                actions: 'storeEstimate',
+              },
+              { description: 'Stores the traffic estimate.', actions: 'storeEstimate' },
             ],
           },
         },
-        /** Actuated or adaptive control: each sensor update either extends or ends the green. */
         sensing: {
+          description:
+            'Actuated or adaptive control: each sensor update either extends or ends the green.',
           entry: ['checkForecast', 'adaptGreen'],
           always: [
-            { guard: 'isPreemptionServed', target: 'held' },
-            { guard: 'needsPreemptionStage', target: 'decided' },
-            { guard: 'hasPriority', target: 'undecided' },
-            { guard: 'hasNext', target: 'switching' },
+            {
+              description: 'This stage serves a preemption: holds it.',
+              guard: 'isPreemptionServed',
+              target: 'held',
+            },
+            {
+              description: 'A preemption needs another stage.',
+              guard: 'needsPreemptionStage',
+              target: 'decided',
+            },
+            {
+              description: 'A transit vehicle requests priority.',
+              guard: 'hasPriority',
+              target: 'undecided',
+            },
+            {
+              description: 'Gap-out, max-out or force-off: the next stage is chosen.',
+              guard: 'hasNext',
+              target: 'switching',
+            },
           ],
           on: {
             'arrivals.expected': [
               {
+                description: 'Sensor update: extends or ends the green.',
                 guard: 'isSensorControlled',
                 target: 'sensing',
                 reenter: true,
                 actions: 'storeEstimate',
               },
-              { target: 'undecided', actions: 'storeEstimate' },
+              {
+                description: 'Vehicle detection no longer times the green.',
+                target: 'undecided',
+                actions: 'storeEstimate',
+              },
             ],
-            'arrivals.lost': { target: 'undecided', actions: 'storeEstimate' },
+            'arrivals.lost': {
+              description: 'Vehicle detection has failed.',
+              target: 'undecided',
+              actions: 'storeEstimate',
+            },
             // Sensor updates normally trigger the decision to end the green. This timer is the
             // fallback if no readings arrive in time.
-            'clock.due': { guard: 'isDecisionTimer', target: 'decided' },
+            'clock.due': {
+              description: 'No sensor update has extended the green in time.',
+              guard: 'isDecisionTimer',
+              target: 'decided',
+            },
           },
         },
-        /**
-         * Actuated or adaptive control has chosen the next stage and sent it to the lamp driver.
-         */
         switching: {
+          description: 'Actuated or adaptive control has sent the next stage.',
           always: [
-            { guard: 'canStillHold', target: 'held' },
-            { guard: 'canStillSwitch', target: 'decided' },
+            {
+              description: 'A preemption needs this green: cancels the change.',
+              guard: 'canStillHold',
+              target: 'held',
+            },
+            {
+              description: 'A preemption needs another next stage: replaces it.',
+              guard: 'canStillSwitch',
+              target: 'decided',
+            },
           ],
-          on: { 'clock.due': { guard: 'isChangeTimer', target: '#phases.amber' } },
+          on: {
+            'clock.due': {
+              description: 'The green has ended.',
+              guard: 'isChangeTimer',
+              target: '#phases.amber',
+            },
+          },
         },
-        /** The current green is held for a preemption. */
         held: {
+          description: 'The current green is held for a preemption.',
           entry: ['reportHeld', 'holdGreen'],
-          always: { guard: 'needsPreemptionStage', target: 'decided' },
+          always: {
+            description: 'A preemption needs another stage.',
+            guard: 'needsPreemptionStage',
+            target: 'decided',
+          },
           on: {
             'clock.due': [
               {
-                guard: and(['isDecisionTimer', 'isPreemptionServed']),
+                description: 'The preemption continues: extends the green.',
+                guard: 'mustExtendHold',
                 target: 'held',
                 reenter: true,
               },
-              { guard: 'isDecisionTimer', target: 'decided' },
+              {
+                description: 'The preemption has ended.',
+                guard: 'isDecisionTimer',
+                target: 'decided',
+              },
             ],
           },
         },
         decided: {
+          description: 'The next stage has been sent to the lamp driver.',
           entry: 'sendNextStage',
           always: [
-            { guard: 'canStillHold', target: 'held' },
-            { guard: 'canStillSwitch', target: 'decided', reenter: true },
+            {
+              description: 'A preemption needs this green: cancels the change.',
+              guard: 'canStillHold',
+              target: 'held',
+            },
+            {
+              description: 'A preemption needs another next stage: replaces it.',
+              guard: 'canStillSwitch',
+              target: 'decided',
+              reenter: true,
+            },
           ],
-          on: { 'clock.due': { guard: 'isChangeTimer', target: '#phases.amber' } },
+          on: {
+            'clock.due': {
+              description: 'The green has ended.',
+              guard: 'isChangeTimer',
+              target: '#phases.amber',
+            },
+          },
         },
       },
     },
     amber: {
+      description: 'Yellow change interval of the signal groups that end.',
       entry: ['redirectChange', 'scheduleAmberEnd'],
       on: {
         'clock.due': [
-          { guard: 'isChangeTimer', target: 'redClearance' },
-          { guard: 'isCallTimer', target: 'amber', reenter: true, actions: 'selectCalls' },
+          {
+            description: 'The yellow change interval has ended.',
+            guard: 'isChangeTimer',
+            target: 'redClearance',
+          },
+          {
+            description: 'Selects the calls; a preemption may replace the next stage.',
+            guard: 'isCallTimer',
+            target: 'amber',
+            reenter: true,
+            actions: 'selectCalls',
+          },
         ],
-        'arrivals.expected': { actions: ['storeEstimate', 'adjustChange'] },
+        'arrivals.expected': {
+          description: 'Sensor update: adjusts the stage change in progress.',
+          actions: ['storeEstimate', 'adjustChange'],
+        },
       },
     },
     redClearance: {
+      description: 'Red clearance interval before the next stage.',
       entry: ['redirectChange', 'scheduleGreenStart'],
       on: {
         'clock.due': [
-          { guard: 'isChangeTimer', target: 'green' },
-          { guard: 'isCallTimer', target: 'redClearance', reenter: true, actions: 'selectCalls' },
+          {
+            description: 'The red clearance interval has ended.',
+            guard: 'isChangeTimer',
+            target: 'green',
+          },
+          {
+            description: 'Selects the calls; a preemption may replace the next stage.',
+            guard: 'isCallTimer',
+            target: 'redClearance',
+            reenter: true,
+            actions: 'selectCalls',
+          },
         ],
-        'arrivals.expected': { actions: ['storeEstimate', 'adjustChange', 'scheduleGreenStart'] },
+        'arrivals.expected': {
+          description: 'Sensor update: adjusts the stage change in progress.',
+          actions: ['storeEstimate', 'adjustChange', 'scheduleGreenStart'],
+        },
       },
     },
     stopped: {
-      on: { 'lamps.lost': {}, 'lamps.refused': {}, 'node.stopping': {}, 'orders.changed': {} },
+      description: 'The node sends no more lamp commands.',
+      on: {
+        'lamps.lost': { description: 'Ignored after the stop.' },
+        'lamps.refused': { description: 'Ignored after the stop.' },
+        'node.stopping': { description: 'Ignored after the stop.' },
+        'orders.changed': { description: 'Ignored after the stop.' },
+      },
     },
   },
 });

@@ -325,6 +325,7 @@ export const arrivalsMachine = setup({
   },
 }).createMachine({
   id: 'arrivals',
+  description: 'Vehicle detection: estimates the approaching traffic from sensor readings.',
   context: ({ input }) => ({
     ...input,
     lamps: {},
@@ -349,27 +350,50 @@ export const arrivalsMachine = setup({
   }),
   initial: 'blind',
   on: {
-    'lamps.shown': { actions: 'storeLampStates' },
-    'orders.changed': { actions: 'storeForcedSensors' },
-    'election.elected': { actions: 'storeLeader' },
-    'election.lost': { actions: 'storeLeader' },
-    'arrivals.forecast': { actions: 'storeForecast' },
+    'lamps.shown': {
+      description: 'Records the signal states, and renews recalls at the start of red.',
+      actions: 'storeLampStates',
+    },
+    'orders.changed': {
+      description: 'Records the sensors that an operator has overridden.',
+      actions: 'storeForcedSensors',
+    },
+    'election.elected': { description: 'Records the new leader.', actions: 'storeLeader' },
+    'election.lost': { description: 'Records that no leader is known.', actions: 'storeLeader' },
+    'arrivals.forecast': {
+      description: "Records a neighbour's platoon forecast and spillback.",
+      actions: 'storeForecast',
+    },
   },
   states: {
-    /** No sensor readings are being received. */
     blind: {
+      description: 'No sensor readings are being received.',
       entry: 'resetEstimate',
-      on: { 'sensors.read': { target: 'sighted', actions: 'processReadings' } },
-    },
-    sighted: {
       on: {
         'sensors.read': {
+          description: 'Sensor readings have started: estimates the traffic.',
+          target: 'sighted',
+          actions: 'processReadings',
+        },
+      },
+    },
+    sighted: {
+      description: 'Sensor readings are being received.',
+      on: {
+        'sensors.read': {
+          description: 'Updates the estimate, and reports the flows once a minute.',
           target: 'sighted',
           reenter: true,
           actions: ['processReadings', 'reportFlows'],
         },
       },
-      after: { silence: { target: 'blind', actions: 'reportLoss' } },
+      after: {
+        silence: {
+          description: 'Sensor timeout: discards the estimate and places recalls.',
+          target: 'blind',
+          actions: 'reportLoss',
+        },
+      },
     },
   },
 });

@@ -147,9 +147,11 @@ export class InstrumentedMachine {
   /** Wraps a guard, and recursively each of its operands, so that every outcome is recorded. */
   #wrapGuard(guard: Guard, transition: string): Guard {
     const name = this.#nameGuard(guard, transition);
-    const composite = guard as unknown as Partial<CheckableGuard>;
+    // The operands of a composite guard need coverage even if `setup` gives it a name.
+    const resolved = typeof guard === 'string' ? this.machine.implementations.guards[guard] : guard;
+    const composite = resolved as unknown as Partial<CheckableGuard>;
     const innerGuard =
-      typeof guard === 'function' && composite.guards
+      typeof resolved === 'function' && composite.guards
         ? (Object.assign(() => false, composite, {
             guards: composite.guards.map((part) => this.#wrapGuard(part, transition)),
           }) as unknown as Guard)

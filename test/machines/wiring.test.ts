@@ -142,6 +142,11 @@ describe('a miswired action or guard', () => {
       idle: { on: { [OTHER]: { guard: and(['isVoter', not('isTransfer')]) } } },
       found: `isTransfer on ${OTHER}`,
     },
+    {
+      where: 'inside a combined guard that has a name',
+      idle: { on: { [OTHER]: { guard: 'canAcceptTransfer' } } },
+      found: `isCurrentTerm on ${OTHER}`,
+    },
   ])('is detected $where', ({ idle, busy = {}, found }) => {
     const machine = rewire(electionMachine, {
       id: 'miswired',

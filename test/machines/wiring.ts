@@ -70,7 +70,12 @@ const statesChangedBy = ({ source, target = [], reenter }: AnyTransitionDefiniti
 };
 
 /** Lists every use of a named action or guard in a transition, on entry or on exit. */
-export const listUses = ({ root }: AnyStateMachine): Use[] => {
+export const listUses = ({ root, implementations }: AnyStateMachine): Use[] => {
+  /** Replaces the name of a composite guard with the names of its operands. */
+  const expandGuard = (name: string): string[] => {
+    const operands = namesIn(implementations.guards[name]);
+    return operands.length > 0 ? operands.flatMap(expandGuard) : [name];
+  };
   const states = [root, ...descendantsOf(root)];
   const uses = (kind: Use['kind'], references: unknown, eventType: string): Use[] =>
     namesIn(references).map((name) => ({ kind, name, eventType }));
@@ -89,7 +94,7 @@ export const listUses = ({ root }: AnyStateMachine): Use[] => {
       const finals = entered.filter((node) => node.type === 'final' && node.parent === root);
       const exits = [...exited, ...finals.flatMap((node) => [node, root])].map(({ exit }) => exit);
       return [
-        ...uses('guards', transition.guard, eventType),
+        ...uses('guards', namesIn(transition.guard).flatMap(expandGuard), eventType),
         ...uses('actions', [exits, transition.actions, entryActions(entered)], eventType),
       ];
     }),

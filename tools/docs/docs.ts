@@ -39,6 +39,7 @@ import {
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
+import { formatChartTables } from './chart-tables.ts';
 import { commandList, commandReference } from './command-pages.ts';
 import {
   commandTables,
@@ -167,6 +168,7 @@ const charts = (): string =>
           `### ${machineName}`,
           `${readMachineSummary(machineName)} (\`${fileOfMachine(machineName)}\`)`,
           formatMermaid(readChart(machineName, machine)),
+          ...formatChartTables(readChart(machineName, machine)),
         ]),
       ].join('\n\n'),
     )

@@ -80,6 +80,8 @@ export class Mutations {
   readonly #states: readonly string[];
   readonly #mutations: Mutation[] = [];
   readonly #counts = new Map<string, number>();
+  /** The AST node that is being visited, preceded by its ancestors. */
+  #path: readonly Node[] = [];
 
   constructor(text: string, states: readonly string[]) {
     this.#text = text;
@@ -93,6 +95,7 @@ export class Mutations {
   }
 
   #visit(node: Node, ancestors: readonly Node[]): void {
+    this.#path = [...ancestors, node];
     const keys = ancestors.map(propertyName);
     if (this.#isGuardBody(node, ancestors)) this.#mutateGuard(node);
     else if (keys.includes('guards') || keys.includes('guard')) this.#mutateCondition(node);
@@ -145,12 +148,7 @@ export class Mutations {
     const value = node['value'] as Node | undefined;
     if (node.type !== 'Property' || !isNode(value) || typeof value['value'] !== 'string') return;
     const name = value['value'];
-    const isShorthand = ['on', 'after'].includes(propertyName(ancestors.at(-2)) ?? '');
-    if (
-      propertyName(node) !== 'target' &&
-      !(isShorthand && ancestors.some((one) => calleeOf(one) === 'createMachine'))
-    )
-      return;
+    if (propertyName(node) !== 'target') return;
     const last = name.split('.').at(-1) ?? '';
     const others = this.#states.filter((id) => id.split('.').at(-1) !== last);
     // Select the new target state by a counter that only transition target mutants increment. The
@@ -160,7 +158,12 @@ export class Mutations {
     const other = others[count % others.length];
     if (other === undefined) return;
     this.#add('target', value, `'#${other}'`, `${name} becomes ${other}`);
-    if (propertyName(node) === 'target') this.#remove('target', node, `target ${name} removed`);
+    // Without its only effect, a transition would be deleted rather than changed.
+    const fields = (ancestors.at(-1)?.['properties'] ?? []) as readonly Node[];
+    const hasOtherFields = fields.some(
+      (one) => one !== node && propertyName(one) !== 'description',
+    );
+    if (hasOtherFields) this.#remove('target', node, `target ${name} removed`);
   }
 
   /** For each named action in the statechart, generates a mutant that omits it. */
@@ -216,7 +219,7 @@ export class Mutations {
     const source = this.#text.slice(0, start) + replacement + this.#text.slice(end);
     const before = this.#text.slice(0, start);
     const line = before.split('\n').length;
-    const name = `${findEnclosingName(before)}: ${description}`;
+    const name = `${nameLocation(this.#path)}: ${description}`;
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
     this.#mutations.push({ kind, line, name: count === 1 ? name : `${name} (${count})`, source });
@@ -239,9 +242,19 @@ export class Mutations {
 const isNextState = (ancestors: readonly Node[]): boolean =>
   propertyName(ancestors.at(-1)) === 'next';
 
+/** Keys that structure a machine definition, as opposed to naming a part of it. */
+const STRUCTURAL_KEYS = new Set(['states', 'on', 'guards', 'guard', 'target', 'actions']);
+
 /**
- * Returns a label for a source position, for use in mutant names. The label is the nearest
- * preceding property name that starts a line.
+ * Names the place of the last AST node in `path`, independently of the source's layout: a state and
+ * a trigger in the statechart, or the enclosing guard, action or function.
  */
-const findEnclosingName = (before: string): string =>
-  [...before.matchAll(/^ {2,14}'?([\w.]+)'?: /gm)].at(-1)?.[1] ?? 'the machine';
+const nameLocation = (path: readonly Node[]): string => {
+  const keys = path.flatMap((node) => propertyName(node) ?? []);
+  const names = keys.filter((key) => !STRUCTURAL_KEYS.has(key));
+  const callees = path.map(calleeOf);
+  if (callees.includes('setup')) return names[0] ?? 'setup';
+  if (callees.includes('createMachine')) return names.join(' ');
+  const id = path.find(({ type }) => type === 'VariableDeclarator')?.['id'];
+  return isNode(id) ? String(id['name']) : 'the module';
+};

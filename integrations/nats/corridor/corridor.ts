@@ -273,6 +273,7 @@ export const corridorMachine = setup({
   },
 }).createMachine({
   id: 'corridor',
+  description: 'Agrees on one signal plan with the other districts of a corridor.',
   context: ({ input }) => ({
     ...input,
     peerMessages: [],
@@ -285,26 +286,41 @@ export const corridorMachine = setup({
   }),
   initial: 'unsure',
   on: {
-    'corridor.told': { actions: 'recordMessage' },
+    'corridor.told': {
+      description: "Records another district's streets, and its plan if that is newer.",
+      actions: 'recordMessage',
+    },
     'corridor.look': [
-      { guard: 'isUnsure', target: '.unsure' },
-      { guard: 'isAlone', target: '.alone', actions: ['updatePart', 'adopt', 'publish'] },
       {
+        description: 'Wall-clock time or cluster time is not known accurately enough.',
+        guard: 'isUnsure',
+        target: '.unsure',
+      },
+      {
+        description: 'No other district is reachable: keeps the last plan.',
+        guard: 'isAlone',
+        target: '.alone',
+        actions: ['updatePart', 'adopt', 'publish'],
+      },
+      {
+        description: "This district's name sorts first: proposes a plan when one is due.",
         guard: 'isFirst',
         target: '.proposing',
         actions: ['updatePart', 'propose', 'adopt', 'publish'],
       },
-      { target: '.following', actions: ['updatePart', 'adopt', 'publish'] },
+      {
+        description: 'Adopts and republishes the latest plan.',
+        target: '.following',
+        actions: ['updatePart', 'adopt', 'publish'],
+      },
     ],
   },
   states: {
-    /** Wall-clock time is unknown or too inaccurate, so the district does not join the corridor. */
-    unsure: {},
-    /** No other district is reachable. The last plan remains in use until it expires. */
-    alone: {},
-    /** This district proposes the plan for the whole corridor. */
-    proposing: {},
-    /** Another district is responsible for proposing the corridor's signal plan. */
-    following: {},
+    unsure: { description: 'Does not take part, because the time is unknown or too inaccurate.' },
+    alone: {
+      description: 'No other district is reachable. The last plan remains in use until it expires.',
+    },
+    proposing: { description: 'This district proposes the plan for the whole corridor.' },
+    following: { description: 'Another district proposes the plan.' },
   },
 });

@@ -158,6 +158,7 @@ export const steeringMachine = setup({
   },
 }).createMachine({
   id: 'steering',
+  description: 'Steers an NTCIP 1202 controller with calls, holds, force-offs and omits.',
   context: ({ input }) => ({
     ...input,
     expected: null,
@@ -176,36 +177,70 @@ export const steeringMachine = setup({
   }),
   initial: 'monitoring',
   on: {
-    'controller.reported': { actions: 'updateTimers' },
-    'district.changed': { actions: 'storeInputs' },
+    'controller.reported': {
+      description: 'Updates the green, walk and call timers from a poll.',
+      actions: 'updateTimers',
+    },
+    'district.changed': {
+      description: 'Stores the traffic estimate, the plan or cluster time.',
+      actions: 'storeInputs',
+    },
   },
   states: {
-    /** The controller runs its own program, because there is nothing to steer it by yet. */
     monitoring: {
+      description: 'The controller runs its own program until there is data to steer it by.',
       on: {
-        'controller.available': { guard: 'hasMode', target: 'steering' },
+        'controller.available': {
+          description: 'Adaptive or coordinated control is possible.',
+          guard: 'hasMode',
+          target: 'steering',
+        },
         'controller.unavailable': [
-          { guard: 'isSettling' },
-          { target: 'suspended', actions: 'storeSuspension' },
+          { description: 'Waits while the controller is settling.', guard: 'isSettling' },
+          {
+            description: 'The controller cannot be steered: records the cause.',
+            target: 'suspended',
+            actions: 'storeSuspension',
+          },
         ],
       },
     },
     steering: {
+      description: 'Requests a stage after every poll.',
       exit: ['release', 'forgetRequests'],
       on: {
         'controller.available': [
-          { guard: 'hasMode', actions: 'requestStage' },
-          { target: 'monitoring' },
+          {
+            description: 'Chooses a stage and requests it.',
+            guard: 'hasMode',
+            actions: 'requestStage',
+          },
+          {
+            description: 'Neither adaptive nor coordinated control is possible any more.',
+            target: 'monitoring',
+          },
         ],
-        'controller.unavailable': { target: 'suspended', actions: 'storeSuspension' },
+        'controller.unavailable': {
+          description: 'The controller cannot be steered: records the cause.',
+          target: 'suspended',
+          actions: 'storeSuspension',
+        },
       },
     },
-    /** The controller runs its own program until the cause has been absent for some time. */
     suspended: {
+      description:
+        'The controller runs its own program until the cause has been absent for some time.',
       exit: 'clearSuspension',
       on: {
-        'controller.available': { guard: 'canResume', target: 'monitoring' },
-        'controller.unavailable': { actions: 'storeSuspension' },
+        'controller.available': {
+          description: 'The cause has been absent for long enough.',
+          guard: 'canResume',
+          target: 'monitoring',
+        },
+        'controller.unavailable': {
+          description: 'Keeps the cause that delays steering the longest.',
+          actions: 'storeSuspension',
+        },
       },
     },
   },

@@ -39,43 +39,93 @@ export const alarmMachine = setup({
   },
 }).createMachine({
   id: 'alarm',
+  description: 'Tracks one RSMP alarm of one component.',
   type: 'parallel',
   states: {
     activity: {
+      description: 'Whether the alarm condition is present.',
       initial: 'inactive',
       states: {
         inactive: {
+          description: 'The condition is absent.',
           on: {
             'alarm.raise': [
-              { guard: 'isNotSuspended', target: 'active', actions: 'issue' },
-              { target: 'active' },
+              {
+                description: 'Reports the activation to the supervisor.',
+                guard: 'isNotSuspended',
+                target: 'active',
+                actions: 'issue',
+              },
+              { description: 'A suspended alarm changes without a report.', target: 'active' },
             ],
           },
         },
         active: {
+          description: 'The condition is present.',
           on: {
             'alarm.end': [
-              { guard: 'isNotSuspended', target: 'inactive', actions: 'issue' },
-              { target: 'inactive' },
+              {
+                description: 'Reports the deactivation to the supervisor.',
+                guard: 'isNotSuspended',
+                target: 'inactive',
+                actions: 'issue',
+              },
+              { description: 'A suspended alarm changes without a report.', target: 'inactive' },
             ],
           },
         },
       },
     },
     acknowledgement: {
+      description: 'Whether the last activation was acknowledged.',
       initial: 'acknowledged',
       states: {
-        acknowledged: { on: { 'alarm.raise': { guard: 'isInactive', target: 'unacknowledged' } } },
+        acknowledged: {
+          description: 'No acknowledgement is outstanding.',
+          on: {
+            'alarm.raise': {
+              description: 'Each activation needs a new acknowledgement.',
+              guard: 'isInactive',
+              target: 'unacknowledged',
+            },
+          },
+        },
         unacknowledged: {
-          on: { 'alarm.acknowledge': { target: 'acknowledged', actions: 'confirm' } },
+          description: 'Waits for an acknowledgement.',
+          on: {
+            'alarm.acknowledge': {
+              description: 'Confirms the acknowledgement.',
+              target: 'acknowledged',
+              actions: 'confirm',
+            },
+          },
         },
       },
     },
     suspension: {
+      description: 'Whether reporting is suspended.',
       initial: 'resumed',
       states: {
-        resumed: { on: { 'alarm.suspend': { target: 'suspended', actions: 'suspend' } } },
-        suspended: { on: { 'alarm.resume': { target: 'resumed', actions: 'suspend' } } },
+        resumed: {
+          description: 'Activation and deactivation are reported.',
+          on: {
+            'alarm.suspend': {
+              description: 'Confirms the suspension.',
+              target: 'suspended',
+              actions: 'suspend',
+            },
+          },
+        },
+        suspended: {
+          description: 'Activation and deactivation are not reported.',
+          on: {
+            'alarm.resume': {
+              description: 'Confirms that reporting resumes.',
+              target: 'resumed',
+              actions: 'suspend',
+            },
+          },
+        },
       },
     },
   },

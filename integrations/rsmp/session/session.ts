@@ -95,64 +95,136 @@ export const sessionMachine = setup({
   },
 }).createMachine({
   id: 'session',
+  description: 'Runs the handshake and the timeouts of an RSMP connection.',
   context: ({ input }) => ({ timing: input, awaited: [], atMs: 0, reason: ACK_TIMEOUT_REASON }),
   type: 'parallel',
   states: {
     link: {
+      description: 'The handshake and the watchdog messages.',
       initial: 'closed',
-      on: { 'link.closed': '.closed' },
+      on: { 'link.closed': { description: 'The connection has closed.', target: '.closed' } },
       states: {
-        closed: { on: { 'link.opened': 'introducing' } },
-        /** Nothing else is sent until the version exchange is complete. */
+        closed: {
+          description: 'There is no connection.',
+          on: {
+            'link.opened': { description: 'The connection has opened.', target: 'introducing' },
+          },
+        },
         introducing: {
+          description: 'Sends the Version message, and nothing else until the reply.',
           entry: emit({ type: 'send.version' }),
-          after: { acknowledge: { target: 'closing', actions: 'recordTimeout' } },
+          after: {
+            acknowledge: {
+              description: 'Timeout: the supervisor sent no Version message.',
+              target: 'closing',
+              actions: 'recordTimeout',
+            },
+          },
           on: {
             'supervisor.introduced': [
-              { guard: 'isRejected', target: 'closing', actions: 'recordRejection' },
-              { target: 'watching' },
+              {
+                description: "The supervisor's Version message is rejected.",
+                guard: 'isRejected',
+                target: 'closing',
+                actions: 'recordRejection',
+              },
+              { description: 'The version exchange is complete.', target: 'watching' },
             ],
           },
         },
         watching: {
+          description: "Sends the first Watchdog message and awaits the supervisor's.",
           entry: 'sendWatchdog',
-          after: { acknowledge: { target: 'closing', actions: 'recordTimeout' } },
+          after: {
+            acknowledge: {
+              description: 'Timeout: the supervisor sent no Watchdog message.',
+              target: 'closing',
+              actions: 'recordTimeout',
+            },
+          },
           on: {
-            'supervisor.watched': { target: 'exchanging', actions: emit({ type: 'send.state' }) },
+            'supervisor.watched': {
+              description: "The handshake is complete: sends the site's state.",
+              target: 'exchanging',
+              actions: emit({ type: 'send.state' }),
+            },
           },
         },
         exchanging: {
-          after: { watchdog: { target: 'exchanging', reenter: true, actions: 'sendWatchdog' } },
+          description: 'The connection is established.',
+          after: {
+            watchdog: {
+              description: 'Watchdog interval: sends a Watchdog message.',
+              target: 'exchanging',
+              reenter: true,
+              actions: 'sendWatchdog',
+            },
+          },
         },
         closing: {
+          description: 'Closes the connection after a failed handshake.',
           entry: emit(({ context: { reason } }) => ({ type: 'link.close', reason })),
         },
       },
     },
     acknowledgements: {
+      description: 'The messages that the supervisor must acknowledge.',
       initial: 'complete',
-      on: { 'link.closed': { target: '.complete', actions: 'clearPending' } },
+      on: {
+        'link.closed': {
+          description: 'Discards the pending acknowledgements.',
+          target: '.complete',
+          actions: 'clearPending',
+        },
+      },
       states: {
-        complete: { on: { 'message.sent': { target: 'awaited', actions: 'recordSent' } } },
-        awaited: {
-          after: { overdue: { target: 'missing', actions: 'recordTimeout' } },
+        complete: {
+          description: 'Every message is acknowledged.',
           on: {
-            'message.sent': { actions: 'recordSent' },
+            'message.sent': {
+              description: "Records the message's acknowledgement deadline.",
+              target: 'awaited',
+              actions: 'recordSent',
+            },
+          },
+        },
+        awaited: {
+          description: 'At least one message is unacknowledged.',
+          after: {
+            overdue: {
+              description: 'Acknowledgement timeout of the oldest message.',
+              target: 'missing',
+              actions: 'recordTimeout',
+            },
+          },
+          on: {
+            'message.sent': {
+              description: "Records the message's acknowledgement deadline.",
+              actions: 'recordSent',
+            },
             'message.acknowledged': [
-              { guard: 'isLast', target: 'complete', actions: 'recordAcknowledged' },
-              // Re-enter the state to restart the timeout for the oldest message that is still
-              // unacknowledged.
               {
+                description: 'The last pending message is acknowledged.',
+                guard: 'isLast',
+                target: 'complete',
+                actions: 'recordAcknowledged',
+              },
+              {
+                description: 'Restarts the timeout for the next oldest message.',
                 guard: 'isOldest',
                 target: 'awaited',
                 reenter: true,
                 actions: 'recordAcknowledged',
               },
-              { actions: 'recordAcknowledged' },
+              {
+                description: 'The oldest message is still unacknowledged.',
+                actions: 'recordAcknowledged',
+              },
             ],
           },
         },
         missing: {
+          description: 'Closes the connection after an acknowledgement timeout.',
           entry: emit(({ context: { reason } }) => ({ type: 'link.close', reason })),
         },
       },

@@ -42,8 +42,8 @@ const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number>
 test('without a pre-vote, an isolated node that rejoins deposes the leader', async () => {
   const noPreVote = {
     file: 'machines/consensus/election.ts',
-    replace: "{ guard: 'canCampaign', target: '#election.prospective' },",
-    by: "{ guard: 'canCampaign', target: '#election.candidate' },",
+    replace: "target: '#election.prospective',",
+    by: "target: '#election.candidate',",
   };
   expect(await leadersAfterReturn(original)).toBe(1);
   expect(await leadersAfterReturn(sabotaged(noPreVote))).toBeGreaterThan(1);

@@ -39,9 +39,9 @@ export const election = {
         'isFromPeer: is always true',
 
         'replica.prepare: guard removed',
-        'replica.prepare: guard removed (3)',
-        'replica.prepare: guard removed (4)',
-        'election.vote: guard removed (4)',
+        'follower following replica.prepare: guard removed (2)',
+        'leader replica.prepare: guard removed',
+        'candidate asking election.vote: guard removed',
       ],
     'The mutant only makes the follower reset its election timeout, and no test case waits for the original timeout to expire.':
       [
@@ -54,13 +54,13 @@ export const election = {
         'hasLeaderSteppedDown: without event.term === context.term',
         'hasLeaderSteppedDown: without event.from === context.leader',
         'hasLeaderSteppedDown: without event.from === context.leader && event.…',
-        'membership.left: guard removed',
-        'detector.beat: target following removed',
-        'detector.beat: target following removed (2)',
-        'replica.prepare: target following removed (2)',
+        'follower following membership.left: guard removed',
+        'follower following detector.beat: target following removed',
+        'follower following detector.beat: target following removed (2)',
+        'follower following replica.prepare: target following removed (2)',
       ],
     'No test case checks the state of a follower after a heartbeat from its leader.': [
-      'detector.beat: following becomes election.candidate.asking',
+      'follower following detector.beat: following becomes election.candidate.asking',
     ],
     'No test case has a granted vote with a higher term.': [
       "hasHigherTerm: without event.type === 'election.lean'",
@@ -74,33 +74,36 @@ export const election = {
     ],
     'The mutant leaves stale state from an earlier term, pre-vote or election attempt. That state affects only the next election, and no test case runs that long.':
       [
-        'leader: pendingVote is not assigned',
-        'leader: lostLeader is not assigned',
-        'lostLeader: rejectedPreVote is not assigned',
+        'advanceTerm: pendingVote is not assigned',
+        'recordLeader: lostLeader is not assigned',
+        'recordLeader: rejectedPreVote is not assigned',
         'stepDown: leader is not assigned',
         'stepDown: lostLeader is not assigned',
         'stepDown: followers is not assigned',
         'grantRejectedPreVote: rejectedPreVote is not assigned',
-        'votedFor: granted is not assigned',
+        'becomeCandidate: granted is not assigned',
         'requestVotes: isTransfer is not assigned',
         'becomeLeader: leader is not assigned',
         'becomeLeader: rejectedPreVote is not assigned',
-        'entry: granted is not assigned',
-        'storage.written: action incrementAttempt removed',
+        'follower leaderless entry: granted is not assigned',
+        'follower voting storage.written: action incrementAttempt removed',
       ],
     'The test cases set the last log entry before any other event. None appends an entry from a term that the node has not seen.':
-      ['actions: action recordLogEnd removed', 'guard: target .follower.leaderless removed (2)'],
+      [
+        'replica.appended: action recordLogEnd removed',
+        'election.claim: target .follower.leaderless removed',
+      ],
     'The test cases deliver a response with a higher term only to a node that requested votes, and a message from a newer leader only to a follower. Other states are not covered.':
       [
         'election.lean: .follower.leaderless becomes election.leader',
         'election.lean: target .follower.leaderless removed',
-        'actions: action advanceTerm removed (4)',
-        'target: .follower.following becomes election.candidate.asking',
-        'guard: target .follower.following removed (2)',
-        'actions: action advanceTerm removed (7)',
-        'actions: action recordLeader removed (2)',
+        'detector.beat: action advanceTerm removed',
+        'detector.beat: .follower.following becomes election.candidate.asking',
+        'replica.prepare: target .follower.following removed',
+        'leader replica.prepare: action advanceTerm removed',
+        'replica.prepare: action recordLeader removed',
       ],
     'No test case repeats a vote request to a node that has granted it and has since started to follow a leader.':
-      ['election.claim: action replyToVoteRequest removed'],
+      ['follower following election.claim: action replyToVoteRequest removed'],
   },
 };

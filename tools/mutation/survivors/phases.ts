@@ -9,8 +9,8 @@ const equivalent = {
   'Equivalent: the guard for holding the current green is checked first and already excludes this case.':
     ['canStillSwitch: without isServing(context, preemption)'],
   'Equivalent: the action itself checks whether a transit vehicle has priority.': [
-    'always: guard removed (3)',
-    'always: target undecided removed',
+    'green undecided always: guard removed',
+    'green undecided always: target undecided removed',
   ],
   'Equivalent: the `clearing` state immediately detects the operator override, with the same result.':
     ['orders.changed: .ordered becomes phases.startUp.clearing'],
@@ -27,58 +27,61 @@ export const phases = {
   generated: {
     ...equivalent,
     'No test case runs long enough (several minutes) for inaccurate predictions to disable the adaptive planner.':
-      ['checkForecast: forecasts is not assigned', 'entry: action checkForecast removed'],
+      [
+        'checkForecast: forecasts is not assigned',
+        'green sensing entry: action checkForecast removed',
+      ],
     'No test case changes the set of calls to serve at the start of a green.': [
-      'calls: ...callsToServe({ ...context, calls: re… is not assigned',
+      'beginGreen: ...callsToServe({ ...context, calls: re… is not assigned',
     ],
     'No test case runs until a stage that an operator requested earlier turns green.': [
-      'orders.changed: action updateCalls removed (3)',
-      'on: action updateCalls removed',
-      'actions: action updateCalls removed',
-      'actions: action updateCalls removed (2)',
+      'dark orders.changed: action updateCalls removed',
+      'startUp orders.changed: action updateCalls removed',
+      'ordered orders.changed: action updateCalls removed',
+      'ordered orders.changed: action updateCalls removed (2)',
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
-      ['clock.due: guard removed (3)'],
+      ['ordered clock.due: guard removed (2)'],
     'The mutant’s target state immediately makes the same decision as the original one.': [
-      'clock.due: held becomes phases.green.sensing',
+      'green held clock.due: held becomes phases.green.sensing',
     ],
   },
   byHand: {
     ...equivalent,
     'The test cases check only emitted events, and the affected state emits none.': [
       'hasNoIntersection: is always false',
-      'lamps.ready: target awaitingRightOfWay removed',
+      'dark lamps.ready: target awaitingRightOfWay removed',
     ],
     'No test case fires an unrelated timer at a time when it could be mistaken for the expected one.':
       [
         'isCallTimer: is always true',
 
         'clock.due: guard removed',
-        'on: guard removed',
-        'on: guard removed (2)',
-        'on: guard removed (3)',
-        'clock.due: guard removed (6)',
+        'startUp waiting clock.due: guard removed',
+        'allRed clock.due: guard removed',
+        'green switching clock.due: guard removed',
+        'green held clock.due: guard removed',
       ],
     'No test case has a preemption arrive between the decision to change stage and the start of amber.':
       [
         'canStillHold: is always false',
         'canStillHold: without isReplaceable(context, event.at)',
-        'always: target held removed (3)',
-        'always: guard removed (9)',
-        'always: target decided removed (3)',
-        'always: target held removed (4)',
-        'always: target decided removed (5)',
+        'green switching always: target held removed',
+        'green sensing always: guard removed (4)',
+        'green switching always: target decided removed',
+        'green decided always: target held removed',
+        'green decided always: target decided removed',
       ],
     'The next sensor report leads to the same decision within a second.': [
       'isSensorControlled: without activePreemption(context.calls, event.a…',
       'arrivals.lost: action storeEstimate removed',
-      'arrivals.expected: action storeEstimate removed (2)',
-      'arrivals.expected: action storeEstimate removed (3)',
-      'arrivals.expected: target undecided removed',
-      'arrivals.expected: action storeEstimate removed (5)',
-      'arrivals.lost: target undecided removed',
-      'arrivals.expected: action storeEstimate removed (6)',
-      'arrivals.expected: action storeEstimate removed (7)',
+      'green undecided arrivals.expected: action storeEstimate removed',
+      'green undecided arrivals.expected: action storeEstimate removed (2)',
+      'green sensing arrivals.expected: target undecided removed',
+      'green sensing arrivals.expected: action storeEstimate removed (2)',
+      'green sensing arrivals.lost: target undecided removed',
+      'amber arrivals.expected: action storeEstimate removed',
+      'redClearance arrivals.expected: action storeEstimate removed',
     ],
     'The next decision overwrites the stale value, and no test case runs long enough to observe it.':
       [
@@ -86,11 +89,11 @@ export const phases = {
         'storeLampStates: shown is not assigned (2)',
         'sendFirstStage: current is not assigned',
         'holdGreen: next is not assigned',
-        'calls: ...callsToServe({ ...context, calls: re… is not assigned',
+        'beginGreen: ...callsToServe({ ...context, calls: re… is not assigned',
       ],
     'The next timer or sensor report leads to the same decision within a second.': [
-      'always: target held removed (2)',
-      'always: target decided removed (4)',
+      'green sensing always: target held removed',
+      'green held always: target decided removed',
     ],
   },
 };

@@ -10,16 +10,16 @@ const equivalent = {
       'hasLeaderUpdate: without event.from !== leader || event.commit >…',
       'hasLeaderUpdate: > becomes >= (2)',
       'hasLeaderUpdate: > becomes >= (3)',
-      'detector.beat: guard removed',
+      'backup detector.beat: guard removed',
     ],
   'Equivalent: the mutant’s target state immediately transitions to the correct state.': [
-    'election.elected: target backup removed',
+    'catchingUp election.elected: target backup removed',
   ],
 };
 
 const returnsToBackup = {
   'A replica that has a complete snapshot returns from `catchingUp` to `backup` (follower) while processing the same event.':
-    ['election.advanced: backup becomes replica.catchingUp'],
+    ['primary election.advanced: backup becomes replica.catchingUp'],
 };
 
 /** Surviving mutants of the replica machine, grouped by reason. */
@@ -43,31 +43,31 @@ export const replica = {
       'isStale: < becomes <=',
     ],
     'No test case elects a node that is catching up.': [
-      'election.elected: primary becomes replica.catchingUp',
-      'election.elected: target primary removed (2)',
-      'election.elected: action openTerm removed (2)',
+      'catchingUp election.elected: primary becomes replica.catchingUp',
+      'catchingUp election.elected: target primary removed',
+      'catchingUp election.elected: action openTerm removed',
     ],
     'No test case checks what happens to a partially received snapshot when the leader changes.': [
-      'election.elected: action followLeader removed (2)',
-      'election.elected: action dropPartialSnapshot removed',
+      'catchingUp election.elected: action followLeader removed',
+      'catchingUp election.elected: action dropPartialSnapshot removed',
     ],
     'In every test case the term change arrives before the election result. No test case therefore notifies a leader that it was replaced or re-elected while it is still in its old term.':
       [
-        'election.elected: guard removed (6)',
-        'election.elected: guard removed (7)',
-        'election.elected: action openTerm removed (3)',
-        'election.elected: backup becomes replica.draining.drained',
-        'election.elected: backup becomes replica.draining.waiting',
-        'election.elected: backup becomes replica.catchingUp',
-        'election.elected: target backup removed (2)',
-        'election.elected: action followLeader removed (4)',
-        'election.elected: target draining removed',
+        'primary election.elected: guard removed',
+        'primary election.elected: guard removed (2)',
+        'primary election.elected: action openTerm removed',
+        'catchingUp election.elected: backup becomes replica.draining.drained',
+        'primary election.elected: backup becomes replica.draining.waiting',
+        'draining election.elected: backup becomes replica.catchingUp',
+        'primary election.elected: target backup removed',
+        'primary election.elected: action followLeader removed',
+        'draining election.elected: target draining removed',
       ],
     'No test case sends a higher term, a write completion or a snapshot request to a leader that is shutting down.':
       [
-        'election.advanced: action advanceTerm removed (3)',
-        'actions: action handleWriteCompleted removed (2)',
-        'replica.fetch: action sendChunk removed (2)',
+        'draining election.advanced: action advanceTerm removed',
+        'draining storage.written: action handleWriteCompleted removed',
+        'draining replica.fetch: action sendChunk removed',
       ],
   },
 };

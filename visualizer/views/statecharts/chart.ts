@@ -6,6 +6,7 @@
 export interface ChartState {
   readonly path: string;
   readonly name: string;
+  readonly description?: string;
   readonly kind: 'atomic' | 'compound' | 'parallel' | 'final' | 'history';
   /** The path of the initial child state. */
   readonly initial?: string;
@@ -28,7 +29,10 @@ export interface ChartTransition {
   readonly kind: TriggerKind;
   /** The event type or the delay name. */
   readonly trigger: string;
+  readonly description?: string;
   readonly guard?: string;
+  /** The definition of a named guard that combines other guards, such as `isVoter and isReady`. */
+  readonly guardExpression?: string;
   readonly actions: readonly string[];
   /** True if the state is exited and re-entered, which restarts its delayed transitions. */
   readonly isReentry: boolean;

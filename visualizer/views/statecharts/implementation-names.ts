@@ -28,6 +28,10 @@ export const formatGuard = (guard: unknown): string => {
   return guards.map(formatOperand).join(` ${name} `);
 };
 
+/** True if the guard was created by `and`, `or`, `not` or `stateIn`. */
+export const isBuiltInGuard = (guard: unknown): boolean =>
+  typeof guard === 'function' && ('guards' in guard || 'stateValue' in guard);
+
 /** Formats an operand of a guard expression, in parentheses if it combines several guards. */
 const formatOperand = (guard: unknown): string => {
   const isCompound =

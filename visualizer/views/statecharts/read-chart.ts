@@ -3,11 +3,17 @@
  */
 import type { AnyStateMachine, AnyStateNode } from 'xstate';
 import type { Chart, ChartState, ChartTransition, TriggerKind } from './chart.ts';
-import { formatAction, formatGuard, isDelayTimerAction } from './implementation-names.ts';
+import {
+  formatAction,
+  formatGuard,
+  isBuiltInGuard,
+  isDelayTimerAction,
+} from './implementation-names.ts';
 
 /** The fields common to XState's event, delayed and eventless transition definitions. */
 interface TransitionDefinition {
   readonly target?: readonly AnyStateNode[] | undefined;
+  readonly description?: string | undefined;
   readonly guard?: unknown;
   readonly actions: readonly unknown[];
   readonly reenter: boolean;
@@ -26,6 +32,7 @@ const readState = (node: AnyStateNode, name = node.key): ChartState => {
   return {
     path: pathOf(node),
     name,
+    ...(node.description !== undefined && { description: node.description }),
     kind: node.type,
     ...(first && { initial: pathOf(first) }),
     entry: formatActions(node.entry),
@@ -45,12 +52,16 @@ const readTransitions = (node: AnyStateNode): ChartTransition[] => {
     definition: TransitionDefinition,
   ): ChartTransition => {
     const [target] = definition.target ?? [];
+    const { description, guard } = definition;
+    const named = typeof guard === 'string' && node.machine.implementations.guards[guard];
     return {
       from: pathOf(node),
       ...(target && { to: pathOf(target) }),
       kind,
       trigger,
-      ...(definition.guard !== undefined && { guard: formatGuard(definition.guard) }),
+      ...(description !== undefined && { description }),
+      ...(guard !== undefined && { guard: formatGuard(guard) }),
+      ...(isBuiltInGuard(named) && { guardExpression: formatGuard(named) }),
       actions: definition.actions.map(formatAction),
       isReentry: definition.reenter,
     };

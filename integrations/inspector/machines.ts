@@ -1,0 +1,20 @@
+/** Every production machine by name: those of a node, and those of the gateways. */
+import type { AnyStateMachine } from 'xstate';
+import { concerns, nodeMachine } from '../../machines/node.ts';
+import { corridorMachine } from '../nats/corridor/corridor.ts';
+import { outboxMachine } from '../nats/outbox.ts';
+import { steeringMachine } from '../ntcip/steering/steering.ts';
+import { alarmMachine } from '../rsmp/session/alarm.ts';
+import { sessionMachine } from '../rsmp/session/session.ts';
+
+export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
+  [
+    ...Object.values(concerns),
+    nodeMachine,
+    corridorMachine,
+    outboxMachine,
+    steeringMachine,
+    alarmMachine,
+    sessionMachine,
+  ].map((machine) => [machine.id, machine]),
+);
