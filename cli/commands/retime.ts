@@ -1,6 +1,7 @@
 /**
  * `greenwave retime SCENARIO`: finds cycles, splits and offsets for the signal programs of a SUMO
  * scenario, and writes them as a district file, as programs for SUMO and as a timing sheet.
+ * `retime-utdf.ts` does the same for a Synchro file.
  */
 import { writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -10,6 +11,8 @@ import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { findSumo } from '../../integrations/sumo/executables.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { isUtdfFile } from '../../integrations/synchro/import-synchro.ts';
+import { isVolumeFile } from '../../integrations/synchro/volume-file.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import {
   relativeSchemaPath,
@@ -18,6 +21,7 @@ import {
 } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import { readFirstChunk } from '../../runtime/files/text-stream.ts';
 import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
 import { writeReport } from '../../studies/report/report.ts';
@@ -39,6 +43,7 @@ import {
   reachOption,
 } from '../options/options.ts';
 import { reportOption } from '../options/report-option.ts';
+import { synchroOptions } from '../options/synchro-options.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import {
   formatRetimeProgress,
@@ -46,20 +51,16 @@ import {
   formatTimingSheet,
   summariseRetiming,
 } from '../output/retime-text.ts';
+import { roundNumber, runUtdfRetiming, type UtdfRetimeOptions } from './retime-utdf.ts';
 
-interface Options {
-  readonly output?: string;
+interface Options extends UtdfRetimeOptions {
   readonly budget?: number;
   readonly runs?: number;
   readonly seeds: readonly number[];
-  readonly cycle: CycleRange;
-  readonly minGreen?: number;
   readonly until?: number;
   readonly teleport: number;
   readonly jobs: number;
   readonly reach?: string;
-  readonly report?: string;
-  readonly json?: true;
 }
 
 const BUDGET_S = 600;
@@ -87,7 +88,10 @@ const parseCycles = (text: string): CycleRange => {
 };
 
 export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
-  .argument('<scenario>', 'SUMO scenario (SCENARIO.sumocfg) with the existing programs and demand')
+  .argument(
+    '<scenario>',
+    'Synchro file (UTDF.csv) or SUMO scenario (SCENARIO.sumocfg) with the existing timing and demand',
+  )
   .option('-o, --output <folder>', 'directory for the results (default: SCENARIO-retimed)')
   .option(
     '--budget <seconds>',
@@ -132,10 +136,18 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
   .document({
     notes: [
       'Phase order, ambers, red clearances, intergreens, minimum greens and pedestrian times are ' +
-        'kept. The directory gets district.json, programs.add.xml and timing-sheet.csv. If nothing ' +
-        'better is found, they contain the filed timing.',
+        'kept. If nothing better is found, the results contain the existing timing.',
+      'A Synchro file needs no SUMO. The directory gets controller-sheet.csv, analysis.csv, UTDF.csv, ' +
+        'district.json and report.html. --street, --signals, --counts, --period and --plan apply only here.',
+      'For a SUMO scenario, the directory gets district.json, programs.add.xml and timing-sheet.csv. ' +
+        '--budget, --runs, --until, --teleport and --reach apply only here.',
     ],
     examples: [
+      {
+        does: 'Retime one street of a Synchro file for the morning peak of newer counts',
+        run: 'greenwave retime UTDF.csv --street "Main Street" --counts counts.csv --period 06:00..10:00',
+        needs: 'a Synchro file',
+      },
       {
         does: 'Retime a scenario within ten minutes, and run the result with Greenwave’s nodes',
         run: `greenwave retime town.sumocfg
@@ -154,6 +166,14 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
     },
   })
   .action(async (file: string, options: Options) => {
+    if (await isSynchroFile(file)) {
+      rejectOptions(SCENARIO_OPTIONS, 'a SUMO scenario');
+      return runUtdfRetiming(file, options);
+    }
+    rejectOptions(
+      synchroOptions().map((option) => option.name()),
+      'a Synchro file',
+    );
     const stop = new AbortController();
     const interrupt = (signal: NodeJS.Signals) => {
       process.exitCode = 128 + constants.signals[signal];
@@ -167,6 +187,28 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
       process.stderr.write('interrupted; nothing was written\n');
     }
   });
+for (const option of synchroOptions()) retimeCommand.addOption(option);
+
+const SCENARIO_OPTIONS = ['budget', 'runs', 'until', 'teleport', 'reach'];
+
+const rejectOptions = (names: readonly string[], input: string): void => {
+  const given = names.find((name) => retimeCommand.getOptionValueSource(name) === 'cli');
+  if (given) throw new OperatorError(`--${given} applies only to ${input}; omit it`);
+};
+
+/** A damaged file is recognised by its name, so that the right reader explains what is wrong. */
+const isSynchroFile = async (file: string): Promise<boolean> => {
+  if (/\.sumocfg$/i.test(file)) return false;
+  if (/\.syn$/i.test(file))
+    throw new OperatorError(
+      `${file} is a Synchro project; export it from Synchro as a combined UTDF file`,
+    );
+  if (await isUtdfFile(file)) return true;
+  if (!isVolumeFile(await readFirstChunk(file))) return /\.csv(\.gz)?$/i.test(file);
+  throw new OperatorError(
+    `${file} has only counts; name the Synchro file, and add --counts ${file}`,
+  );
+};
 
 const run = async (file: string, options: Options, signal: AbortSignal): Promise<void> => {
   const { seeds, runs, report, output = `${defaultDistrictName(file)}-retimed` } = options;
@@ -219,9 +261,6 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
   process.stdout.write(`${text}\n`);
   if (retiming.outcome === 'out-of-time') process.exitCode = 1;
 };
-
-const roundNumber = (_key: string, value: unknown): unknown =>
-  typeof value === 'number' ? Math.round(value * 1000) / 1000 : value;
 
 const limitPeriod = (scenario: SumoScenario, untilS: number | undefined): SumoScenario => {
   if (untilS === undefined) return scenario;

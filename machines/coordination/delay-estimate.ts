@@ -201,7 +201,16 @@ const propagate = (
       leaving[k] = (leaving[k] ?? 0) + perHour * (isolated.departures[k] ?? 0);
     }
   }
-  const frontS = FRONT_TRAVEL_FACTOR * (link.lengthM / link.speedMps);
+  return dispersePlatoon(leaving, link.lengthM / link.speedMps, { from, to });
+};
+
+/** Converts departures in each second of the upstream cycle into arrivals in the downstream one. */
+export const dispersePlatoon = (
+  leaving: Float64Array,
+  travelS: number,
+  { from, to }: Readonly<Record<'from' | 'to', Pick<SignalTiming, 'cycleS' | 'offsetS'>>>,
+): Float64Array => {
+  const frontS = FRONT_TRAVEL_FACTOR * travelS;
   const smoothing = 1 / (1 + DISPERSION * frontS);
   const arriving = new Float64Array(Math.round(to.cycleS));
   const period = Math.max(leaving.length, arriving.length);

@@ -20,7 +20,7 @@ import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 
 /** The analysis period, in hours: the time for which the flows are assumed to last. */
-const PERIOD_H = 0.25;
+export const PERIOD_H = 0.25;
 /** Cap on the degree of saturation. The delay formulas are not meaningful above this value. */
 const DEGREE_MAX = 3;
 const SHARE_MIN = 1e-3;
@@ -177,6 +177,17 @@ export const computeGreenShare = (capacity: Float64Array): number =>
 
 const clampShare = (share: number): number => Math.min(1, Math.max(SHARE_MIN, share));
 
+/** Returns the manual's delay d2. `randomness` is k × I: 0.5 at an isolated fixed-time signal. */
+export const computeIncrementalDelayS = (
+  degree: number,
+  capacityVph: number,
+  randomness = 0.5,
+): number => {
+  const excess = degree - 1;
+  const random = (8 * randomness * degree) / (capacityVph * PERIOD_H);
+  return 900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + random));
+};
+
 /** A lane group's effective green as a share of the cycle, and that share under the filed timing. */
 interface Shares {
   readonly share: number;
@@ -195,9 +206,7 @@ export const computeOverflowDelayS = (
   const delayAt = (flowRatio: number, greenShare: number) => {
     if (greenShare === 1) return 0;
     const degree = Math.min(DEGREE_MAX, flowRatio / greenShare);
-    const excess = degree - 1;
-    const random = (4 * degree) / ((perHour / ratio) * greenShare * PERIOD_H);
-    return 900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + random));
+    return computeIncrementalDelayS(degree, (perHour / ratio) * greenShare);
   };
   const changeAt = (flowRatio: number) =>
     (flowRatio / ratio) * (delayAt(flowRatio, share) - delayAt(flowRatio, filedShare));

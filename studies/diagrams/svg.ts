@@ -208,8 +208,11 @@ export const timeAxis = (
   line([left, bottom], [right, bottom], 'axis'),
 ];
 
-export const timeAxisTitle = ({ left, right, bottom }: Plot): string =>
-  textElement('time of day in the scenario (h:min:s)', {
+export const timeAxisTitle = (
+  { left, right, bottom }: Plot,
+  title = 'time of day in the scenario',
+): string =>
+  textElement(`${title} (h:min:s)`, {
     x: (left + right) / 2,
     y: bottom + 34,
     class: 'small',

@@ -46,6 +46,8 @@ export interface TimeSpaceDiagram {
   /** Time of day at which the scenario starts, in seconds after midnight. */
   readonly beginS: number;
   readonly ways: readonly DirectionData[];
+  /** Set for the diagram of a timing plan, which has no vehicles: the label of each intersection. */
+  readonly planLabels?: ReadonlyMap<string, string>;
   /** The other street of a single intersection, in case that street is the busier one. */
   readonly crossStreet?: TimeSpaceDiagram | undefined;
 }
@@ -74,6 +76,9 @@ const PAGE_LAYOUT: Layout = {
   heightMin: 260,
   heightMax: 380,
 };
+/** A plan has street names as labels. */
+const PLAN_LAYOUT: Layout = { ...PAGE_LAYOUT, left: 235, right: 755 };
+const PLAN_LABEL_CHARACTERS = 22;
 const LEGEND_ROW_PX = 18;
 /**
  * Two lower limits on the plot height: one in pixels per metre of corridor, and one in pixels per
@@ -111,7 +116,7 @@ export const renderTimeSpaceElement = (
   diagram: TimeSpaceDiagram,
   { id, label }: { readonly id: string; readonly label: string },
 ): string => {
-  const { height, children } = draw(diagram, PAGE_LAYOUT, id);
+  const { height, children } = draw(diagram, diagram.planLabels ? PLAN_LAYOUT : PAGE_LAYOUT, id);
   const viewBox = `0 0 ${PAGE_LAYOUT.width} ${height}`;
   return element('svg', { viewBox, role: 'img', 'aria-label': label }, children);
 };
@@ -128,7 +133,7 @@ const placeLabels = ({ stops }: Corridor, y: Scale, { top }: Plot): Map<string, 
 };
 
 const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
-  const { corridor, span, beginS, ways } = diagram;
+  const { corridor, span, beginS, ways, planLabels } = diagram;
   const lengthM = corridor.stops.at(-1)?.distanceM ?? 0;
   const desiredHeight = Math.max(
     lengthM * PX_PER_M,
@@ -146,7 +151,7 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
   ]);
   const labels = placeLabels(corridor, y, plot);
   const labelY = (id: string) => labels.get(id) ?? 0;
-  const legend = renderLegend(ways, plot);
+  const legend = renderLegend(diagram, plot);
   const children = [
     clip,
     ...verticalAxis(
@@ -159,7 +164,7 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
       plot,
     ),
     ...timeAxis(times, timeOfDayScale, plot),
-    timeAxisTitle(plot),
+    timeAxisTitle(plot, planLabels && 'time from the common reference of the offsets'),
     group({ 'clip-path': `url(#${clipId})` }, [
       ...ways.flatMap((way, index) =>
         renderGreenBands(way, { x, y, kind: directionClassOf(index) }),
@@ -177,7 +182,11 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
       ),
     ]),
     ...corridor.stops.map(({ intersection: { id } }) =>
-      truncatedLabel(id, NAME_CHARACTERS, { x: 14, y: labelY(id) + 4, class: 'strong' }),
+      truncatedLabel(
+        planLabels?.get(id) ?? id,
+        planLabels ? PLAN_LABEL_CHARACTERS : NAME_CHARACTERS,
+        { x: 14, y: labelY(id) + 4, class: 'strong' },
+      ),
     ),
     ...ways.flatMap(({ way, stops }, index) =>
       way.stops.map(({ intersection }, k) =>
@@ -224,7 +233,7 @@ const renderGreenBands = ({ way, bands }: DirectionData, { x, y, kind }: Drawing
     return element('path', { d: `${toPathData(outline)}Z`, class: `${kind} band` });
   });
 
-const renderLegend = (ways: readonly DirectionData[], plot: Plot & Layout) => {
+const renderLegend = ({ ways, planLabels }: TimeSpaceDiagram, plot: Plot & Layout) => {
   let y = plot.bottom + 62;
   const lamps = [
     ['green', 'green'],
@@ -236,7 +245,7 @@ const renderLegend = (ways: readonly DirectionData[], plot: Plot & Layout) => {
   const entries = [
     ...ways.map(({ way }, index) => ({
       mark: (x: number) => line([x, y], [x + 26, y - 8], directionClassOf(index)),
-      text: `${way.name} vehicle (speed limit ${Math.round(way.speedMps * 3.6)} km/h)`,
+      text: `${way.name}${planLabels ? '' : ' vehicle'} (speed limit ${Math.round(way.speedMps * 3.6)} km/h)`,
     })),
     ...lamps.map(([lamp, text]) => ({
       mark: (x: number) => {

@@ -52,6 +52,8 @@ p, tr, figure, tbody:has(.total), dl, pre { break-inside: avoid; }
 dl { display: grid; grid-template-columns: 12rem 1fr; gap: 0.15rem 1rem; margin: 0.5rem 0; }
 dt { color: #55625e; }
 dd { margin: 0; }
+.remark ul { margin: 0.2rem 0; padding-left: 1.2rem; overflow-wrap: anywhere; }
+.phases td { white-space: normal; }
 figure { margin: 0.8rem 0; }
 figcaption { font-weight: 600; }
 figure svg { display: block; width: 100%; }

@@ -7,7 +7,6 @@ import { APPROACH_REACH_M } from '../../integrations/sumo/approach-zones.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatWriteError } from '../../runtime/files/system-errors.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
-import { VERSION } from '../../runtime/version.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import { renderTimeSpaceElement, type TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import {
@@ -21,7 +20,7 @@ import {
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table, trusted } from './html.ts';
 import { renderLosers, renderServiceLevels } from './intersection-section.ts';
-import { REPORT_STYLE } from './report-style.ts';
+import { renderPage } from './page.ts';
 import {
   countViolations,
   delayOf,
@@ -48,35 +47,18 @@ export const renderReport = ({ title, command, studies }: Report): string => {
     study.after.map((after, a) => ({ study, before: study.before, after, id: `c${s}-${a}` })),
   );
   const hasSeveral = chapters.length > 1;
-  const date = new Date().toLocaleDateString('en-GB', { dateStyle: 'long' });
-  return html`<!doctype html>
-<html lang="en-GB">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title>
-<style>${trusted(REPORT_STYLE)}</style>
-</head>
-<body>
-<main>
-<h1>${title}</h1>
-<p class="byline">Simulation study, ${date}. Greenwave ${VERSION}. Figures are means over random seeds, ± their 95&nbsp;% confidence interval.</p>
-${hasSeveral && renderOverview(chapters)}
+  const body = html`${hasSeveral && renderOverview(chapters)}
 ${chapters.map((chapter) => renderChapter(chapter, hasSeveral))}
-${METHOD}
-<h2>Repeat this study</h2>
-<p class="lead">Run this command in the same directory, with the same files and the same versions of Greenwave and SUMO.</p>
-<pre>${['greenwave', ...command].map((word, k) => html`${k > 0 && ' '}<span>${quoteForShell(word)}</span>`)}</pre>
-</main>
-</body>
-</html>
-`.markup;
+${METHOD}`;
+  return renderPage({
+    title,
+    command,
+    body,
+    kind: 'Simulation study',
+    byline: 'Figures are means over random seeds, ± their 95\u00a0% confidence interval.',
+    programs: 'versions of Greenwave and SUMO',
+  });
 };
-
-/** Quotes a word for a POSIX shell. */
-const quoteForShell = (word: string): string =>
-  /^[\w.,:=/+%@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 
 const renderOverview = (chapters: readonly Chapter[]): Markup => {
   const rows = chapters.flatMap((chapter) => {

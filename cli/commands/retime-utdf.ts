@@ -1,0 +1,112 @@
+/** The part of `greenwave retime` that starts from a Synchro file. */
+import { statSync, writeFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { formatMinute } from '../../integrations/synchro/peak-hour.ts';
+import {
+  readSynchroInput,
+  type SynchroInputOptions,
+} from '../../integrations/synchro/synchro-input.ts';
+import { SynchroError } from '../../integrations/synchro/tables.ts';
+import { encodeLike } from '../../integrations/synchro/utdf-text.ts';
+import {
+  relativeSchemaPath,
+  withWriteErrors,
+  writeDistrict,
+} from '../../runtime/files/district-writer.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import {
+  defaultDistrictName,
+  isCity,
+  withImportErrors,
+} from '../../runtime/import/import-result.ts';
+import { renderUtdfReport } from '../../studies/capacity/output/report.ts';
+import { buildAnalysisSheet, buildControllerSheet } from '../../studies/capacity/output/sheets.ts';
+import { summariseUtdfRetiming } from '../../studies/capacity/output/summary.ts';
+import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import type { CycleRange } from '../../studies/retime/timing.ts';
+import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
+
+export interface UtdfRetimeOptions extends SynchroInputOptions {
+  readonly output?: string;
+  readonly cycle: CycleRange;
+  readonly minGreen?: number;
+  readonly report?: string;
+  readonly json?: true;
+}
+
+export const runUtdfRetiming = async (file: string, options: UtdfRetimeOptions): Promise<void> => {
+  const name = defaultDistrictName(file);
+  const input = await readSynchroInput(file, options);
+  const files = prepareFiles(file, options);
+  const retiming = await withImportErrors(file, [SynchroError], async () =>
+    retimeUtdf(input, { name, cycles: options.cycle, minGreenS: options.minGreen }),
+  );
+  const summary = summariseUtdfRetiming(retiming);
+  const title = `Retiming of ${options.street?.join(', ') ?? basename(file)}`;
+  const contents = [
+    [files.sheet, formatSheet(buildControllerSheet(summary))],
+    [files.analysis, formatSheet(buildAnalysisSheet(summary))],
+    [files.utdf, await encodeLike(file, retiming.text)],
+    [files.report, renderUtdfReport(retiming, { title, command: listArguments(file, options) })],
+  ] as const;
+  for (const [path, content] of contents) withWriteErrors(path, () => writeFileSync(path, content));
+  const { district } = retiming;
+  const $schema = relativeSchemaPath(files.district);
+  writeDistrict(files.district, isCity(district) ? district : { $schema, ...district });
+  const text = options.json
+    ? JSON.stringify({ ...summary, files }, roundNumber)
+    : formatUtdfRetiming(summary, Object.values(files));
+  process.stdout.write(`${text}\n`);
+};
+
+export const roundNumber = (_key: string, value: unknown): unknown =>
+  typeof value === 'number' ? Math.round(value * 1000) / 1000 : value;
+
+/** Checks the output files before the search. None may replace an input or another output. */
+const prepareFiles = (file: string, { output, report, counts }: UtdfRetimeOptions) => {
+  const folder = output ?? `${defaultDistrictName(file)}-retimed`;
+  const files = {
+    sheet: join(folder, 'controller-sheet.csv'),
+    analysis: join(folder, 'analysis.csv'),
+    utdf: join(folder, 'UTDF.csv'),
+    district: join(folder, 'district.json'),
+    report: report ?? join(folder, 'report.html'),
+  };
+  makeWritableFolder(folder);
+  const taken = new Set([file, counts ?? file].map(identifyFile));
+  for (const path of Object.values(files)) {
+    withWriteErrors(path, () => assertWritableFile(path));
+    if (taken.has(identifyFile(path))) {
+      throw new OperatorError(
+        `${path} would replace a file of this study; choose another path with ${path === report ? '--report' : '-o'}`,
+      );
+    }
+    taken.add(identifyFile(path));
+  }
+  return files;
+};
+
+/** Paths may differ by links or by letter case, so an existing file is identified by its inode. */
+const identifyFile = (path: string): string => {
+  const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
+  return stats?.ino ? `${stats.dev} ${stats.ino}` : resolve(path);
+};
+
+const listArguments = (file: string, options: UtdfRetimeOptions): string[] => {
+  const { street = [], signals, counts, period, plan, cycle, minGreen } = options;
+  const values = {
+    signals: signals?.join(','),
+    counts,
+    period: period && [period.fromMinute, period.untilMinute].map(formatMinute).join('..'),
+    plan,
+    cycle: `${cycle.minS}..${cycle.maxS}`,
+    'min-green': minGreen,
+  };
+  const flags = [...street.map((name) => ['street', name]), ...Object.entries(values)];
+  return [
+    'retime',
+    file,
+    ...flags.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`])),
+  ];
+};

@@ -1,0 +1,60 @@
+/** Formats the result of retiming a Synchro file, for the terminal and as CSV. */
+import {
+  describeCounts,
+  describeOutcome,
+  listReservations,
+} from '../../studies/capacity/output/finding.ts';
+import type { SheetCell } from '../../studies/capacity/output/sheets.ts';
+import { mapSides, type UtdfSummary } from '../../studies/capacity/output/summary.ts';
+import type { BeforeAndAfter } from '../../studies/capacity/retime-utdf.ts';
+import { formatCsvField } from './row-text.ts';
+
+const SIGNALS_MAX = 30;
+const ITEMS_MAX = 5;
+
+const formatPair = ({ before, after }: BeforeAndAfter<string | number>): string =>
+  before === after ? `${after}` : `${before} → ${after}`;
+
+const abridge = (lines: readonly string[], count: number): string[] =>
+  [
+    ...lines.slice(0, count),
+    ...(lines.length > count ? [`and ${lines.length - count} more in the report`] : []),
+  ].map((line) => `  ${line}`);
+
+export const formatUtdfRetiming = (summary: UtdfSummary, files: readonly string[]): string => {
+  const rows = [
+    ['signal', 'cycle (s)', 'offset (s)', 'delay (s), LOS', 'streets'],
+    ...summary.signals.map(({ id, name, cycleS, offsetS, performance }) => [
+      id,
+      formatPair(cycleS),
+      formatPair(offsetS),
+      performance
+        ? formatPair(
+            mapSides(performance, (one) => `${one.delayS.toFixed(1)} ${one.levelOfService}`),
+          )
+        : 'no counts',
+      name,
+    ]),
+  ];
+  const widthOf = (k: number) => Math.max(...rows.map((row) => row[k]?.length ?? 0));
+  const table = rows.map((row) =>
+    row
+      .map((cell, k) => cell.padEnd(widthOf(k)))
+      .join('   ')
+      .trimEnd(),
+  );
+  return [
+    describeOutcome(summary),
+    ...abridge(table, SIGNALS_MAX + 1),
+    ...listReservations(summary).flatMap(({ topic, items }) => [
+      `${topic}:`,
+      ...abridge(items, ITEMS_MAX),
+    ]),
+    `Traffic: ${describeCounts(summary)}.`,
+    `Method: ${summary.method}. The report lists what it does not model.`,
+    `Wrote ${files.join(', ')}`,
+  ].join('\n');
+};
+
+export const formatSheet = (rows: readonly (readonly SheetCell[])[]): string =>
+  rows.map((cells) => `${cells.map((cell) => formatCsvField(cell ?? null)).join(',')}\n`).join('');

@@ -1,0 +1,242 @@
+/**
+ * Computes the capacity of each lane group in each second of a cycle, in the form that the plan
+ * evaluation of `machines/coordination` takes. Every phase runs for its full split. Permitted turns
+ * and turns on red use the gaps in the conflicting traffic once its queue has cleared.
+ */
+import type { Controller } from '../../../integrations/synchro/controllers.ts';
+import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
+import type { LaneColumn } from '../../../integrations/synchro/lanes.ts';
+import { defaultExitOf, HEADINGS } from '../../../integrations/synchro/movements.ts';
+import { changeOf, selectPhases } from '../../../integrations/synchro/phases.ts';
+import {
+  computeGreenShare,
+  type Discharge,
+  dischargeQueue,
+} from '../../../machines/coordination/lane-service.ts';
+import { mod } from '../../../machines/signal-control/splits.ts';
+import { isLeft, isRight, type LaneGroup, sumFlows } from './lane-groups.ts';
+import { groupsOf, type Signal } from './network.ts';
+
+export type Timing = Pick<Controller, 'cycleS' | 'offsetS' | 'phases'>;
+
+/** What a timing offers to a lane group. It does not depend on the offset. */
+export interface Service {
+  /** The capacity in each second, relative to the saturation flow. */
+  readonly capacity: Float64Array;
+  readonly capacityVph: number;
+  /** The volume-to-capacity ratio. */
+  readonly degree: number;
+  /** The effective green in each second. */
+  readonly green: Float64Array;
+  readonly turnOnRedVph: number;
+  /** The discharge with evenly spread arrivals. */
+  readonly isolated: Discharge;
+}
+
+export type Services = ReadonlyMap<LaneGroup, Service>;
+
+/** The part of the lost time that falls at the start of a green. */
+const START_UP_LOSS_S = 2;
+const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };
+const TURN_ON_RED_GAPS = { criticalS: 6.2, followUpS: 3.3 };
+/** The left turns that clear at the end of a permitted green, even if there was no gap. */
+const SNEAKERS = 2;
+const ROUNDING_S = 0.25;
+
+/** A lane group with the traffic to which its turns yield. */
+interface Conflicts {
+  readonly group: LaneGroup;
+  /** The left turn that has a permitted green, if there is one. */
+  readonly leftTurn: LaneColumn | undefined;
+  readonly leftShare: number;
+  readonly opposing: readonly LaneGroup[];
+  /** The right turns that may turn on red. */
+  readonly rightVph: number;
+  readonly merging: readonly LaneGroup[];
+}
+
+/** Returns a function that computes the service of each lane group with traffic. */
+export const createServiceModel = (signal: Signal): ((timing: Timing) => Services) => {
+  const groups = groupsOf(signal).filter(({ flowVph }) => flowVph > 0);
+  const conflicts = groups.map((group) => findConflicts(group, groups));
+  return (timing) => {
+    const greens = new Map(groups.map((group) => [group, computeGreen(group, timing)]));
+    return new Map(conflicts.map((one) => [one.group, serveGroup(one, timing, greens)]));
+  };
+};
+
+const findConflicts = (group: LaneGroup, groups: readonly LaneGroup[]): Conflicts => {
+  const { column: host, streams } = group;
+  const others = groups.filter(
+    ({ column }) => column.node === host.node && column.heading !== host.heading,
+  );
+  const lefts = streams.filter(({ column, flowVph }) => flowVph > 0 && isLeft(column));
+  const rights = streams.filter(({ column }) => isRight(column) && column.allowsTurnOnRed);
+  const left = isLeft(host) ? host : lefts[0]?.column;
+  const isPermitted = left && (left.permittedBy.length > 0 || left.protectedBy.length === 0);
+  const opposing = others.filter(
+    ({ column }) =>
+      column.turn === 's' &&
+      (column.to === host.from || defaultExitOf(column) === HEADINGS[host.heading]),
+  );
+  return {
+    group,
+    leftTurn: isPermitted && opposing.length > 0 && !host.isFree ? left : undefined,
+    leftShare: sumFlows(lefts) / group.flowVph,
+    opposing,
+    rightVph: sumFlows(rights),
+    merging: others.filter(({ column }) => column.to === rights[0]?.column.to),
+  };
+};
+
+/** True if no phase serves a lane group, as for a free right turn. */
+export const isUnsignalised = (group: LaneGroup, { phases }: Timing): boolean =>
+  group.column.isFree || selectPhases(phases, phaseNumbersOf(group)).length === 0;
+
+/** Lanes that only turns use may have their phases in the columns of those turns. */
+export const phaseNumbersOf = ({ column, streams }: LaneGroup): number[] => {
+  const list = ({ protectedBy, permittedBy }: LaneColumn) => [...protectedBy, ...permittedBy];
+  const own = list(column);
+  return own.length > 0 ? own : streams.flatMap((stream) => list(stream.column));
+};
+
+const computeGreen = (group: LaneGroup, timing: Timing): Float64Array =>
+  isUnsignalised(group, timing)
+    ? new Float64Array(Math.round(timing.cycleS)).fill(1)
+    : paintEffectiveGreen(phaseNumbersOf(group), group.column, timing);
+
+/** A green that continues into the next of the phases loses no time between them. */
+const paintEffectiveGreen = (
+  numbers: readonly number[],
+  { lostTimeAdjustS }: LaneColumn,
+  { phases, cycleS }: Timing,
+): Float64Array => {
+  const profile = new Float64Array(Math.round(cycleS));
+  const scale = profile.length / cycleS;
+  const own = selectPhases(phases, numbers);
+  for (const phase of own) {
+    const endS = phase.startS + phase.splitS;
+    const continues = own.some(
+      ({ startS, splitS }) => wrapToCycle(endS + ROUNDING_S - startS, cycleS) < splitS,
+    );
+    const lostS = continues ? 0 : Math.max(0, changeOf(phase) + lostTimeAdjustS);
+    const from = (phase.startS + START_UP_LOSS_S) * scale;
+    const until = (endS + START_UP_LOSS_S - lostS) * scale;
+    for (let k = Math.floor(from); k < until && from < until; k += 1) {
+      const index = k % profile.length;
+      profile[index] = Math.min(
+        1,
+        (profile[index] ?? 0) + Math.min(until, k + 1) - Math.max(from, k),
+      );
+    }
+  }
+  return profile;
+};
+
+type Greens = ReadonlyMap<LaneGroup, Float64Array>;
+
+const serveGroup = (conflicts: Conflicts, timing: Timing, greens: Greens): Service => {
+  const { group, leftTurn, rightVph } = conflicts;
+  const { column, flowVph, saturationVph, pedestrianFactor } = group;
+  const green = greens.get(group) ?? new Float64Array();
+  const capacity = green.slice();
+  if (leftTurn || pedestrianFactor < 1) {
+    const arrow = paintEffectiveGreen((leftTurn ?? column).protectedBy, column, timing);
+    const permitted = green.map((share, k) => Math.max(0, share - (arrow[k] ?? 0)));
+    const usable = leftTurn
+      ? computeLeftTurnCapacity(conflicts, permitted, greens)
+      : permitted.map((share) => share * pedestrianFactor);
+    for (let k = 0; k < green.length; k += 1)
+      capacity[k] = (green[k] ?? 0) - (permitted[k] ?? 0) + (usable[k] ?? 0);
+  }
+  const turnOnRedVph = rightVph > 0 ? computeTurnOnRedVph(conflicts, green, greens) : 0;
+  for (let k = 0; turnOnRedVph > 0 && k < green.length; k += 1) {
+    capacity[k] = (capacity[k] ?? 0) + ((1 - (green[k] ?? 0)) * turnOnRedVph) / saturationVph;
+  }
+  const capacityVph = saturationVph * computeGreenShare(capacity);
+  return {
+    capacity,
+    capacityVph,
+    degree: flowVph / capacityVph,
+    green,
+    turnOnRedVph,
+    isolated: dischargeQueue(capacity, flowVph / saturationVph),
+  };
+};
+
+/** Returns the flow that finds gaps in each second, in vehicles per hour and lane. */
+const computeGapProfile = (
+  foes: readonly LaneGroup[],
+  { criticalS, followUpS }: typeof LEFT_TURN_GAPS,
+  {
+    greens,
+    length,
+    flowOf,
+  }: { greens: Greens; length: number; flowOf: (foe: LaneGroup) => number },
+): Float64Array => {
+  const gaps = new Float64Array(length).fill(3600 / followUpS);
+  for (const foe of foes) {
+    const green = greens.get(foe) ?? new Float64Array(length);
+    const ratio = foe.flowVph / foe.saturationVph;
+    const perSecond = flowOf(foe) / 3600;
+    const factor =
+      (perSecond * followUpS * Math.exp(-perSecond * criticalS)) /
+      (1 - Math.exp(-perSecond * followUpS));
+    const { departures } = dischargeQueue(green, ratio);
+    for (let k = 0; k < length; k += 1) {
+      // Departures are relative to the mean flow, so they exceed 1 while a queue discharges.
+      const queued =
+        ratio < 1 ? Math.min(1, (Math.max(0, (departures[k] ?? 0) - 1) * ratio) / (1 - ratio)) : 1;
+      gaps[k] = (gaps[k] ?? 0) * (1 - (green[k] ?? 0) * (1 - factor * (1 - queued)));
+    }
+  }
+  return gaps;
+};
+
+const computeLeftTurnCapacity = (
+  { group, opposing, leftShare }: Conflicts,
+  permitted: Float64Array,
+  greens: Greens,
+): Float64Array => {
+  const { length } = permitted;
+  const laneVph = group.saturationVph / group.effectiveLanes;
+  const gaps = computeGapProfile(opposing, LEFT_TURN_GAPS, {
+    greens,
+    length,
+    flowOf: ({ flowVph }) => flowVph,
+  });
+  const usable = permitted.map((share, k) => share * Math.min(1, (gaps[k] ?? 0) / laneVph));
+  const last = permitted.findIndex((share, k) => share > 0 && permitted[(k + 1) % length] === 0);
+  let missingS = (SNEAKERS * 3600) / laneVph - length * computeGreenShare(usable);
+  for (let step = 0; missingS > 0 && step < length; step += 1) {
+    const k = mod(last - step, length);
+    const addedS = Math.min(missingS, (permitted[k] ?? 0) - (usable[k] ?? 0));
+    usable[k] = (usable[k] ?? 0) + addedS;
+    missingS -= addedS;
+  }
+  if (leftShare === 1) return usable;
+  // In a shared lane, each left turn takes the time of several through vehicles.
+  const equivalent = computeGreenShare(permitted) / computeGreenShare(usable);
+  return permitted.map((share) => share / (1 + leftShare * (equivalent - 1)));
+};
+
+const computeTurnOnRedVph = (
+  { group, merging, rightVph }: Conflicts,
+  green: Float64Array,
+  greens: Greens,
+): number => {
+  const { length } = green;
+  const redS = length * (1 - computeGreenShare(green));
+  if (redS < 1) return 0;
+  const gaps = computeGapProfile(merging, TURN_ON_RED_GAPS, {
+    greens,
+    length,
+    flowOf: (foe) => foe.flowVph / foe.effectiveLanes,
+  });
+  let gapsVph = 0;
+  for (let k = 0; k < length; k += 1) gapsVph += ((1 - (green[k] ?? 0)) * (gaps[k] ?? 0)) / redS;
+  // In a shared lane, turns on red end when the first through vehicle reaches the stop line.
+  const share = rightVph / group.flowVph;
+  const unblockedVph = (((group.column.lanes * share) / (1 - share)) * 3600) / redS;
+  return Math.min(rightVph, gapsVph, unblockedVph);
+};

@@ -1,0 +1,110 @@
+/**
+ * Computes control delay, level of service and queue for each lane group.
+ *
+ * Source: Highway Capacity Manual 2000, chapter 16. The uniform delay comes from the arrival profile
+ * instead of a progression factor. With even arrivals and one green, it equals the manual's d1.
+ */
+import type { Controller } from '../../../integrations/synchro/controllers.ts';
+import { RECALL, selectPhases } from '../../../integrations/synchro/phases.ts';
+import {
+  computeGreenShare,
+  computeIncrementalDelayS,
+  PERIOD_H,
+} from '../../../machines/coordination/lane-service.ts';
+import { levelOfServiceOf } from '../../report/comparison.ts';
+import { sumOf } from '../../retime/timing.ts';
+import { isUnsignalised, phaseNumbersOf, type Service } from './capacity-profiles.ts';
+import { type LaneGroup, sumFlows } from './lane-groups.ts';
+import type { Approach, Signal } from './network.ts';
+import type { Traffic } from './platoons.ts';
+
+export interface GroupPerformance {
+  readonly approach: Approach;
+  readonly group: LaneGroup;
+  readonly flowVph: number;
+  readonly capacityVph: number;
+  readonly volumeToCapacity: number;
+  readonly delayS: number;
+  readonly levelOfService: string;
+  /** The median queue in the busiest lane. */
+  readonly queueM: number;
+}
+
+/** The length of a queued vehicle with its gap: 25 ft. */
+export const VEHICLE_SPACING_M = 7.62;
+/** A vehicle that is delayed by less than this only slows down. */
+const ROLLING_S = 6;
+
+/** Returns the performance of the signalised lane groups that have traffic. */
+export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance[] =>
+  signal.approaches.flatMap((approach) =>
+    [...(traffic.discharges.get(approach) ?? [])].flatMap(([group, { waitS }]) => {
+      const timing = traffic.timings.get(signal);
+      const service = timing?.services.get(group);
+      if (!timing || !service || isUnsignalised(group, timing)) return [];
+      const { degree, capacityVph } = service;
+      const randomness =
+        computeActuationFactor(signal.controller, group, degree) *
+        computeFilteringFactor(approach, traffic);
+      const delayS = waitS + computeIncrementalDelayS(degree, capacityVph, randomness);
+      return {
+        approach,
+        group,
+        flowVph: group.flowVph,
+        capacityVph,
+        volumeToCapacity: degree,
+        delayS,
+        levelOfService: degree > 1 ? 'F' : levelOfServiceOf(delayS),
+        queueM: computeQueueM(group, service, timing.cycleS),
+      };
+    }),
+  );
+
+/** Returns the mean delay per vehicle, or 0 without traffic. */
+export const averageDelayS = (groups: readonly GroupPerformance[]): number =>
+  sumOf(groups.map(({ flowVph, delayS }) => flowVph * delayS)) / (sumFlows(groups) || 1);
+
+/** Returns k, which is lower for a green that ends when its queue has cleared. */
+const computeActuationFactor = (
+  { control, phases, referencePhases }: Controller,
+  group: LaneGroup,
+  degree: number,
+): number => {
+  const [phase] = selectPhases(phases, phaseNumbersOf(group).slice(0, 1));
+  if (phase?.gapS === undefined || phase.recall === RECALL.maximum) return 0.5;
+  const isActuated =
+    control === 'actuated' ||
+    (control === 'coordinated' && !referencePhases.includes(phase.number));
+  if (!isActuated) return 0.5;
+  // The lower limit rises from 0.04 at a passage time of 2 s to 0.23 at 5 s.
+  const lowest = Math.min(0.5, 0.04 + 0.063 * Math.max(0, phase.gapS - 2));
+  return Math.min(0.5, lowest + (1 - 2 * lowest) * Math.max(0, degree - 0.5));
+};
+
+/** Returns I, which is lower behind a busy signal, because that signal evens out the arrivals. */
+const computeFilteringFactor = ({ feeder }: Approach, { timings }: Traffic): number => {
+  if (!feeder || feeder.signal.missingCounts) return 1;
+  const services = timings.get(feeder.signal)?.services;
+  const weighted = feeder.sources.map(
+    ({ group, flowVph }) => flowVph * (services?.get(group)?.degree ?? 0),
+  );
+  return Math.max(0.09, 1 - 0.91 * (sumOf(weighted) / sumFlows(feeder.sources)) ** 2.68);
+};
+
+/** Synchro's formula for the median queue. Above capacity, the mean residual queue is added. */
+const computeQueueM = (
+  { flowVph, effectiveLanes }: LaneGroup,
+  { capacityVph, green, turnOnRedVph }: Service,
+  cycleS: number,
+): number => {
+  const greenS = cycleS * computeGreenShare(green);
+  const redS = cycleS - greenS;
+  const saturationVph = (capacityVph * cycleS - turnOnRedVph * redS) / greenS;
+  const queuingVph = Math.max(0, Math.min(flowVph, capacityVph) - turnOnRedVph);
+  const cyclic =
+    redS > ROLLING_S
+      ? (queuingVph * (redS - ROLLING_S)) / 3600 / (1 - queuingVph / saturationVph)
+      : 0;
+  const residual = (Math.max(0, flowVph - capacityVph) * PERIOD_H) / 2;
+  return ((cyclic + residual) * VEHICLE_SPACING_M) / effectiveLanes;
+};

@@ -1,0 +1,81 @@
+/**
+ * Follows platoons from signal to signal, with the dispersion and the queues of the plan evaluation
+ * in `machines/coordination`. Turning counts are known here, so a platoon is followed along the
+ * whole street. Profiles are in each signal's local time: shifting signals together changes nothing.
+ */
+import { dispersePlatoon } from '../../../machines/coordination/delay-estimate.ts';
+import { type Discharge, dischargeQueue } from '../../../machines/coordination/lane-service.ts';
+import { findCommonCycleS } from '../../../machines/coordination/own-cycle.ts';
+import type { Services, Timing } from './capacity-profiles.ts';
+import { type LaneGroup, sumFlows } from './lane-groups.ts';
+import { type Approach, runsFree, type Signal } from './network.ts';
+
+export interface ServedTiming extends Timing {
+  readonly services: Services;
+}
+
+export type Discharges = ReadonlyMap<LaneGroup, Discharge>;
+
+/** The timing of some signals, and the traffic under it. */
+export interface Traffic {
+  readonly timings: Map<Signal, ServedTiming>;
+  readonly discharges: Map<Approach, Discharges>;
+}
+
+/** Some traffic joins between the signals even where the counts balance. */
+const PLATOON_SHARE_MAX = 0.9;
+/** Each round carries the platoons at least one signal further. */
+const SETTLING_ROUNDS = 3;
+
+export const computeTraffic = (timings: ReadonlyMap<Signal, ServedTiming>): Traffic => {
+  const traffic: Traffic = { timings: new Map(timings), discharges: new Map() };
+  const approaches = [...timings.keys()].flatMap((signal) => signal.approaches);
+  for (let round = 0; round < SETTLING_ROUNDS; round += 1) {
+    for (const approach of approaches.reverse())
+      traffic.discharges.set(approach, dischargeApproach(approach, traffic));
+  }
+  return traffic;
+};
+
+/** Runs the queues of an approach, given the current departures of the previous signal. */
+export const dischargeApproach = (approach: Approach, traffic: Traffic): Discharges => {
+  const arrivals = computeArrivals(approach, traffic);
+  const discharges = new Map<LaneGroup, Discharge>();
+  for (const group of approach.groups) {
+    const service = traffic.timings.get(approach.signal)?.services.get(group);
+    if (!service) continue;
+    const ratio = group.flowVph / group.saturationVph;
+    discharges.set(
+      group,
+      arrivals ? dischargeQueue(service.capacity, ratio, arrivals) : service.isolated,
+    );
+  }
+  return discharges;
+};
+
+/** Returns the arrivals in each second relative to their mean, or undefined if they are even. */
+export const computeArrivals = (
+  { signal, feeder, groups }: Approach,
+  { timings, discharges }: Traffic,
+): Float64Array | undefined => {
+  const from = feeder && timings.get(feeder.signal);
+  const to = timings.get(signal);
+  if (!feeder || !from || !to || findCommonCycleS(from.cycleS, to.cycleS) === undefined)
+    return undefined;
+  if (
+    feeder.signal !== signal &&
+    (runsFree(signal.controller) || runsFree(feeder.signal.controller))
+  )
+    return undefined;
+  const inflowVph = sumFlows(feeder.sources);
+  const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
+  const leaving = new Float64Array(Math.round(from.cycleS)).fill(1 - share);
+  for (const { approach, group, flowVph } of feeder.sources) {
+    const departures = (discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated)
+      ?.departures;
+    const weight = (share * flowVph) / inflowVph;
+    for (let k = 0; k < leaving.length; k += 1)
+      leaving[k] = (leaving[k] ?? 0) + weight * (departures?.[k] ?? 1);
+  }
+  return dispersePlatoon(leaving, feeder.travelS, { from, to });
+};

@@ -1,0 +1,82 @@
+/** Finds volumes that are probably mistakes. A count measures throughput, so it has physical limits. */
+import { sumOf } from '../../retime/timing.ts';
+import { type LaneGroup, sumFlows } from './lane-groups.ts';
+import { type Approach, groupsOf, type Signal } from './network.ts';
+import type { GroupPerformance } from './performance.ts';
+
+const PLAUSIBLE_DEGREE_MAX = 1.3;
+/** Neighbouring counts may differ by this factor, or by this flow. */
+const IMBALANCE_MAX = { factor: 2, vph: 300 };
+
+const hourlyVolumeOf = ({ streams }: LaneGroup) =>
+  sumOf(streams.map(({ column, flowVph }) => flowVph * column.peakHourFactor));
+
+/** Names an approach or one of its lane groups, such as `NBL Rural Road`. */
+export const nameLanes = ({ signal, node, heading, street }: Approach, group?: LaneGroup): string =>
+  [
+    (group?.column.key ?? heading).toUpperCase(),
+    street,
+    signal.controller.nodes.length > 1 && `at node ${node}`,
+  ]
+    .filter(Boolean)
+    .join(' ');
+
+const isImpossible = (group: LaneGroup) => hourlyVolumeOf(group) > group.saturationVph;
+
+/** True if a lane group has more traffic than a permanent green would serve. */
+export const hasImpossibleVolume = (signal: Signal): boolean => groupsOf(signal).some(isImpossible);
+
+/** Returns the lane groups whose zero is more likely a missing count than an empty street. */
+export const findUncountedGroups = ({ groups, feeder }: Approach): readonly LaneGroup[] => {
+  if (sumFlows(groups) === 0) return groups;
+  const isFed = sumFlows(feeder?.sources ?? []) > sumFlows(groups) + IMBALANCE_MAX.vph;
+  return groups.filter(
+    ({ column }) => column.turn === 's' && !column.volumeVph && (isFed || column.lanes > 1),
+  );
+};
+
+/** `existing` is the signal's performance under the timing with which it was counted. */
+export const checkVolumes = (signal: Signal, existing: readonly GroupPerformance[]): string[] => [
+  ...signal.approaches.flatMap((approach) =>
+    approach.groups.flatMap((group) => {
+      const degree = existing.find((one) => one.group === group)?.volumeToCapacity ?? 0;
+      const subject = `implausible volume: ${nameLanes(approach, group)} has a flow of ${group.flowVph} veh/h`;
+      if (isImpossible(group))
+        return `${subject}, but its lanes carry ${Math.round(group.saturationVph)} in an hour of green`;
+      return degree > PLAUSIBLE_DEGREE_MAX
+        ? `${subject}, ${degree.toFixed(1)} times what the existing timing serves`
+        : [];
+    }),
+  ),
+  ...signal.columns
+    .filter(
+      (column) =>
+        column.volumeVph &&
+        !signal.approaches.some(
+          ({ node, heading }) => node === column.node && heading === column.heading,
+        ),
+    )
+    .map(
+      ({ key, node }) =>
+        `implausible volume: ${key.toUpperCase()} of node ${node} has traffic but no lane, and is ignored`,
+    ),
+  ...signal.approaches.flatMap(checkApproach),
+];
+
+const checkApproach = (approach: Approach): string[] => {
+  const { feeder, groups } = approach;
+  const uncounted = findUncountedGroups(approach);
+  if (uncounted.length > 0) {
+    const name = nameLanes(approach, uncounted.length < groups.length ? uncounted[0] : undefined);
+    return [
+      `${name} has lanes but no volume; in case its count is missing, its splits do not shrink`,
+    ];
+  }
+  if (!feeder || feeder.signal.missingCounts) return [];
+  const [leavingVph, arrivingVph] = [sumFlows(feeder.sources), sumFlows(groups)];
+  const [low, high] = [Math.min(leavingVph, arrivingVph), Math.max(leavingVph, arrivingVph)];
+  if (high <= IMBALANCE_MAX.factor * low || high - low <= IMBALANCE_MAX.vph) return [];
+  return [
+    `implausible volume: ${arrivingVph} veh/h arrive on ${nameLanes(approach)}, but ${leavingVph} leave signal ${feeder.signal.controller.id} towards it`,
+  ];
+};

@@ -1,0 +1,121 @@
+/** Builds the time-space diagrams of each street from the timings, without any simulated vehicle. */
+import { buildSignalGroups } from '../../../integrations/synchro/signal-groups.ts';
+import { normaliseStreet } from '../../../integrations/synchro/signal-selection.ts';
+import { buildTimeline } from '../../../integrations/synchro/timeline.ts';
+import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
+import { mod } from '../../../machines/signal-control/splits.ts';
+import { assert } from '../../../protocol/assert.ts';
+import { buildShownStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import {
+  type Corridor,
+  type CorridorDirection,
+  findCorridors,
+  type Stop,
+} from '../../../visualizer/model/time-space/corridor.ts';
+import { computeBands } from '../../../visualizer/model/time-space/green-band.ts';
+import type { DirectionData, TimeSpaceDiagram } from '../../diagrams/time-space-diagram.ts';
+import { runsFree, type Signal } from '../analysis/network.ts';
+import { computeArrivals, type Traffic } from '../analysis/platoons.ts';
+import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
+import { playTimetable } from '../search/timing-rules.ts';
+import { mapSides } from './summary.ts';
+
+export interface StreetDiagrams extends BeforeAndAfter<TimeSpaceDiagram> {
+  readonly title: string;
+}
+
+const SPAN: TimeRange = { fromMs: 0, toMs: 360_000 };
+/** Bands that began this long before the diagram are still drawn. */
+const TRAVEL_MAX_MS = 1_200_000;
+
+export const buildStreetDiagrams = ({ district, traffic }: UtdfRetiming): StreetDiagrams[] =>
+  findCorridors({ intersections: district.intersections, links: district.links ?? [] }).map(
+    (corridor) => {
+      const { title, labels } = nameCorridor(corridor, traffic.before);
+      const diagrams = mapSides(traffic, (side) => ({
+        corridor,
+        span: SPAN,
+        beginS: 0,
+        planLabels: labels,
+        ways: corridor.ways.map((way) => describeDirection(way, side)),
+      }));
+      return { title, ...diagrams };
+    },
+  );
+
+const findSignal = ({ intersection }: Pick<Stop, 'intersection'>, { timings }: Traffic) => {
+  const entry = [...timings].find(([{ controller }]) => controller.id === intersection.id);
+  assert(entry !== undefined, 'every intersection of the district was analysed');
+  return entry;
+};
+
+const findApproach = ({ controller, approaches }: Signal, { groups }: Stop) => {
+  const movements = buildSignalGroups(controller).flatMap((one) =>
+    groups.includes(one.group.id) ? one.movements : [],
+  );
+  return approaches.find(({ node, heading }) =>
+    movements.some((one) => one.node === node && one.heading === heading),
+  );
+};
+
+/** The title names the street, and each label a cross street. */
+const nameCorridor = ({ stops, ways }: Corridor, traffic: Traffic) => {
+  const names = ways.flatMap((way) =>
+    way.stops.flatMap((stop) => findApproach(findSignal(stop, traffic)[0], stop)?.street || []),
+  );
+  const own = new Map(names.map((name) => [normaliseStreet(name), name]));
+  const labels = stops.map((stop) => {
+    const [{ controller, approaches }] = findSignal(stop, traffic);
+    const cross = approaches.find(({ street }) => street && !own.has(normaliseStreet(street)));
+    return [controller.id, `${controller.id} ${cross?.street ?? ''}`.trim()] as const;
+  });
+  const street = [...own.values()].join(' / ') || 'Street';
+  return {
+    title: `${street}, from signal ${labels[0]?.[0]} to ${labels.at(-1)?.[0]}`,
+    labels: new Map(labels),
+  };
+};
+
+const describeDirection = (way: CorridorDirection, traffic: Traffic): DirectionData => {
+  const travelMs = Math.min(TRAVEL_MAX_MS, way.stops.at(-1)?.travelMs ?? 0);
+  const wide = { fromMs: SPAN.fromMs - travelMs, toMs: SPAN.toMs + travelMs };
+  const stops = way.stops.map((stop) => {
+    const strip = buildStrip(stop, traffic, wide);
+    return {
+      travelMs: stop.travelMs,
+      greens: strip.filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive'),
+      shown: strip.filter(({ fromMs, toMs }) => toMs > SPAN.fromMs && fromMs < SPAN.toMs),
+      onGreen: describeArrivalsOnGreen(stop, traffic),
+    };
+  });
+  return { way, stops, lines: [], bands: computeBands(stops) };
+};
+
+const buildStrip = (stop: Stop, traffic: Traffic, span: TimeRange) => {
+  const [{ controller }, timing] = findSignal(stop, traffic);
+  if (runsFree(controller)) return [];
+  const lamps = buildSignalGroups(controller).filter(({ group }) => stop.groups.includes(group.id));
+  const timetable = buildTimetable(buildTimeline({ ...controller, ...timing }), lamps);
+  const cycleMs = 1000 * timing.cycleS;
+  const originMs = span.fromMs - cycleMs - mod(span.fromMs - 1000 * timing.offsetS, cycleMs);
+  const changes = playTimetable(
+    { groups: lamps.map(({ group }) => group) },
+    timetable,
+    Math.ceil((span.toMs - originMs) / cycleMs),
+  );
+  return buildShownStrip(
+    changes.map((change) => ({ ...change, atMs: originMs + change.atMs })),
+    stop.groups,
+    span,
+  );
+};
+
+const describeArrivalsOnGreen = (stop: Stop, traffic: Traffic): string => {
+  const [signal, { services }] = findSignal(stop, traffic);
+  const approach = findApproach(signal, stop);
+  const group = approach?.groups.find(({ column }) => column.turn === 's');
+  const green = group && services.get(group)?.green;
+  if (!approach || !green || signal.missingCounts) return '–';
+  const arrivals = computeArrivals(approach, traffic);
+  return `${Math.round((100 * green.reduce((sum, share, k) => sum + share * (arrivals?.[k] ?? 1), 0)) / green.length)} %`;
+};

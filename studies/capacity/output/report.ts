@@ -1,0 +1,145 @@
+/** Renders the report of a retiming from a Synchro file, as one printable HTML page. */
+import { renderTimeSpaceElement } from '../../diagrams/time-space-diagram.ts';
+import { type Content, html, type Markup, row, table, trusted } from '../../report/html.ts';
+import { renderPage } from '../../report/page.ts';
+import { GAIN_MIN_PERCENT } from '../proposal.ts';
+import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
+import { describeCounts, describeFlags, describeOutcome, listReservations } from './finding.ts';
+import { buildStreetDiagrams, type StreetDiagrams } from './planned-diagrams.ts';
+import { describeStatus, lengthUnitOf, tabulatePhases } from './sheets.ts';
+import {
+  labelSignal,
+  type SignalSummary,
+  summariseUtdfRetiming,
+  type UtdfSummary,
+} from './summary.ts';
+
+interface ReportOptions {
+  readonly title: string;
+  /** The arguments of `greenwave` that repeat the study. */
+  readonly command: readonly string[];
+  /** More paragraphs for the finding. */
+  readonly findings?: readonly string[];
+}
+
+export const renderUtdfReport = (
+  retiming: UtdfRetiming,
+  { title, command, findings = [] }: ReportOptions,
+): string => {
+  const summary = summariseUtdfRetiming(retiming);
+  const streets = buildStreetDiagrams(retiming);
+  const body = html`<h2>Results</h2>
+<div class="finding"><p><strong>${describeOutcome(summary)}</strong></p>
+${findings.map((text) => html`<p>${text}</p>`)}
+<p>Traffic: ${describeCounts(summary)}. ${summary.plan !== undefined && `Timing plan: ${summary.plan}. `}Phase order, minimum greens, yellows, all-reds and pedestrian times are unchanged.</p></div>
+${listReservations(summary).map(({ topic, items }) => html`<div class="remark"><strong>${topic}</strong><ul>${items.map((item) => html`<li>${item}</li>`)}</ul></div>\n`)}
+<h3>Before → after</h3>
+${renderOverview(summary)}
+<h2>Time-space diagrams</h2>
+<p class="note lead">${streets.length === 0 ? 'No street connects two of the chosen signals.' : 'The bars show the signals for through traffic at their full splits. A signal without a fixed cycle has none. The percentages are the predicted arrivals on green.'}</p>
+${streets.map((street, k) => renderStreet(street, k, summary))}
+<h2>Timing and analysis by signal</h2>
+${summary.signals.map((signal) => renderSignal(signal, summary))}
+${renderMethod(summary)}`;
+  return renderPage({
+    title,
+    command,
+    body,
+    kind: 'Capacity analysis',
+    byline: 'Figures are calculated from counts.',
+    programs: 'version of Greenwave',
+  });
+};
+
+const renderPair = <T>(
+  { before, after }: BeforeAndAfter<T>,
+  format: (side: T) => Content,
+): Markup => {
+  const [old, current] = [html`${format(before)}`, html`${format(after)}`];
+  return old.markup === current.markup ? current : html`${old} → ${current}`;
+};
+
+const renderGrades = (grades: SignalSummary['performance']): Content[] =>
+  grades
+    ? [
+        renderPair(grades, ({ delayS }) => delayS.toFixed(1)),
+        renderPair(
+          grades,
+          ({ levelOfService: level }) => html`<span class="level level-${level}">${level}</span>`,
+        ),
+      ]
+    : ['no counts', ''];
+
+const renderOverview = ({ signals }: UtdfSummary): Markup =>
+  table(
+    ['Intersection', 'Cycle (s)', 'Offset (s)', 'Delay (s)', 'LOS'],
+    signals.map((signal) =>
+      row([
+        html`<a href="#signal-${signal.id}">${labelSignal(signal)}</a>`,
+        renderPair(signal.cycleS, String),
+        renderPair(signal.offsetS, String),
+        ...renderGrades(signal.performance),
+      ]),
+    ),
+  );
+
+const renderStreet = (street: StreetDiagrams, index: number, { outcome }: UtdfSummary): Markup => {
+  const renderSide = (side: 'before' | 'after', caption: string) => {
+    const options = {
+      id: `street-${index}-${side}`,
+      label: `Time-space diagram of ${street.title}. ${caption}`,
+    };
+    return html`<figure><figcaption>${caption}</figcaption>${trusted(renderTimeSpaceElement(street[side], options))}</figure>\n`;
+  };
+  return html`<h3>${street.title}</h3>${renderSide('before', 'Existing timing')}${outcome === 'improved' && renderSide('after', 'New timing')}`;
+};
+
+const renderSignal = (signal: SignalSummary, summary: UtdfSummary): Markup => {
+  const [header = [], ...settings] = tabulatePhases(signal);
+  const unit = lengthUnitOf(summary);
+  const groups = signal.laneGroups.map((group) =>
+    row([
+      group.name,
+      group.lanes,
+      group.flowVph,
+      group.saturationFlowVph,
+      renderPair(group, ({ volumeToCapacity }) => volumeToCapacity.toFixed(2)),
+      ...renderGrades(group),
+      renderPair(group, ({ queueM }) => unit.convert(queueM)),
+    ]),
+  );
+  const headings = [
+    'Lane group',
+    'Lanes',
+    'Flow (veh/h)',
+    'Saturation flow (veh/h)',
+    'v/c',
+    'Delay (s)',
+    'LOS',
+    `Median queue (${unit.name})`,
+  ];
+  return html`<h3 id="signal-${signal.id}">${labelSignal(signal)}</h3>
+<p class="lead">${describeStatus(signal)}. Cycle ${renderPair(signal.cycleS, String)} s. Offset ${renderPair(signal.offsetS, String)} s, to the ${signal.offsetReference}.</p>
+<div class="phases">${table(
+    header.map(String),
+    settings.map((cells) => row(cells, cells[0] === 'Split after (s)' ? 'total' : '')),
+  )}</div>
+${describeFlags(signal).map((text) => html`<p class="remark">Check ${text}.</p>`)}
+${groups.length > 0 && table(headings, groups)}`;
+};
+
+const renderMethod = ({ method, notModelled }: UtdfSummary): Markup => html`<h2>Method</h2>
+<p>The analysis follows the ${method}. <strong>Flow</strong> is that of the busiest 15 minutes.
+<strong>Saturation flow</strong> is that of a protected green; permitted turns and turns on red use
+the gaps in conflicting traffic. <strong>Control delay</strong> is the uniform delay, from the
+arrivals in each second of the cycle, plus the incremental delay. The <strong>level of
+service</strong> (LOS) has limits of 10, 20, 35, 55 and 80 s, and a lane group whose
+volume-to-capacity ratio (v/c) exceeds 1 is F, as in later editions. The <strong>median
+queue</strong> is that of the busiest lane with even arrivals. Signals with missing or impossible
+counts are not part of the mean delay.</p>
+<p><strong>Not modelled:</strong> ${notModelled.join('; ')}. An actuated controller already returns
+unused green to the main street, so it may gain less than predicted.</p>
+<p>A new timing is proposed only if it saves at least ${GAIN_MIN_PERCENT}&nbsp;% of the delay, overloads
+no lane group, and passes the safety checker with the rules of the existing timing. A <strong>minimum
+split</strong> is the larger of minimum green and walk plus pedestrian clearance, plus yellow and
+all-red, and at least the file’s MinSplit. Nothing was measured on the street.</p>`;

@@ -1,0 +1,148 @@
+/** The result of retiming a Synchro file as plain data: what `--json` prints, and the tables show. */
+import type { Controller } from '../../../integrations/synchro/controllers.ts';
+import { formatMovement } from '../../../integrations/synchro/movements.ts';
+import { readUnits } from '../../../integrations/synchro/streets.ts';
+import { levelOfServiceOf } from '../../report/comparison.ts';
+import { averageDelayS, type GroupPerformance } from '../analysis/performance.ts';
+import { nameLanes } from '../analysis/volume-checks.ts';
+import type { BeforeAndAfter, SignalResult, UtdfRetiming } from '../retime-utdf.ts';
+
+export type UtdfSummary = ReturnType<typeof summariseUtdfRetiming>;
+export type SignalSummary = ReturnType<typeof summariseSignal>;
+
+const METHOD = 'Highway Capacity Manual 2000, chapter 16, with platoons between signals';
+const NOT_MODELLED = [
+  'actuation (every phase runs for its full split)',
+  'queues that block a lane or another signal',
+  'queues from an earlier period',
+  'platoons from signals that were not chosen',
+  'delay of pedestrians, and their effect on left turns',
+  'parking, bicycles, transit priority and preemption',
+];
+
+export const mapSides = <T, U>(
+  { before, after }: BeforeAndAfter<T>,
+  convert: (side: T) => U,
+): BeforeAndAfter<U> => ({
+  before: convert(before),
+  after: convert(after),
+});
+
+/** The word in front also keeps a spreadsheet from reading a name as a formula or a date. */
+export const labelSignal = ({ id, name }: { readonly id: string; readonly name: string }): string =>
+  `Signal ${id}${name && ` (${name})`}`;
+
+export const summariseUtdfRetiming = ({
+  input,
+  signals,
+  lostCoordination,
+  warnings,
+}: UtdfRetiming) => {
+  const counted = signals.filter((one) => one.hasUsableCounts);
+  const before = averageDelayS(counted.flatMap(({ performance }) => performance.before));
+  const after = averageDelayS(counted.flatMap(({ performance }) => performance.after));
+  return {
+    outcome: signals.every(({ kept }) => kept) ? ('unchanged' as const) : ('improved' as const),
+    method: METHOD,
+    notModelled: NOT_MODELLED,
+    plan: input.tables.plan,
+    peakHour: input.peakHour,
+    isMetric: readUnits(input.tables, () => {}).lengthM === 1,
+    /** The mean control delay per vehicle and signal. Undefined without usable counts. */
+    delayS: before > 0 ? { before, after, changePercent: 100 * (after / before - 1) } : undefined,
+    signals: signals.map(summariseSignal),
+    lostCoordination,
+    warnings,
+  };
+};
+
+const grade = (groups: readonly GroupPerformance[]) => {
+  const delayS = averageDelayS(groups);
+  return { delayS, levelOfService: levelOfServiceOf(delayS) };
+};
+
+const summariseSignal = (result: SignalResult) => {
+  const { signal, kept, timing, reference, performance } = result;
+  const approaches = [...new Set(performance.before.map(({ approach }) => approach))];
+  return {
+    id: signal.controller.id,
+    name: signal.name,
+    kept,
+    cycleS: mapSides(timing, ({ cycleS }) => cycleS),
+    offsetS: mapSides(timing, ({ offsetS }) => offsetS),
+    offsetReference: reference.description,
+    phases: summarisePhases(result),
+    flags: listFlags(result),
+    performance: approaches.length > 0 ? mapSides(performance, grade) : undefined,
+    approaches: approaches.map((approach) => ({
+      name: nameLanes(approach),
+      ...mapSides(performance, (groups) =>
+        grade(groups.filter((one) => one.approach === approach)),
+      ),
+    })),
+    laneGroups: performance.before.map((before, k) => ({
+      node: before.approach.node,
+      column: before.group.column.key.toUpperCase(),
+      name: nameLanes(before.approach, before.group),
+      lanes: before.group.column.lanes,
+      flowVph: before.flowVph,
+      saturationFlowVph: Math.round(before.group.saturationVph),
+      storageM: before.group.column.storageM,
+      ...mapSides(
+        { before, after: performance.after[k] ?? before },
+        ({ approach, group, flowVph, ...figures }) => figures,
+      ),
+    })),
+  };
+};
+
+const summarisePhases = ({ limits, timing }: SignalResult) =>
+  limits.map(({ phase, minimumS }, k) => ({
+    number: phase.number,
+    barrier: phase.barrier,
+    ring: phase.ring,
+    position: phase.position,
+    movements: listMovements(timing.before, phase.number),
+    splitS: mapSides(timing, ({ phases }) => phases[k]?.splitS ?? 0),
+    minimumSplitS: minimumS,
+    minGreenS: phase.minGreenS,
+    yellowS: phase.amberS,
+    allRedS: phase.redClearanceS,
+    walkS: phase.walkS || undefined,
+    pedestrianClearanceS: phase.flashingDontWalkS || undefined,
+  }));
+
+/** Lists the protected movements of a phase or, if it has none, the permitted ones. */
+const listMovements = ({ movements }: Controller, number: number): string[] => {
+  const own = movements.filter(({ protectedBy }) => protectedBy.includes(number));
+  const listed =
+    own.length > 0 ? own : movements.filter(({ permittedBy }) => permittedBy.includes(number));
+  return [...new Set(listed.map(formatMovement))];
+};
+
+/** Lists what an engineer must check before entering the timing. */
+const listFlags = (result: SignalResult) =>
+  summarisePhases(result).flatMap(
+    ({ number, splitS: { before, after }, minimumSplitS, walkS, allRedS, movements }) => {
+      const outcome =
+        after < minimumSplitS
+          ? `it is not shortened, and at ${after} s is still below it`
+          : 'the new split meets it';
+      const flags = [
+        [
+          'below-minimum',
+          before < minimumSplitS,
+          `the existing split of ${before} s is below its minimum of ${minimumSplitS} s; ${outcome}`,
+        ],
+        [
+          'no-pedestrian-times',
+          after < before && !walkS && movements.some((name) => name.endsWith('T')),
+          'the split shrinks, and the file has no pedestrian times for it; if people cross, enter Walk and DontWalk and retime again',
+        ],
+        ['no-all-red', allRedS === 0 && movements.length > 0, 'the file has no all-red'],
+      ] as const;
+      return flags.flatMap(([code, applies, message]) =>
+        applies ? { phase: number, code, message } : [],
+      );
+    },
+  );

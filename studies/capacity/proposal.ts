@@ -1,0 +1,122 @@
+/** Searches each system of signals, and decides whether its new timing is worth proposing. */
+import type { Controller } from '../../integrations/synchro/controllers.ts';
+import type { CycleRange } from '../retime/timing.ts';
+import type { Timing } from './analysis/capacity-profiles.ts';
+import type { Signal } from './analysis/network.ts';
+import { assessSignal, averageDelayS } from './analysis/performance.ts';
+import { computeTraffic } from './analysis/platoons.ts';
+import { searchSystem } from './search/cycle-search.ts';
+import { HillClimb, type SignalSystem, shiftTiming, type Timings } from './search/hill-climb.ts';
+import { splitsOf } from './search/rings.ts';
+import { buildSignalTrees } from './search/signal-tree.ts';
+import { SplitSearch } from './search/split-search.ts';
+import { type KeptReason, type SignalStudy, serveTiming } from './signal-study.ts';
+
+export type Decision =
+  | { readonly retimed: Controller; readonly kept?: never }
+  | { readonly retimed?: never; readonly kept: KeptReason };
+
+/** A smaller predicted gain is within the error of the method. */
+export const GAIN_MIN_PERCENT = 5;
+
+/** Returns a decision for each signal that may change. */
+export const proposeTimings = (
+  studies: readonly SignalStudy[],
+  cycles: CycleRange,
+): Map<SignalStudy, Decision> => {
+  // Offsets spread from the root of a tree, so it should be a signal whose offset is given.
+  const rank = ({ kept, isMaster }: SignalStudy) => (kept ? 0 : isMaster ? 1 : 2);
+  const ordered = studies.toSorted((a, b) => rank(a) - rank(b));
+  return new Map(
+    buildSignalTrees(ordered.map(({ signal }) => signal)).flatMap((tree) => {
+      const members = ordered.filter(({ signal }) => tree.has(signal));
+      const system: SignalSystem = {
+        tree,
+        existing: new Map(members.map(({ signal, existing }) => [signal, existing])),
+        searches: new Map(
+          members.filter(({ kept }) => !kept).map((one) => [one.signal, new SplitSearch(one)]),
+        ),
+      };
+      return system.searches.size > 0 ? decideSystem(system, members, cycles) : [];
+    }),
+  );
+};
+
+const decideSystem = (
+  system: SignalSystem,
+  members: readonly SignalStudy[],
+  cycles: CycleRange,
+): [SignalStudy, Decision][] => {
+  const found = keepFirstOffset(searchSystem(system, cycles), members);
+  const decisions = members
+    .filter(({ kept }) => !kept)
+    .map((study): [SignalStudy, Decision] => [study, decideSignal(study, found)]);
+  const timings = new Map(system.existing);
+  for (const [{ signal }, { retimed }] of decisions)
+    if (retimed) timings.set(signal, serveTiming(signal, retimed));
+  const counted = members.filter((one) => one.hasUsableCounts).map(({ signal }) => signal);
+  const gainPercent =
+    100 * (1 - computeDelayS(counted, timings) / computeDelayS(counted, system.existing));
+  const computeCost = (some: Timings) => new HillClimb(system, some).settle().cost;
+  const hasGain = gainPercent >= GAIN_MIN_PERCENT;
+  if (hasGain && computeCost(timings) < computeCost(system.existing)) return decisions;
+  const effect =
+    gainPercent < 0
+      ? `adds ${(-gainPercent).toFixed(1)} % to the delay`
+      : `saves ${gainPercent.toFixed(1)} % of the delay`;
+  const objection = hasGain
+    ? 'but has more stops or longer queues'
+    : `and a change must save ${GAIN_MIN_PERCENT} %`;
+  const kept = {
+    code: 'no-clear-gain',
+    message: `the best timing found ${effect}, ${objection}`,
+  } as const;
+  return decisions.map(([study, decision]) => [study, decision.retimed ? { kept } : decision]);
+};
+
+const computeDelayS = (signals: readonly Signal[], timings: Timings): number => {
+  const traffic = computeTraffic(timings);
+  return averageDelayS(signals.flatMap((signal) => assessSignal(signal, traffic)));
+};
+
+const toController = (
+  { signal, reference }: SignalStudy,
+  { cycleS, offsetS, phases }: Timing,
+): Controller => reference.align({ ...signal.controller, cycleS, offsetS, phases });
+
+/** If all signals change, they are shifted together so that the master, or the first, keeps its offset. */
+const keepFirstOffset = (timings: Timings, members: readonly SignalStudy[]): Timings => {
+  const [first] = members;
+  const timing = first && timings.get(first.signal);
+  if (!timing || members.some(({ signal, existing }) => timings.get(signal) === existing))
+    return timings;
+  const byS = first.signal.controller.offsetS - toController(first, timing).offsetS;
+  return new Map([...timings].map(([signal, one]) => [signal, shiftTiming(one, byS)]));
+};
+
+const decideSignal = (study: SignalStudy, found: Timings): Decision => {
+  const { signal, existing, rules } = study;
+  const timing = found.get(signal) ?? existing;
+  const retimed = toController(study, timing);
+  const violation = rules.checkLamps(retimed);
+  if (violation)
+    return {
+      kept: {
+        code: 'no-allowed-timing',
+        message: `no timing was found that keeps its rules: ${violation}`,
+      },
+    };
+  if (timing === existing) {
+    return {
+      kept: {
+        code: 'no-allowed-timing',
+        message:
+          'no splits at the chosen cycle keep its rules and minimums without overloading a lane group',
+      },
+    };
+  }
+  const describe = (one: Timing) => `${one.offsetS} ${splitsOf(one)}`;
+  return describe(retimed) === describe(signal.controller)
+    ? { kept: { code: 'no-clear-gain', message: 'no better timing was found' } }
+    : { retimed };
+};

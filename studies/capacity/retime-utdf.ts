@@ -1,0 +1,142 @@
+/**
+ * Retimes the chosen signals of a Synchro file without a simulation. The new timing is written into
+ * the text of the file and parsed again, and every check and figure comes from that copy.
+ */
+import type { Warn } from '../../integrations/synchro/cells.ts';
+import { type Controller, readControllers } from '../../integrations/synchro/controllers.ts';
+import { importTables, isUsable } from '../../integrations/synchro/import-utdf.ts';
+import { readStreets } from '../../integrations/synchro/streets.ts';
+import type { SynchroInput } from '../../integrations/synchro/synchro-input.ts';
+import { readTables, SynchroError, type Tables } from '../../integrations/synchro/tables.ts';
+import { writeTimings } from '../../integrations/synchro/timing-writer.ts';
+import type { DistrictFile } from '../../protocol/district/district.ts';
+import {
+  type ImportWarning,
+  toImportWarning,
+  validateImport,
+} from '../../runtime/import/import-result.ts';
+import { RETIMED_ID } from '../retime/retimed-programs.ts';
+import { buildNetwork, findSignalLinks } from './analysis/network.ts';
+import { assessSignal, type GroupPerformance } from './analysis/performance.ts';
+import { computeTraffic, type Traffic } from './analysis/platoons.ts';
+import { checkVolumes } from './analysis/volume-checks.ts';
+import { findLostCoordination, type LostCoordination } from './lost-coordination.ts';
+import { proposeTimings } from './proposal.ts';
+import { prepareSignal, type SearchLimits, type SignalStudy, serveTiming } from './signal-study.ts';
+import { assertSafeTiming } from './written-check.ts';
+
+export type BeforeAndAfter<T> = Readonly<Record<'before' | 'after', T>>;
+
+export interface SignalResult extends SignalStudy {
+  readonly timing: BeforeAndAfter<Controller>;
+  /** Both lists have the same lane groups in the same order. They are empty without counts. */
+  readonly performance: BeforeAndAfter<readonly GroupPerformance[]>;
+}
+
+export interface UtdfRetiming {
+  readonly input: SynchroInput;
+  readonly signals: readonly SignalResult[];
+  readonly traffic: BeforeAndAfter<Traffic>;
+  /** The file with the new timing, and its tables with the counts of the study. */
+  readonly text: string;
+  readonly tables: Tables;
+  /** The chosen signals, with the new timing as their programs and as a plan. */
+  readonly district: DistrictFile;
+  readonly lostCoordination: readonly LostCoordination[];
+  readonly warnings: readonly ImportWarning[];
+}
+
+/**
+ * `name` is that of the district. Throws `SynchroError` for a damaged cell, and `OperatorError` if
+ * the result is unsafe.
+ */
+export const retimeUtdf = (
+  input: SynchroInput,
+  { name, ...limits }: SearchLimits & { readonly name: string },
+): UtdfRetiming => {
+  const { warn, warnings } = collectWarnings(input);
+  const chosen = input.controllers.filter(
+    (one) => input.ids.includes(one.id) && isUsable(one, warn),
+  );
+  if (chosen.length === 0) {
+    throw new SynchroError(
+      `none of the chosen signals can be analysed (${warnings.at(-1)?.location}: ${warnings.at(-1)?.message})`,
+    );
+  }
+  const streets = readStreets(input.tables, warn);
+  const links = findSignalLinks(streets, input.controllers);
+  const studies = buildNetwork(chosen, { streets, links, warn }).map((signal) =>
+    prepareSignal(signal, { ...limits, tables: input.tables, warn }),
+  );
+  const decisions = proposeTimings(studies, limits.cycles);
+  const { text, tables, retimed } = writeAndParse(
+    input,
+    [...decisions.values()].flatMap((one) => one.retimed ?? []),
+  );
+  const before = computeTraffic(new Map(studies.map(({ signal, existing }) => [signal, existing])));
+  const timings = new Map(before.timings);
+  for (const study of studies) {
+    const written = retimed.get(study.signal.controller.id);
+    if (!written) continue;
+    assertSafeTiming(study, written);
+    timings.set(study.signal, serveTiming(study.signal, written));
+  }
+  const after = computeTraffic(timings);
+  const signals = studies.map((study): SignalResult => {
+    const { signal } = study;
+    const { controller, missingCounts } = signal;
+    const assess = (traffic: Traffic) => (missingCounts ? [] : assessSignal(signal, traffic));
+    const performance = { before: assess(before), after: assess(after) };
+    for (const message of missingCounts ? [] : checkVolumes(signal, performance.before))
+      warn({ place: controller.id, message });
+    const timing = { before: controller, after: retimed.get(controller.id) ?? controller };
+    return { ...study, kept: study.kept ?? decisions.get(study)?.kept, timing, performance };
+  });
+  const imported = importTables(
+    { ...tables, plans: [], plan: RETIMED_ID },
+    { name, plan: RETIMED_ID, only: input.ids },
+  );
+  imported.warnings.forEach(warn);
+  return {
+    input,
+    signals,
+    traffic: { before, after },
+    text,
+    tables,
+    district: validateImport('the new timing', imported).district,
+    lostCoordination: findLostCoordination(retimed, {
+      links,
+      streets,
+      chosenIds: chosen.map(({ id }) => id),
+    }),
+    warnings,
+  };
+};
+
+/** Collects each warning once, and none about a signal that was not chosen. */
+const collectWarnings = ({ controllers, ids, warnings: initial }: SynchroInput) => {
+  const otherNodes = new Set(
+    controllers.flatMap(({ id, nodes }) => (ids.includes(id) ? [] : nodes)),
+  );
+  const seen = new Set<string>();
+  const warnings: ImportWarning[] = [];
+  const warn: Warn = (warning) => {
+    const key = `${warning.place} ${warning.message}`;
+    if (!seen.has(key) && !otherNodes.has(warning.place)) warnings.push(toImportWarning(warning));
+    seen.add(key);
+  };
+  initial.forEach(warn);
+  return { warn, warnings };
+};
+
+const writeAndParse = (input: SynchroInput, proposed: readonly Controller[]) => {
+  const text = writeTimings(input.text, input.tables, proposed);
+  const tables = { ...readTables(text, input.tables.plan), lanes: input.tables.lanes };
+  const ids = new Set(proposed.map(({ id }) => id));
+  const retimed = new Map(
+    readControllers(tables)
+      .filter(({ id }) => ids.has(id))
+      .map((one) => [one.id, one]),
+  );
+  return { text, tables, retimed };
+};

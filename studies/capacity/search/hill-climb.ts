@@ -1,0 +1,161 @@
+/**
+ * Improves the offsets and splits of a system step by step, as TRANSYT does. A step is judged on the
+ * approaches near it, so the work grows only in proportion to the number of signals.
+ */
+import { assert } from '../../../protocol/assert.ts';
+import { sumOf } from '../../retime/timing.ts';
+import type { Approach, Signal } from '../analysis/network.ts';
+import {
+  computeTraffic,
+  dischargeApproach,
+  type ServedTiming,
+  type Traffic,
+} from '../analysis/platoons.ts';
+import { computeApproachCost } from './objective.ts';
+import { findBranch, type SignalTree } from './signal-tree.ts';
+import type { SplitSearch } from './split-search.ts';
+
+export type Timings = ReadonlyMap<Signal, ServedTiming>;
+
+export interface SignalSystem {
+  readonly tree: SignalTree;
+  readonly existing: Timings;
+  /** Only signals with a search may change. */
+  readonly searches: ReadonlyMap<Signal, SplitSearch>;
+}
+
+/** A branch is shifted as a whole only if few approaches cross its boundary. */
+const BOUNDARY_APPROACHES_MAX = 4;
+/** A step must save this many vehicle-seconds per hour, so that settings do not change for nothing. */
+const SAVING_MIN = 20;
+const REPEATS_MAX = 10;
+/** Better platoons cannot make up for splits that cost this much more with even arrivals. */
+const ISOLATED_LOSS_MAX = 1.04;
+
+/** Appends the approaches that the traffic of `approaches` reaches next. */
+const withDownstream = (approaches: readonly Approach[]): Approach[] => [
+  ...new Set([...approaches, ...approaches.flatMap(({ downstream }) => downstream)]),
+];
+
+export class HillClimb {
+  readonly #system: SignalSystem;
+  #traffic: Traffic;
+
+  /** A signal that has its existing timing object in `start` stays as it is. */
+  constructor(system: SignalSystem, start: Timings) {
+    const searches = new Map(
+      [...system.searches].filter(([signal]) => start.get(signal) !== system.existing.get(signal)),
+    );
+    this.#system = { ...system, searches };
+    this.#traffic = computeTraffic(start);
+  }
+
+  /** Follows all platoons anew, and returns the timings with their total cost. */
+  settle(): { timings: Timings; cost: number } {
+    this.#traffic = computeTraffic(this.#traffic.timings);
+    return {
+      timings: this.#traffic.timings,
+      cost: this.#computeCost([...this.#traffic.discharges.keys()]),
+    };
+  }
+
+  /** Tries each shift in both directions, for every branch and every single signal. */
+  improveOffsets(shiftsS: readonly number[]): void {
+    const { tree, searches } = this.#system;
+    for (const signal of searches.keys()) {
+      const branch = findBranch(tree, signal, (other) => searches.has(other));
+      for (const moved of branch.size > 1 ? [branch, new Set([signal])] : [branch]) {
+        const boundary = withDownstream([...moved].flatMap(({ approaches }) => approaches)).filter(
+          ({ signal: to, feeder }) => feeder && moved.has(to) !== moved.has(feeder.signal),
+        );
+        if (boundary.length === 0 || (moved.size > 1 && boundary.length > BOUNDARY_APPROACHES_MAX))
+          continue;
+        const attempt = this.#prepareSteps(withDownstream(boundary));
+        const shift = (byS: number) =>
+          [...moved].map((one) => [one, shiftTiming(this.#timingOf(one), byS)] as const);
+        for (const byS of shiftsS.flatMap((shiftS) => [shiftS, -shiftS]))
+          repeat(() => attempt(shift(byS)));
+      }
+    }
+  }
+
+  improveSplits(stepS: number): void {
+    for (const [signal, search] of this.#system.searches) {
+      const attempt = this.#prepareSteps(withDownstream(signal.approaches));
+      for (const transfer of search.transfers) {
+        repeat(() => {
+          const current = this.#timingOf(signal);
+          const next = search.transfer(current, transfer, stepS);
+          if (
+            !next ||
+            search.computeIsolatedCost(next) >
+              ISOLATED_LOSS_MAX * search.computeIsolatedCost(current)
+          )
+            return false;
+          // A green may gain its time at either end.
+          return [0, stepS, -stepS].some((byS) =>
+            attempt([[signal, shiftTiming(next, byS)]], () => search.isAllowed(next)),
+          );
+        });
+      }
+    }
+  }
+
+  #timingOf(signal: Signal): ServedTiming {
+    const timing = this.#traffic.timings.get(signal);
+    assert(timing !== undefined, 'every signal of a system has a timing');
+    return timing;
+  }
+
+  /** Returns a function that makes a change if it lowers the cost of `nearby`, and says whether it did. */
+  #prepareSteps(nearby: readonly Approach[]) {
+    const { timings, discharges } = this.#traffic;
+    const affected = nearby.filter(({ signal }) => timings.has(signal));
+    const update = () => {
+      for (const approach of affected)
+        discharges.set(approach, dischargeApproach(approach, this.#traffic));
+      return this.#computeCost(affected);
+    };
+    let lowest = update();
+    return (
+      changes: readonly (readonly [Signal, ServedTiming])[],
+      isAllowed = () => true,
+    ): boolean => {
+      const oldTimings = changes.map(([signal]) => [signal, this.#timingOf(signal)] as const);
+      const oldDischarges = affected.map(
+        (approach) => [approach, discharges.get(approach)] as const,
+      );
+      for (const [signal, timing] of changes) timings.set(signal, timing);
+      const cost = update();
+      if (cost < lowest - SAVING_MIN && isAllowed()) {
+        lowest = cost;
+        return true;
+      }
+      for (const [signal, timing] of oldTimings) timings.set(signal, timing);
+      for (const [approach, old] of oldDischarges) if (old) discharges.set(approach, old);
+      return false;
+    };
+  }
+
+  #computeCost(approaches: readonly Approach[]): number {
+    return sumOf(
+      approaches.map((approach) => {
+        const timing = this.#timingOf(approach.signal);
+        const existing = (this.#system.existing.get(approach.signal) ?? timing).services;
+        return computeApproachCost(approach, timing, {
+          existing,
+          discharges: this.#traffic.discharges.get(approach),
+        });
+      }),
+    );
+  }
+}
+
+export const shiftTiming = (timing: ServedTiming, byS: number): ServedTiming => ({
+  ...timing,
+  offsetS: timing.offsetS + byS,
+});
+
+const repeat = (step: () => boolean): void => {
+  for (let count = 0; count < REPEATS_MAX; count += 1) if (!step()) return;
+};

@@ -1,0 +1,58 @@
+/**
+ * The cost that the search minimises, in vehicle-seconds per hour. It is more cautious than the
+ * reported delay: arrivals count as fully random, and stops, nearly full greens and queues that
+ * outgrow their lanes cost extra.
+ */
+import { computeIncrementalDelayS } from '../../../machines/coordination/lane-service.ts';
+import type { Services } from '../analysis/capacity-profiles.ts';
+import type { Approach } from '../analysis/network.ts';
+import { VEHICLE_SPACING_M } from '../analysis/performance.ts';
+import type { Discharges, ServedTiming } from '../analysis/platoons.ts';
+
+/** The time that a vehicle loses by braking and accelerating. */
+const STOP_S = 8;
+/** Counts vary from day to day, so a lane group should stay below this v/c. */
+const DEGREE_TARGET = 0.9;
+/** The cost of each 0.01 by which a v/c exceeds the target, and the limit. */
+const ABOVE_TARGET_COST = 2_000;
+const OVERLOAD_COST = 200_000;
+/** The cost of each vehicle that does not fit into its bay or street in a busy cycle. */
+const SPILLBACK_COST = 1_000;
+
+const computeExcess = (degree: number, existingDegree: number, limit: number) =>
+  Math.max(0, degree - Math.max(limit, existingDegree) - 1e-9);
+
+/** True if a lane group exceeds its capacity, and by more than under the existing timing. */
+export const isOverloaded = (services: Services, existing: Services): boolean =>
+  [...services].some(
+    ([group, { degree }]) => computeExcess(degree, existing.get(group)?.degree ?? 0, 1) > 0,
+  );
+
+/** Without `discharges`, arrivals are even. */
+export const computeApproachCost = (
+  { groups, feeder }: Approach,
+  { services, cycleS }: ServedTiming,
+  { existing, discharges }: { existing: Services; discharges?: Discharges | undefined },
+): number => {
+  let cost = 0;
+  for (const group of groups) {
+    const service = services.get(group);
+    if (!service) continue;
+    const { degree, capacityVph } = service;
+    const { flowVph, effectiveLanes, column } = group;
+    const { waitS, stopped } = discharges?.get(group) ?? service.isolated;
+    const overflowS = computeIncrementalDelayS(degree, capacityVph);
+    const existingDegree = existing.get(group)?.degree ?? 0;
+    const queued = (flowVph * (stopped * cycleS + overflowS)) / 3600;
+    const isBay = (column.storageLanes ?? column.lanes) >= column.lanes;
+    const roomM =
+      (isBay ? column.storageM : undefined) ?? feeder?.lengthM ?? Number.POSITIVE_INFINITY;
+    const spilled = queued + Math.sqrt(queued) - (effectiveLanes * roomM) / VEHICLE_SPACING_M;
+    cost +=
+      flowVph * (waitS + overflowS + STOP_S * stopped) +
+      SPILLBACK_COST * Math.max(0, spilled) +
+      100 * ABOVE_TARGET_COST * computeExcess(degree, existingDegree, DEGREE_TARGET) +
+      100 * OVERLOAD_COST * computeExcess(degree, existingDegree, 1);
+  }
+  return cost;
+};

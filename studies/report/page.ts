@@ -1,0 +1,45 @@
+/** The frame of every report: one HTML page without scripts or references to other resources. */
+import { VERSION } from '../../runtime/version.ts';
+import { html, type Markup, trusted } from './html.ts';
+import { REPORT_STYLE } from './report-style.ts';
+
+interface Page {
+  readonly title: string;
+  /** Such as `Simulation study`. */
+  readonly kind: string;
+  /** A sentence that says where the figures come from. */
+  readonly byline: string;
+  readonly body: Markup;
+  /** The arguments of `greenwave` that repeat the study, and what else must be the same. */
+  readonly command: readonly string[];
+  readonly programs: string;
+}
+
+export const renderPage = ({ title, kind, byline, body, command, programs }: Page): string => {
+  const date = new Date().toLocaleDateString('en-GB', { dateStyle: 'long' });
+  return html`<!doctype html>
+<html lang="en-GB">
+<head>
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title}</title>
+<style>${trusted(REPORT_STYLE)}</style>
+</head>
+<body>
+<main>
+<h1>${title}</h1>
+<p class="byline">${kind}, ${date}. Greenwave ${VERSION}. ${byline}</p>
+${body}
+<h2>Repeat this study</h2>
+<p class="lead">Run this command in the same directory, with the same files and the same ${programs}.</p>
+<pre>${['greenwave', ...command].map((word, k) => html`${k > 0 && ' '}<span>${quoteForShell(word)}</span>`)}</pre>
+</main>
+</body>
+</html>
+`.markup;
+};
+
+/** Quotes a word for a POSIX shell. */
+const quoteForShell = (word: string): string =>
+  /^[\w.,:=/+%@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
