@@ -102,6 +102,27 @@ test('a statechart opens fitted to the pane, and a key zooms to its active state
   expect(errors).toEqual([]);
 }, 60_000);
 
+test('the active states are described, and so is any state or transition that is selected', async () => {
+  const { page, errors } = await openPaused(
+    fixture.browser,
+    `${fixture.url}?district=shared&t=3000#view=charts`,
+  );
+  const descriptions = page.getByRole('region', { name: 'Descriptions' });
+  await descriptions.getByText('Raft leader of the current term').waitFor();
+  expect(await descriptions.innerText()).toContain('canVoteForPeer = isFromPeer and canGrantVote');
+  await page.locator('.chart [data-state=prospective]').click();
+  await descriptions.getByText('PreVote response: counts the grant').waitFor();
+  const label = page.locator('.edge-label', { hasText: 'after place' });
+  expect(await label.locator('title').textContent()).toContain('Election timeout');
+  await label.click();
+  await descriptions.getByText('Election timeout, staggered by rank').waitFor();
+  await page.getByLabel('Described state').selectOption({ label: 'candidate.asking' });
+  await descriptions.getByText('Sends RequestVote').waitFor();
+  await machine(page, 'contract').click();
+  await descriptions.getByText('part.resting This node has no readiness to report').waitFor();
+  expect(errors).toEqual([]);
+}, 60_000);
+
 test('the layout engine and the statecharts are not loaded until a statechart is opened', async () => {
   const context = await fixture.browser.newContext();
   const page = await context.newPage();

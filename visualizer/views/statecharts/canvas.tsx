@@ -21,13 +21,15 @@ interface Props {
   readonly active: ReadonlySet<string>;
   readonly taken: readonly ChartTransition[];
   readonly coverage: ChartCoverage | undefined;
+  /** Called with the path of a clicked state, or with undefined for a click beside the chart. */
+  readonly onSelect: (path: string | undefined) => void;
 }
 
 const ZOOM_STEP = 1.25;
 const PAN_STEP_PX = 60;
 const SCALE_EXTENT: [number, number] = [0.05, 3];
 
-export const Canvas = ({ title, state, layout, active, taken, coverage }: Props) => {
+export const Canvas = ({ title, state, layout, active, taken, coverage, onSelect }: Props) => {
   const pane = useRef<HTMLDivElement>(null);
   const drawing = useRef<SVGGElement>(null);
   const behaviour = useMemo(() => zoom<HTMLDivElement, unknown>().scaleExtent(SCALE_EXTENT), []);
@@ -82,6 +84,11 @@ export const Canvas = ({ title, state, layout, active, taken, coverage }: Props)
     event.preventDefault();
     handler();
   };
+  const onClick = ({ target }: MouseEvent) => {
+    const element = target instanceof Element ? target.closest('[data-state], [data-from]') : null;
+    const { state: path, from } = element instanceof SVGElement ? element.dataset : {};
+    onSelect(path ?? from);
+  };
 
   return (
     <div class="chart-place">
@@ -116,6 +123,7 @@ export const Canvas = ({ title, state, layout, active, taken, coverage }: Props)
         role="img"
         aria-label={`${title}: ${state}`}
         onKeyDown={onKeyDown}
+        onClick={onClick}
       >
         <svg class="chart" aria-hidden="true">
           <g ref={drawing}>

@@ -2,7 +2,7 @@
  * Draws a statechart with states as boxes and transitions as edges. The active states and the last
  * transition are highlighted.
  */
-import type { ChartTransition } from './chart.ts';
+import { type ChartTransition, formatTrigger } from './chart.ts';
 import { type ChartCoverage, findWorstStatus } from './coverage.ts';
 import type { TextLine } from './graph.ts';
 import { HEADER_HEIGHT_PX } from './graph.ts';
@@ -99,6 +99,7 @@ const Node = ({ node, active, coverage }: NodeProps) => {
       data-state={state.path}
       data-active={isActive}
     >
+      <title>{state.description}</title>
       <rect class={shade} width={width} height={height} rx="8" />
       {state.kind === 'final' && (
         <rect class="inner" x="3" y="3" width={width - 6} height={height - 6} rx="6" />
@@ -136,7 +137,14 @@ const Label = ({ edge, taken }: { edge: PositionedEdge; taken: readonly ChartTra
   const { x, y, width, height } = label;
   const isTaken = content.transitions.some((transition) => taken.includes(transition));
   return (
-    <g class={`edge-label ${isTaken ? 'taken' : ''}`} transform={`translate(${x} ${y})`}>
+    <g
+      class={`edge-label ${isTaken ? 'taken' : ''}`}
+      transform={`translate(${x} ${y})`}
+      data-from={content.transitions[0]?.from}
+    >
+      <title>
+        {content.transitions.map((one) => `${formatTrigger(one)} – ${one.description}`).join('\n')}
+      </title>
       <rect width={width} height={height} rx="6" />
       <Text lines={content.lines} x={5} y={5} />
     </g>

@@ -47,6 +47,7 @@ export const MachineDetails = ({ model, playback, chart, node, value, step }: Pr
             >
               {[...new Set(step.taken.map(formatTrigger))].join(' or ')}
             </p>
+            {step.taken.length === 1 && <p>{step.taken[0]?.description}</p>}
           </>
         ) : (
           <p class="faint">{value === undefined ? 'The machine is not running.' : 'None yet.'}</p>

@@ -15,6 +15,7 @@ import { Canvas } from './canvas.tsx';
 import type { Chart } from './chart.ts';
 import { computeChartCoverage, machineCoverage } from './coverage.ts';
 import { CoverageSummary } from './coverage-summary.tsx';
+import { Descriptions } from './descriptions.tsx';
 import { formatStateValue } from './implementation-names.ts';
 import { findLastStep } from './last-step.ts';
 import { getLayout, type Layout } from './layout.ts';
@@ -29,6 +30,11 @@ const selectedMachine = signal(DEFAULT_MACHINE);
 /** Off at first, because a chart with all guards and actions is too small to read when fitted. */
 const showsDetails = signal(false);
 const showsCoverage = signal(false);
+/** The path of the state whose descriptions are shown, instead of those of the active states. */
+const selectedPath = signal<string | undefined>(undefined);
+const selectPath = (path: string | undefined) => {
+  selectedPath.value = path;
+};
 
 export const StatechartsPane = ({ model }: PaneProps) => {
   const playback = model.throttledFrame.value;
@@ -58,6 +64,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
           showsCoverage={showsCoverage}
           onSelectMachine={(machine) => {
             selectedMachine.value = machine;
+            selectPath(undefined);
           }}
           onSelectNode={(id) => {
             const intersection = playback.district.nodes.get(id)?.intersection;
@@ -90,9 +97,16 @@ export const StatechartsPane = ({ model }: PaneProps) => {
             active={listActiveStates(value)}
             taken={step?.taken ?? []}
             coverage={coverage}
+            onSelect={selectPath}
           />
         )}
       </LayoutLoader>
+      <Descriptions
+        chart={chart}
+        active={listActiveStates(value)}
+        selectedPath={selectedPath.value}
+        onSelect={selectPath}
+      />
     </div>
   );
 };

@@ -1,0 +1,76 @@
+/** Lists the descriptions of the active states, or of a selected one, with their transitions. */
+import { type Chart, type ChartState, flattenStates, formatTrigger } from './chart.ts';
+
+interface Props {
+  readonly chart: Chart;
+  readonly active: ReadonlySet<string>;
+  /** The selected state, or undefined to follow the active states. */
+  readonly selectedPath: string | undefined;
+  readonly onSelect: (path: string | undefined) => void;
+}
+
+/** A list that scrolls must be reachable by keyboard. */
+const makeFocusable = (element: HTMLElement | null) => {
+  if (element) element.tabIndex = 0;
+};
+
+export const Descriptions = ({ chart, active, selectedPath, onSelect }: Props) => {
+  const states = flattenStates(chart.root);
+  const selected = states.find(({ path }) => path === selectedPath);
+  // Children come first, because their transitions take precedence.
+  const listActive = (state: ChartState): ChartState[] => [
+    ...state.states.filter(({ path }) => active.has(path)).flatMap(listActive),
+    state,
+  ];
+  return (
+    <details class="chart-descriptions" open>
+      <summary>Descriptions</summary>
+      <select
+        aria-label="Described state"
+        value={selected ? states.indexOf(selected) : -1}
+        onChange={({ currentTarget }) => onSelect(states[Number(currentTarget.value)]?.path)}
+      >
+        <option value={-1}>Active states</option>
+        {states.map(({ path, name }, index) => (
+          <option key={path} value={index}>
+            {path || name}
+          </option>
+        ))}
+      </select>
+      <section key={`${chart.name} ${selectedPath}`} aria-label="Descriptions" ref={makeFocusable}>
+        {(selected ? [selected] : listActive(chart.root)).map((state) => (
+          <StateDescription key={state.path} chart={chart} state={state} />
+        ))}
+      </section>
+    </details>
+  );
+};
+
+const StateDescription = ({ chart, state }: { chart: Chart; state: ChartState }) => (
+  <>
+    <p>
+      <strong>{state.path || state.name}</strong> {state.description}
+    </p>
+    <dl>
+      {chart.transitions
+        .filter(({ from }) => from === state.path)
+        .map((transition, index) => {
+          const { guard, guardExpression, to, description } = transition;
+          return (
+            <div key={index}>
+              <dt>
+                {formatTrigger(transition)}
+                {guard && (
+                  <span class="faint">
+                    {` [${guardExpression ? `${guard} = ${guardExpression}` : guard}]`}
+                  </span>
+                )}
+                {to && ` → ${to}`}
+              </dt>
+              <dd>{description}</dd>
+            </div>
+          );
+        })}
+    </dl>
+  </>
+);
