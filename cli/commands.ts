@@ -245,6 +245,11 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       import: async () => (await import('./commands/inspect.ts')).inspectCommand,
     },
     {
+      name: 'definition',
+      description: "Print a machine's definition for import into Stately's editor",
+      import: async () => (await import('./commands/definition.ts')).definitionCommand,
+    },
+    {
       name: 'generate',
       description: 'Generate tests from XState machine definitions',
       import: async () => (await import('./commands/generate.ts')).generateCommand,

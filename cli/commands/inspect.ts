@@ -4,7 +4,12 @@
  */
 
 import { Option } from 'commander';
-import { type InspectorEvent, InspectorServer } from '../../integrations/inspector/server.ts';
+import { HOSTED_INSPECTOR } from '../../integrations/inspector/hosted-inspector.ts';
+import {
+  DEFAULT_HISTORY_MB,
+  type InspectorEvent,
+  InspectorServer,
+} from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
@@ -13,7 +18,6 @@ import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange, parseHttpUrl } from '../options/options.ts';
 import { formatInspectorAddresses, formatInspectorEvent } from '../output/inspector-text.ts';
 
-const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
 const MEGABYTE = 2 ** 20;
 
 interface Options {
@@ -35,7 +39,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     '--keep <megabytes>',
     'size of the history buffer for viewers that connect later',
     integerInRange(1, 4096),
-    64,
+    DEFAULT_HISTORY_MB,
   )
   .addOption(
     new Option('--frame <url>', 'URL of the inspector to embed in the web page')
@@ -48,6 +52,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
   )
   .option('--json', 'print events as JSON lines')
   .document({
+    notes: ['To start a district and this server together, run `greenwave up --with-inspector`.'],
     examples: [
       {
         does: 'Start the server on a free port and print the command that connects the nodes',

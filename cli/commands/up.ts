@@ -22,6 +22,7 @@ import {
   integerInRange,
   keyFileOption,
   networkOptions,
+  parseHttpUrl,
   parseSeconds,
   parseVehiclesPerHour,
   ttlOption,
@@ -29,6 +30,7 @@ import {
 import { collectSupervisor } from '../options/rsmp-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatTimingWarnings } from '../output/timing-warning-text.ts';
+import { runWithInspector } from '../up/inspector.ts';
 import { QueueModelTraffic } from '../up/queue-model-traffic.ts';
 import { restartOptions } from '../up/restart-policy.ts';
 import { isStoredByAll, resumeDistrict } from '../up/stored-district.ts';
@@ -43,6 +45,8 @@ interface Options extends UpOptions, TimingWarningOptions {
   readonly sense?: Sensing;
   readonly gui?: true;
   readonly reach?: string;
+  readonly withInspector?: true;
+  readonly frame?: URL;
 }
 
 /** The options that a city sets itself, or that apply to a single district only. */
@@ -63,6 +67,8 @@ const NOT_WITH_CITY = [
   'page',
   'supervisor',
   'inspect',
+  'withInspector',
+  'frame',
   'contents',
 ];
 
@@ -125,6 +131,17 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     collectSupervisor,
   )
   .addOption(inspectOption())
+  .addOption(
+    new Option(
+      '--with-inspector',
+      'also serve the Stately inspector, and print its address',
+    ).conflicts('inspect'),
+  )
+  .option(
+    '--frame <url>',
+    "with --with-inspector: URL of an inspector to embed instead of Stately's",
+    parseHttpUrl,
+  )
   .option('--json', 'print the journal as JSON lines')
   .addOption(contentsOption())
   .addOption(timingWarningsOption())
@@ -173,6 +190,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
       process.exitCode = await runCity(file ?? shippedDistrict, options);
       return;
     }
+    if (options.frame && !options.withInspector)
+      throw new OperatorError('--frame can only be used with --with-inspector');
     const setup = await setUp(file, options);
     // Validate the keys and the network interface once here. Otherwise every node process would
     // fail with the same error.
@@ -186,8 +205,10 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     for (const warning of [...warnings, storeWarning]) {
       if (warning !== undefined) process.stderr.write(`${warning}\n`);
     }
-    const resumed = await resumeDistrict(setup.district, options.data);
-    process.exitCode = await new Supervisor({ ...setup, district: resumed }, options).run();
+    const resumed = { ...setup, district: await resumeDistrict(setup.district, options.data) };
+    process.exitCode = options.withInspector
+      ? await runWithInspector(resumed, options)
+      : await new Supervisor(resumed, options).run();
   });
 
 const readFile = (file: string, { data }: Options) =>

@@ -1,4 +1,4 @@
-/** Formats the log lines of `greenwave inspect`. */
+/** Formats the log lines of `greenwave inspect`, and the addresses of an inspector. */
 import pc from 'picocolors';
 import type { InspectorEvent } from '../../integrations/inspector/server.ts';
 import { formatLogTime } from './journal-text.ts';
@@ -8,7 +8,33 @@ export const formatInspectorAddresses = (page: string, stream: string, frame: UR
     `${pc.bold(page)}  embeds ${frame.href}`,
     `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect, and for nodes:`,
     pc.dim(`  greenwave up --inspect ${stream}`),
+    'To start a district and the inspector in one step, run this instead:',
+    pc.dim('  greenwave up --with-inspector    (in a clone: npm run start:inspect)'),
   ].join('\n');
+
+interface InspectorLinks {
+  readonly page: string;
+  readonly frame: URL;
+  readonly isOnline: boolean;
+  /** The statecharts of the web UI, if that is served. */
+  readonly statecharts: URL | undefined;
+}
+
+/** The inspector's address is printed even if it seems offline, because a browser may use a proxy. */
+export const formatInspectorLinks = ({
+  page,
+  frame,
+  isOnline,
+  statecharts,
+}: InspectorLinks): string => {
+  if (isOnline) return `Inspector: ${page}`;
+  return [
+    `Inspector: ${page} (needs ${frame.host}, which is not reachable)`,
+    statecharts
+      ? `Without internet, open the statecharts of the web UI: ${statecharts.href}`
+      : 'Without internet, use the statecharts of the web UI: add --page-port 0, without --no-page',
+  ].join('\n');
+};
 
 export const formatInspectorEvent = (event: InspectorEvent): string => {
   const time = pc.dim(formatLogTime(Date.now()));

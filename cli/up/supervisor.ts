@@ -63,12 +63,15 @@ export interface DistrictSetup {
   readonly file: string;
   readonly district: District;
   readonly traffic: (listener: TrafficListener) => TrafficSource | undefined;
+  /** Called before the nodes start, with the address of the web UI if that is served. */
+  readonly onListening?: (webUi: string | undefined, print: (line: string) => void) => void;
 }
 
 export class Supervisor {
   readonly #file: string;
   readonly #district: District;
   readonly #options: UpOptions;
+  readonly #onListening: DistrictSetup['onListening'];
   readonly #state: TerminalState;
   readonly #print: (line: string) => void;
   readonly #screen: ReturnType<typeof createTerminalView>;
@@ -86,10 +89,11 @@ export class Supervisor {
   #failure: string | undefined;
   #stop: () => void = () => {};
 
-  constructor({ file, district, traffic }: DistrictSetup, options: UpOptions) {
+  constructor({ file, district, traffic, onListening }: DistrictSetup, options: UpOptions) {
     this.#file = file;
     this.#district = district;
     this.#options = options;
+    this.#onListening = onListening;
     this.#print = createLivePrinter(options.json && journalNotice(() => 'up'));
     this.#state = new TerminalState(district);
     this.#screen = createTerminalView(this.#state, {
@@ -141,6 +145,7 @@ export class Supervisor {
     const beside = createMetricsHandler(this.#district, nodes);
     const pageOptions = { ...this.#options, token: this.#token, print: this.#print, beside };
     const server = await startWebUi(this.#stream, pageOptions);
+    this.#onListening?.(server?.url, this.#print);
     try {
       await this.#traffic?.open();
     } catch (error) {

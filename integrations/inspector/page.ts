@@ -6,7 +6,8 @@
 import { createHash } from 'node:crypto';
 
 const style =
-  'html, body, iframe { margin: 0; width: 100%; height: 100%; border: 0; display: block }';
+  'html, body, iframe { margin: 0; width: 100%; height: 100%; border: 0; display: block } ' +
+  'p { position: fixed; inset: 0 0 auto; margin: 0; padding: 1em; background: #fff3cd; font: 16px system-ui }';
 
 /**
  * Builds the inline script. The script reopens the stream whenever the inspector reports that it is
@@ -27,7 +28,9 @@ const open = () => {
 };
 addEventListener('message', (event) => {
   if (event.source !== inspector.contentWindow || event.origin !== origin) return;
-  if (event.data?.type === '@statelyai.connected') open();
+  if (event.data?.type !== '@statelyai.connected') return;
+  document.querySelector('p').hidden = true;
+  open();
 });
 `;
 
@@ -42,7 +45,10 @@ export interface InspectorPage {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export const buildInspectorPage = (inspector: URL): InspectorPage => {
+export const buildInspectorPage = (inspector: URL, statecharts?: URL): InspectorPage => {
+  const fallback = statecharts
+    ? `<a href="${escapeHtml(statecharts.href)}">the statecharts of the web UI</a>`
+    : 'the Statecharts view of the web UI, whose address <code>greenwave up</code> prints';
   const script = buildScript(inspector.origin);
   const policy = [
     "default-src 'none'",
@@ -61,6 +67,7 @@ export const buildInspectorPage = (inspector: URL): InspectorPage => {
 <title>Greenwave in the Stately inspector</title>
 <style>${style}</style>
 <body>
+<p>Waiting for the inspector from ${escapeHtml(inspector.host)}. Without internet, open ${fallback}.</p>
 <iframe src="${escapeHtml(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe>
 <script>${script}</script>
 </body>

@@ -20,6 +20,7 @@ import { History } from './history.ts';
 import { buildInspectorPage, type InspectorPage } from './page.ts';
 import { Viewer } from './viewer.ts';
 
+export const DEFAULT_HISTORY_MB = 64;
 /** Maximum numbers of concurrently connected nodes and viewers. */
 const NODES_MAX = 512;
 const VIEWERS_MAX = 16;
@@ -55,7 +56,8 @@ type Listener = (data: RawData, isBinary: boolean) => void;
 export class InspectorServer {
   readonly #onEvent: (event: InspectorEvent) => void;
   readonly #history: History;
-  readonly #page: InspectorPage;
+  readonly #frame: URL;
+  #page: InspectorPage;
   readonly #server: Server;
   readonly #webSockets = new WebSocketServer({
     noServer: true,
@@ -82,6 +84,7 @@ export class InspectorServer {
     this.#onEvent = options.onEvent;
     this.#acceptsApplications = options.acceptsApplications ?? false;
     this.#history = new History(options.bytesMax);
+    this.#frame = options.frame;
     this.#page = buildInspectorPage(options.frame);
     this.#server = createServer(requestTimeouts, (request, response) => {
       const refusal = checkRequestOrigin(request);
@@ -103,6 +106,11 @@ export class InspectorServer {
     await once(this.#server, 'listening');
     this.#pingTimer = setInterval(() => this.#pingClients(), PING_INTERVAL_MS);
     return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Sets the address that the page offers for as long as the hosted inspector has not loaded. */
+  setFallback(statecharts: URL): void {
+    this.#page = buildInspectorPage(this.#frame, statecharts);
   }
 
   close(): void {
