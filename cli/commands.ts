@@ -194,7 +194,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'retime',
-      description: 'Find better cycles, splits and offsets for the programs of a SUMO scenario',
+      description: 'Find better cycles, splits and offsets for a Synchro file or a SUMO scenario',
       import: async () => (await import('./commands/retime.ts')).retimeCommand,
     },
     {

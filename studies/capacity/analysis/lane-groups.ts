@@ -141,14 +141,15 @@ const computeLaneSaturationVph = (
     flowVph > 0
       ? sumOf(streams.map((one) => one.flowVph * Number(read(one.column)))) / flowVph
       : Number(read(host));
-  const leftShare = average(isLeft);
+  // Without traffic nothing turns, as in Synchro.
+  const [leftShare, rightShare] = flowVph > 0 ? [average(isLeft), average(isRight)] : [0, 0];
   const factors = [
     1 + (host.widthM - STANDARD_LANE_WIDTH_M) / WIDTH_SCALE_M,
     1 / (1 + average(({ heavyShare }) => heavyShare)),
     1 - host.gradePercent / 200,
     host.isTownCentre ? 0.9 : 1,
     Math.max(0.05, 1 - (BUS_BLOCKAGE_S * host.busStopsPerHour) / 3600 / host.lanes),
-    1 - 0.15 * average(isRight),
+    1 - 0.15 * rightShare,
     leftShare === 1 ? 0.95 : 1 / (1 + 0.05 * leftShare),
     // A right turn from a shared lane has no arrow, so it always yields to pedestrians.
     isRight(host) ? 1 : 1 - average((column) => isRight(column) && findOccupancy(column)),

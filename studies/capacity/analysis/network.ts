@@ -73,7 +73,7 @@ export const findSignalLinks = (
     ALL_HEADINGS.flatMap((heading) => {
       const route = traceUpstream(streets, { node, heading }, (at) => owners.has(at));
       const from = route && owners.get(route.from);
-      return from && route.lanes > 0 && route.lengthM <= LINK_LENGTH_MAX_M
+      return from && route.lengthM <= LINK_LENGTH_MAX_M
         ? { from, to, node, heading, route }
         : [];
     }),
@@ -109,7 +109,7 @@ const buildSignal = (controller: Controller, streets: Streets, warn: Warn): Sign
     name: streets.readName(nodes),
     columns: [...byNode.values()].flat(),
     approaches: [],
-    missingCounts: describeMissingCounts(byNode),
+    missingCounts: describeMissingCounts(controller, byNode),
   };
   for (const [node, columns] of byNode) {
     const all = buildLaneGroups(columns, controller);
@@ -127,13 +127,14 @@ const buildSignal = (controller: Controller, streets: Streets, warn: Warn): Sign
 };
 
 /** Synchro writes zeros for a node that was never counted. */
-const describeMissingCounts = (
+const describeMissingCounts = ({ movements }: Controller,
   byNode: ReadonlyMap<string, readonly LaneColumn[]>,
 ): string | undefined => {
   for (const [node, columns] of byNode) {
     const subject = byNode.size > 1 ? `node ${node}` : 'it';
     if (columns.every(({ volumeVph }) => !volumeVph)) return `${subject} has no counts`;
-    const empty = columns.filter(({ lanes, volumeVph }) => lanes > 0 && volumeVph === undefined);
+    const isServed = ({ lanes, heading, to }: LaneColumn) => lanes > 0 || movements.some((one) => one.node === node && one.heading === heading && one.to === to);
+    const empty = columns.filter((column) => column.volumeVph === undefined && isServed(column));
     if (empty.length > 0)
       return `${subject} has no count for ${empty.map(({ key }) => key.toUpperCase()).join(', ')}`;
   }

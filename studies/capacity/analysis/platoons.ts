@@ -47,13 +47,16 @@ export const dischargeApproach = (approach: Approach, traffic: Traffic): Dischar
     const ratio = group.flowVph / group.saturationVph;
     discharges.set(
       group,
-      arrivals ? dischargeQueue(service.capacity, ratio, arrivals) : service.isolated,
+      arrivals ? dischargeQueue(repeatProfile(service.capacity, arrivals.length), ratio, arrivals) : service.isolated,
     );
   }
   return discharges;
 };
 
-/** Returns the arrivals in each second relative to their mean, or undefined if they are even. */
+/**
+ * Returns the arrivals in each second relative to their mean, or undefined if they are even. At a
+ * signal with a half cycle they span two cycles, because the platoon comes in only one of them.
+ */
 export const computeArrivals = (
   { signal, feeder, groups }: Approach,
   { timings, discharges }: Traffic,
@@ -69,13 +72,22 @@ export const computeArrivals = (
     return undefined;
   const inflowVph = sumFlows(feeder.sources);
   const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
-  const leaving = new Float64Array(Math.round(from.cycleS)).fill(1 - share);
-  for (const { approach, group, flowVph } of feeder.sources) {
-    const departures = (discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated)
-      ?.departures;
-    const weight = (share * flowVph) / inflowVph;
-    for (let k = 0; k < leaving.length; k += 1)
-      leaving[k] = (leaving[k] ?? 0) + weight * (departures?.[k] ?? 1);
+  const sources = feeder.sources.flatMap(({ approach, group, flowVph }) => {
+    const discharge = discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated;
+    return discharge ? { departures: discharge.departures, weight: (share * flowVph) / inflowVph } : [];
+  });
+  const leaving = new Float64Array(Math.max(...sources.map(({ departures }) => departures.length))).fill(1 - share);
+  for (const { departures, weight } of sources) {
+    const profile = repeatProfile(departures, leaving.length);
+    for (let k = 0; k < leaving.length; k += 1) leaving[k] = (leaving[k] ?? 0) + weight * (profile[k] ?? 0);
   }
-  return dispersePlatoon(leaving, feeder.travelS, { from, to });
+  const cycleS = Math.round(to.cycleS) * Math.max(1, Math.round(leaving.length / to.cycleS));
+  return dispersePlatoon(leaving, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } });
+};
+
+export const repeatProfile = (profile: Float64Array, length: number): Float64Array => {
+  if (profile.length === length) return profile;
+  const repeated = new Float64Array(length);
+  for (let k = 0; k < length; k += 1) repeated[k] = profile[k % profile.length] ?? 0;
+  return repeated;
 };

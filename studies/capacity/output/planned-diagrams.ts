@@ -15,7 +15,7 @@ import {
 import { computeBands } from '../../../visualizer/model/time-space/green-band.ts';
 import type { DirectionData, TimeSpaceDiagram } from '../../diagrams/time-space-diagram.ts';
 import { runsFree, type Signal } from '../analysis/network.ts';
-import { computeArrivals, type Traffic } from '../analysis/platoons.ts';
+import { computeArrivals, repeatProfile, type Traffic } from '../analysis/platoons.ts';
 import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
 import { playTimetable } from '../search/timing-rules.ts';
 import { mapSides } from './summary.ts';
@@ -117,5 +117,7 @@ const describeArrivalsOnGreen = (stop: Stop, traffic: Traffic): string => {
   const green = group && services.get(group)?.green;
   if (!approach || !green || signal.missingCounts) return '–';
   const arrivals = computeArrivals(approach, traffic);
-  return `${Math.round((100 * green.reduce((sum, share, k) => sum + share * (arrivals?.[k] ?? 1), 0)) / green.length)} %`;
+  const profile = repeatProfile(green, (arrivals ?? green).length);
+  const onGreen = profile.reduce((sum, share, k) => sum + share * (arrivals?.[k] ?? 1), 0);
+  return `${Math.round((100 * onGreen) / profile.length)} %`;
 };

@@ -112,11 +112,11 @@ const renderSignal = (signal: SignalSummary, summary: UtdfSummary): Markup => {
     'Lane group',
     'Lanes',
     'Flow (veh/h)',
-    'Saturation flow (veh/h)',
+    'Sat. flow (veh/h)',
     'v/c',
     'Delay (s)',
     'LOS',
-    `Median queue (${unit.name})`,
+    `Queue (${unit.name})`,
   ];
   return html`<h3 id="signal-${signal.id}">${labelSignal(signal)}</h3>
 <p class="lead">${describeStatus(signal)}. Cycle ${renderPair(signal.cycleS, String)} s. Offset ${renderPair(signal.offsetS, String)} s, to the ${signal.offsetReference}.</p>

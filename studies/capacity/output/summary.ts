@@ -42,7 +42,9 @@ export const summariseUtdfRetiming = ({
   const before = averageDelayS(counted.flatMap(({ performance }) => performance.before));
   const after = averageDelayS(counted.flatMap(({ performance }) => performance.after));
   return {
-    outcome: signals.every(({ kept }) => kept) ? ('unchanged' as const) : ('improved' as const),
+    outcome: signals.every(({ kept }) => kept)
+      ? ('nothing-better' as const)
+      : ('improved' as const),
     method: METHOD,
     notModelled: NOT_MODELLED,
     plan: input.tables.plan,

@@ -18,6 +18,8 @@ const REFINEMENTS = [
 ];
 /** A half cycle cuts every other platoon, so it must save this share with even arrivals. */
 const HALF_CYCLE_SAVING_MIN = 0.1;
+/** A new cycle ends the coordination with signals that were not chosen, so it must save this share. */
+const NEW_CYCLE_SAVING_MIN = 0.03;
 
 /** Returns the best timings that were found, which may be worse than the existing ones. */
 export const searchSystem = (system: SignalSystem, cycles: CycleRange): Timings => {
@@ -29,7 +31,11 @@ export const searchSystem = (system: SignalSystem, cycles: CycleRange): Timings 
       climb.improveSplits(stepS);
       climb.improveOffsets(shiftsS);
     }
-    return climb.settle();
+    const { timings, cost } = climb.settle();
+    const keepsCycles = [...system.existing].every(
+      ([signal, { cycleS }]) => timings.get(signal)?.cycleS === cycleS,
+    );
+    return { timings, cost: keepsCycles ? cost * (1 - NEW_CYCLE_SAVING_MIN) : cost };
   });
   return refined.sort((a, b) => a.cost - b.cost)[0]?.timings ?? system.existing;
 };

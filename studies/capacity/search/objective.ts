@@ -1,7 +1,7 @@
 /**
  * The cost that the search minimises, in vehicle-seconds per hour. It is more cautious than the
- * reported delay: arrivals count as fully random, and stops, nearly full greens and queues that
- * outgrow their lanes cost extra.
+ * reported delay: arrivals count as fully random, and stops, long waits, nearly full greens and
+ * queues that outgrow their lanes cost extra.
  */
 import { computeIncrementalDelayS } from '../../../machines/coordination/lane-service.ts';
 import type { Services } from '../analysis/capacity-profiles.ts';
@@ -18,6 +18,10 @@ const ABOVE_TARGET_COST = 2_000;
 const OVERLOAD_COST = 200_000;
 /** The cost of each vehicle that does not fit into its bay or street in a busy cycle. */
 const SPILLBACK_COST = 1_000;
+/** The cost of each second of the cycle on one approach: the wait of about 40 pedestrians an hour. */
+const CYCLE_COST = 20;
+/** The cost of each second by which a lane group's delay nears level of service E, whatever its flow. */
+const LONG_DELAY = { fromS: 50, cost: 150 };
 
 const computeExcess = (degree: number, existingDegree: number, limit: number) =>
   Math.max(0, degree - Math.max(limit, existingDegree) - 1e-9);
@@ -34,7 +38,7 @@ export const computeApproachCost = (
   { services, cycleS }: ServedTiming,
   { existing, discharges }: { existing: Services; discharges?: Discharges | undefined },
 ): number => {
-  let cost = 0;
+  let cost = CYCLE_COST * cycleS;
   for (const group of groups) {
     const service = services.get(group);
     if (!service) continue;
@@ -50,6 +54,7 @@ export const computeApproachCost = (
     const spilled = queued + Math.sqrt(queued) - (effectiveLanes * roomM) / VEHICLE_SPACING_M;
     cost +=
       flowVph * (waitS + overflowS + STOP_S * stopped) +
+      LONG_DELAY.cost * Math.max(0, waitS + overflowS - LONG_DELAY.fromS) +
       SPILLBACK_COST * Math.max(0, spilled) +
       100 * ABOVE_TARGET_COST * computeExcess(degree, existingDegree, DEGREE_TARGET) +
       100 * OVERLOAD_COST * computeExcess(degree, existingDegree, 1);

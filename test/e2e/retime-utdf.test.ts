@@ -1,0 +1,35 @@
+/** `greenwave retime` on a Synchro file. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { generateUtdfStreet } from '../../tools/bench/utdf-street.ts';
+import { Sandbox } from './processes.ts';
+
+const LIMIT_MS = 60_000;
+
+let sandbox: Sandbox;
+beforeEach(() => {
+  sandbox = new Sandbox();
+});
+afterEach(() => sandbox.clear());
+
+test('a Synchro file is retimed into five files, and is never overwritten', {
+  tags: 'long',
+  timeout: 2 * LIMIT_MS,
+}, async () => {
+  const file = sandbox.file('street.csv', `\ufeff${generateUtdfStreet(2)}`);
+  const [folder, written] = [sandbox.path('out'), sandbox.path('out/UTDF.csv')];
+  const run = sandbox.start('retime', file, '--street', 'Main St', '-o', folder, '--json');
+  expect(await run.ended(LIMIT_MS)).toBe(0);
+  expect(JSON.parse(run.stdout)).toMatchObject({ outcome: 'improved', files: { utdf: written } });
+  expect(readdirSync(folder).sort()).toEqual([
+    'UTDF.csv',
+    'analysis.csv',
+    'controller-sheet.csv',
+    'district.json',
+    'report.html',
+  ]);
+  expect(readFileSync(written, 'utf8')).toMatch(/^\ufeff\[Network]/);
+  const again = sandbox.start('retime', written, '-o', folder);
+  expect(await again.ended(LIMIT_MS)).toBe(2);
+  expect(again.stderr).toContain('would replace a file of this study');
+});

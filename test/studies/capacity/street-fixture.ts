@@ -1,0 +1,46 @@
+/** Variants of a generated street, and their analysis and retiming. */
+import {
+  parseSynchroInput,
+  type SynchroInputOptions,
+} from '../../../integrations/synchro/synchro-input.ts';
+import { summariseUtdfRetiming } from '../../../studies/capacity/output/summary.ts';
+import { retimeUtdf } from '../../../studies/capacity/retime-utdf.ts';
+import { generateUtdfStreet } from '../../../tools/bench/utdf-street.ts';
+
+/** Each row replaces the last one with its record and node. A new record is added to [Lanes]. */
+export const street = (signals: number, ...rows: readonly string[]): string =>
+  rows.reduce((text, row) => {
+    const lines = text.split('\n');
+    const at = lines.findLastIndex((line) => line.startsWith(`${row.split(',', 2)},`));
+    return at < 0
+      ? text.replace('[Timeplans]', `${row}\n[Timeplans]`)
+      : lines.with(at, row).join('\n');
+  }, generateUtdfStreet(signals));
+
+/** Tries only one cycle by default, which keeps the tests quick. */
+export const retime = (
+  text: string,
+  {
+    minS = 90,
+    maxS = minS,
+    ...options
+  }: SynchroInputOptions & { minS?: number; maxS?: number } = {},
+) => {
+  const retiming = retimeUtdf(parseSynchroInput(text, options), {
+    name: 'street',
+    cycles: { minS, maxS },
+  });
+  return { retiming, text: retiming.text, ...summariseUtdfRetiming(retiming) };
+};
+
+/** Returns a function that looks up a lane group under the existing timing. */
+export const analyse = (text: string) => {
+  const { signals } = retime(text.replace(/^(Lock Timings,\d+),0/gm, '$1,1'));
+  return (column: string, node = '1') => {
+    const group = signals
+      .flatMap((one) => one.laneGroups)
+      .find((one) => one.column === column && one.node === node);
+    if (!group) throw new Error(`node ${node} has no lane group ${column}`);
+    return { ...group, ...group.before };
+  };
+};
