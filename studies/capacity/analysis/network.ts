@@ -73,9 +73,7 @@ export const findSignalLinks = (
     ALL_HEADINGS.flatMap((heading) => {
       const route = traceUpstream(streets, { node, heading }, (at) => owners.has(at));
       const from = route && owners.get(route.from);
-      return from && route.lengthM <= LINK_LENGTH_MAX_M
-        ? { from, to, node, heading, route }
-        : [];
+      return from && route.lengthM <= LINK_LENGTH_MAX_M ? { from, to, node, heading, route } : [];
     }),
   );
 };
@@ -127,13 +125,16 @@ const buildSignal = (controller: Controller, streets: Streets, warn: Warn): Sign
 };
 
 /** Synchro writes zeros for a node that was never counted. */
-const describeMissingCounts = ({ movements }: Controller,
+const describeMissingCounts = (
+  { movements }: Controller,
   byNode: ReadonlyMap<string, readonly LaneColumn[]>,
 ): string | undefined => {
   for (const [node, columns] of byNode) {
     const subject = byNode.size > 1 ? `node ${node}` : 'it';
     if (columns.every(({ volumeVph }) => !volumeVph)) return `${subject} has no counts`;
-    const isServed = ({ lanes, heading, to }: LaneColumn) => lanes > 0 || movements.some((one) => one.node === node && one.heading === heading && one.to === to);
+    const isServed = ({ lanes, heading, to }: LaneColumn) =>
+      lanes > 0 ||
+      movements.some((one) => one.node === node && one.heading === heading && one.to === to);
     const empty = columns.filter((column) => column.volumeVph === undefined && isServed(column));
     if (empty.length > 0)
       return `${subject} has no count for ${empty.map(({ key }) => key.toUpperCase()).join(', ')}`;

@@ -47,7 +47,9 @@ export const dischargeApproach = (approach: Approach, traffic: Traffic): Dischar
     const ratio = group.flowVph / group.saturationVph;
     discharges.set(
       group,
-      arrivals ? dischargeQueue(repeatProfile(service.capacity, arrivals.length), ratio, arrivals) : service.isolated,
+      arrivals
+        ? dischargeQueue(repeatProfile(service.capacity, arrivals.length), ratio, arrivals)
+        : service.isolated,
     );
   }
   return discharges;
@@ -74,12 +76,17 @@ export const computeArrivals = (
   const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
   const sources = feeder.sources.flatMap(({ approach, group, flowVph }) => {
     const discharge = discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated;
-    return discharge ? { departures: discharge.departures, weight: (share * flowVph) / inflowVph } : [];
+    return discharge
+      ? { departures: discharge.departures, weight: (share * flowVph) / inflowVph }
+      : [];
   });
-  const leaving = new Float64Array(Math.max(...sources.map(({ departures }) => departures.length))).fill(1 - share);
+  const leaving = new Float64Array(
+    Math.max(...sources.map(({ departures }) => departures.length)),
+  ).fill(1 - share);
   for (const { departures, weight } of sources) {
     const profile = repeatProfile(departures, leaving.length);
-    for (let k = 0; k < leaving.length; k += 1) leaving[k] = (leaving[k] ?? 0) + weight * (profile[k] ?? 0);
+    for (let k = 0; k < leaving.length; k += 1)
+      leaving[k] = (leaving[k] ?? 0) + weight * (profile[k] ?? 0);
   }
   const cycleS = Math.round(to.cycleS) * Math.max(1, Math.round(leaving.length / to.cycleS));
   return dispersePlatoon(leaving, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } });
