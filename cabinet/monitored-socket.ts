@@ -73,6 +73,7 @@ export class MonitoredSocket {
       );
     }
     if (isSocketFile(address)) await removeStaleSocket(address.path, served);
+    else if ('path' in address) await assertNotInUse(address.path, served);
     await monitored.#listen();
     if (isSocketFile(address)) monitored.#schedulePoll();
     return monitored;
@@ -109,8 +110,11 @@ export class MonitoredSocket {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       if (code !== 'EADDRINUSE') throw new CabinetError(message);
-      if (!('path' in address)) throw createInUseError(served, `port ${address.port}`, undefined);
-      throw createInUseError(served, address.path, (await queryDriverProcess(address.path))?.pid);
+      throw createInUseError(
+        served,
+        'path' in address ? address.path : `port ${address.port}`,
+        undefined,
+      );
     }
     // The `stat` call is not awaited, so that the caller can finish its setup before the first
     // connection event is handled.
@@ -183,6 +187,11 @@ const ensureSocketDirectory = async (folder: string): Promise<void> => {
   }
 };
 
+const assertNotInUse = async (path: string, served: string): Promise<void> => {
+  if (await isListening(path))
+    throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
+};
+
 /**
  * Removes a stale socket that a dead process left at `path`. Throws if a process is still listening
  * on it.
@@ -191,8 +200,7 @@ const removeStaleSocket = async (path: string, served: string): Promise<void> =>
   const stats = await lstat(path).catch(() => undefined);
   if (!stats) return;
   if (!stats.isSocket()) throw new CabinetError(`${path} exists but is not a socket`);
-  if (await isListening(path))
-    throw createInUseError(served, path, (await queryDriverProcess(path))?.pid);
+  await assertNotInUse(path, served);
   // Another driver may have replaced the socket file since it was probed, so rename the file and
   // probe it again before deleting it.
   const movedPath = `${path}.${process.pid}`;

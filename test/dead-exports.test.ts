@@ -12,7 +12,9 @@ const run = promisify(execFile);
 
 test('every file, export and dependency is used or is part of the public API', async () => {
   const options = ['--no-progress', '--no-config-hints'];
-  const found = await run('node_modules/.bin/knip', options, { cwd: ROOT }).then(
+  const found = await run(process.execPath, ['node_modules/knip/bin/knip.js', ...options], {
+    cwd: ROOT,
+  }).then(
     ({ stdout }) => stdout,
     ({ stdout, stderr }: { stdout: string; stderr: string }) => stdout + stderr,
   );

@@ -1,4 +1,8 @@
-/** Tests that a lamp driver never blocks on disk I/O for latched faults, crash reports or keys. */
+/**
+ * Tests that a lamp driver never blocks on disk I/O for latched faults, crash reports or keys.
+ *
+ * @module-tag linux
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

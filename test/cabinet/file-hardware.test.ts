@@ -1,4 +1,8 @@
-/** Tests file-backed bulbs: the values written and read back, and the response to a broken file. */
+/**
+ * Tests file-backed bulbs: the values written and read back, and the response to a broken file.
+ *
+ * @module-tag linux
+ */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';

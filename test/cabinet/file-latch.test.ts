@@ -26,7 +26,7 @@ test('a failed write is reported, and the latch stays in effect in memory', asyn
   expect(latch.read()).toBe('north with east');
 });
 
-test('writing a latch fails if its directory cannot be created', async () => {
+test('writing a latch fails if its directory cannot be created', { tags: 'linux' }, async () => {
   await expect(writeLatch('/proc/no/such/x.latch', 'north with east')).rejects.toThrow('ENOENT');
 });
 

@@ -107,7 +107,9 @@ const requestGreen = (path: string) => {
   return client;
 };
 
-test('SIGTERM during a green shows amber, then red, before the process exits', async () => {
+test('SIGTERM during a green shows amber, then red, before the process exits', {
+  tags: 'posix',
+}, async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const args = [quickDistrictFile(home), 'crossing', '--socket', socket, '--json'];
@@ -134,7 +136,7 @@ test('SIGTERM during a green shows amber, then red, before the process exits', a
   expect(existsSync(socket)).toBe(false);
 });
 
-test('a second signal makes the process exit immediately', async () => {
+test('a second signal makes the process exit immediately', { tags: 'posix' }, async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, lines, shows, exit } = start([
@@ -153,7 +155,9 @@ test('a second signal makes the process exit immediately', async () => {
   expect(northOf(lines().at(-1))).toBe('amber');
 });
 
-test('the driver keeps running when the reader of its output closes the pipe', async () => {
+test('the driver keeps running when the reader of its output closes the pipe', {
+  tags: 'posix',
+}, async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, shows, exit } = start([
@@ -199,7 +203,7 @@ test('a second driver for the same intersection reports the first one and exits'
 });
 
 test('a second driver for the same bulbs reports the first one and exits, even with a different TMPDIR and path', {
-  tags: 'long',
+  tags: ['long', 'linux'],
 }, async () => {
   const [home, elsewhere] = [temporaryFolder(), temporaryFolder()];
   const file = quickDistrictFile(home);
@@ -218,7 +222,9 @@ test('a second driver for the same bulbs reports the first one and exits, even w
   await drive(join(elsewhere, 'wires'), elsewhere).shows('flashingAmber');
 });
 
-test('a driver that starts while the previous one is ending a green waits until the lamps are red', async () => {
+test('a driver that starts while the previous one is ending a green waits until the lamps are red', {
+  tags: 'posix',
+}, async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const args = [quickDistrictFile(home), 'crossing', '--socket', socket, '--json'];

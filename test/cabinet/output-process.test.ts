@@ -1,6 +1,8 @@
 /**
  * Tests that output never blocks or stops a lamp driver or a node, even if the reader pauses or
  * exits, or the I/O process dies.
+ *
+ * @module-tag linux
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

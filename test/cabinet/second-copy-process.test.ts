@@ -100,7 +100,9 @@ const endNorth = (path: string) => {
   return answers;
 };
 
-test('a resumed node process cannot change the lamps once a newer incarnation has sent a command', async () => {
+test('a resumed node process cannot change the lamps once a newer incarnation has sent a command', {
+  tags: 'posix',
+}, async () => {
   const path = join(temporaryFolder(), 's');
   const { checker, north } = await openAt(path);
   const former = startNode(path, 1);

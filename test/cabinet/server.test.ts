@@ -3,8 +3,9 @@
  * receive, and how malformed input is handled.
  */
 import { generateKeyPairSync } from 'node:crypto';
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import { createServer, type Socket } from 'node:net';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CabinetError, cabinetSocket, type SocketAddress } from '../../cabinet/address.ts';
@@ -21,6 +22,7 @@ import {
 import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { Keyring } from '../../transport/keyring.ts';
+import { ownDiscovery } from '../transport/ports.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
 
 const openAt = async (
@@ -45,9 +47,8 @@ const openAt = async (
 };
 
 /** Connects a raw client that can send arbitrary lines. */
-const connectClient = (address: SocketAddress) => {
+const connectClient = (address: SocketAddress, socket: Socket = connectLocal(address)) => {
   const received: LineFromDriver[] = [];
-  const socket: Socket = connectLocal(address);
   let text = '';
   socket.on('error', () => {});
   socket.on('data', (bytes) => {
@@ -374,7 +375,7 @@ test('a second driver on the same socket is rejected', async () => {
   );
 });
 
-test('the stale socket of a dead driver is replaced', async () => {
+test('the stale socket of a dead driver is replaced', { tags: 'posix' }, async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const dead = createServer().listen(address.path);
   await vi.waitFor(() => expect(dead.listening).toBe(true));
@@ -389,7 +390,9 @@ test('the stale socket of a dead driver is replaced', async () => {
   await waitForLine({ type: 'lamps.time', id: 1 });
 });
 
-test('a socket that is deleted with its directory is recreated, and nodes stay connected', async () => {
+test('a socket that is deleted with its directory is recreated, and nodes stay connected', {
+  tags: 'posix',
+}, async () => {
   const folder = join(temporaryFolder(), 'sockets');
   mkdirSync(folder);
   const address = { path: join(folder, 's') };
@@ -411,7 +414,9 @@ test('a socket that is deleted with its directory is recreated, and nodes stay c
   ]);
 });
 
-test('a driver does not touch a socket that another driver has created at the path of its deleted one', async () => {
+test('a driver does not touch a socket that another driver has created at the path of its deleted one', {
+  tags: 'posix',
+}, async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   const first = await openAt(address, reports);
@@ -430,6 +435,33 @@ test('a driver does not touch a socket that another driver has created at the pa
 test('over TCP, the driver listens only on loopback addresses', async () => {
   await expect(openAt({ host: '0.0.0.0', port: 0 })).rejects.toThrow(CabinetError);
   await openAt({ host: '127.0.0.1', port: 0 });
+});
+
+test('on Windows, the driver serves only clients that present the secret of its current start', async () => {
+  const home = temporaryFolder();
+  for (const name of ['HOME', 'USERPROFILE']) vi.stubEnv(name, home);
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('win32');
+  onTestFinished(() => {
+    platform.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  const address = { host: '127.0.0.1', port: ownDiscovery().port };
+  const earlier = await openAt(address);
+  const secretFile = join(home, `AppData/Local/greenwave/secrets/port-${address.port}`);
+  const oldSecret = readFileSync(secretFile, 'utf8');
+  await earlier.close();
+  await openAt(address);
+  for (const firstLine of ['', 'wrong', oldSecret]) {
+    const stranger = connectClient(address, connect(address));
+    stranger.socket.write(`${firstLine}\n${JSON.stringify(enter)}\n`);
+    await once(stranger.socket, 'close');
+    expect(stranger.received).toEqual([
+      { type: 'lamps.refused', reason: expect.stringContaining('secret') },
+    ]);
+  }
+  const node = connectClient(address);
+  node.send(enter);
+  await node.waitForLine({ type: 'lamps.entered' });
 });
 
 test('socket paths differ by discovery address and intersection, and fit the length limit', () => {

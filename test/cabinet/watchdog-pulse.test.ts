@@ -214,7 +214,7 @@ describe('the watchdog file', () => {
   test.each([
     ['gpio17', 'export the watchdog'],
     ['crossing/east/green', 'is also the pin of east green'],
-  ])('is rejected if it links to %s', (target, message) => {
+  ])('is rejected if it links to %s', { tags: 'posix' }, (target, message) => {
     const { folder, open, watchdog } = wire();
     symlinkSync(join(folder, target), watchdog);
     expect(open).toThrow(message);

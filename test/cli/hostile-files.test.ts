@@ -109,7 +109,9 @@ test.each([
   expect(problems[0]).toEqual(cause);
 });
 
-test('a path that is not a readable file, or a file that is too large, is rejected with the reason', () => {
+test('a path that is not a readable file, or a file that is too large, is rejected with the reason', {
+  tags: 'posix',
+}, () => {
   expect(refusal(join(folder, 'none.json'))).toMatch(/^.*none\.json does not exist$/);
   expect(refusal(folder)).toMatch(/is a directory, not a file$/);
   const long = district({});

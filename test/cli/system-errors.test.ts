@@ -73,16 +73,15 @@ test('a directory is created with its parents, and an existing directory is not 
   expect(thrownBy(() => mkdirSync(join(folder, 'a', 'b')))).toMatchObject({ code: 'EEXIST' });
 });
 
-test.runIf(process.platform === 'linux')(
-  'creating a directory under /proc fails instead of looping',
-  () => {
-    expect(formatSystemError(thrownBy(() => makeFolder('/proc/nope/store')))).toBe(
-      '/proc/nope cannot be written: no such directory',
-    );
-  },
-);
+test('creating a directory under /proc fails instead of looping', { tags: 'linux' }, () => {
+  expect(formatSystemError(thrownBy(() => makeFolder('/proc/nope/store')))).toBe(
+    '/proc/nope cannot be written: no such directory',
+  );
+});
 
-test('a directory for crash reports or latches is created in advance, or the error is returned', () => {
+test('a directory for crash reports or latches is created in advance, or the error is returned', {
+  tags: 'posix',
+}, () => {
   const reports = join(folder, 'state', 'crashes');
   expect(checkWritableFolder(reports, 0o700)).toBeUndefined();
   expect(statSync(reports).mode & 0o777).toBe(0o700);

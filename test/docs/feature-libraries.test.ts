@@ -46,7 +46,10 @@ beforeAll(async () => {
   if (scenario) cpSync(dirname(scenario), directory, { recursive: true });
   for (const { name, code } of examples) writeFileSync(join(directory, `${name}.ts`), code);
   const options = ['-p', directory, '--rootDir', directory, '--skipLibCheck', 'false'];
-  typeErrors = await run(join(ROOT, 'node_modules/.bin/tsc'), options).then(
+  typeErrors = await run(process.execPath, [
+    join(ROOT, 'node_modules/typescript/bin/tsc'),
+    ...options,
+  ]).then(
     () => '',
     (error: Error & { stdout: string }) => error.message + error.stdout,
   );

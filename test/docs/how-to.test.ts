@@ -20,7 +20,9 @@ const parseDistrict = (value: unknown): District => {
   return (checked as { district: District }).district;
 };
 
-test('a seventh intersection joins the cluster of six without violating an invariant', async () => {
+test('a seventh intersection joins the cluster of six without violating an invariant', {
+  tags: 'posix',
+}, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-how-to-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(join(ROOT, 'districts'), join(folder, 'districts'), { recursive: true });

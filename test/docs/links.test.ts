@@ -41,7 +41,7 @@ test.each(pages)('every relative link in %s resolves', (page) => {
     if (/^[a-z]+:/.test(link)) return false;
     const [path = '', anchor] = link.split('#');
     const file = path === '' ? join(ROOT, page) : join(ROOT, dirname(page), path);
-    if (!existsSync(file) || !PACKED.test(relative(ROOT, file))) return true;
+    if (!existsSync(file) || !PACKED.test(relative(ROOT, file).replaceAll('\\', '/'))) return true;
     return anchor !== undefined && file.endsWith('.md') && !anchorsIn(file).includes(anchor);
   });
   expect(broken).toEqual([]);

@@ -70,55 +70,52 @@ test('the bundled six-node arterial runs, prints only journal lines, and exits a
   expect(new Set(sighted).size).toBe(6);
 }, 90_000);
 
-test.skipIf(process.platform !== 'linux')(
-  'if the lamp driver cannot start, the nodes exit immediately without starting their machines',
-  async () => {
-    const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(7)));
-    const driver = sandbox.start('lamps', file, '--json');
-    await driver.until('lamps', () => driver.lines.some(({ kind }) => kind === 'lamps'));
-    const up = sandbox.start('up', file, '--json', '--no-traffic');
-    expect(await up.ended()).toBe(2);
-    expect(up.lines.filter(({ kind }) => kind === 'fact' || kind === 'state')).toEqual([]);
-    expect(processesWith(file)).toEqual([`${driver.pid}`]);
-  },
-);
+test('if the lamp driver cannot start, the nodes exit immediately without starting their machines', {
+  tags: 'linux',
+}, async () => {
+  const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(7)));
+  const driver = sandbox.start('lamps', file, '--json');
+  await driver.until('lamps', () => driver.lines.some(({ kind }) => kind === 'lamps'));
+  const up = sandbox.start('up', file, '--json', '--no-traffic');
+  expect(await up.ended()).toBe(2);
+  expect(up.lines.filter(({ kind }) => kind === 'fact' || kind === 'state')).toEqual([]);
+  expect(processesWith(file)).toEqual([`${driver.pid}`]);
+});
 
 const scenarios = externalData('scenarios/');
 const hasScenarios = existsSync(scenarios);
 if (!hasScenarios) console.log('skipping imported districts: GREENWAVE_TEST_DATA is not set');
 
-test.skipIf(process.platform !== 'linux')(
-  'a second Ctrl-C exits immediately and leaves no processes behind',
-  { tags: 'long', timeout: 120_000 },
-  async () => {
-    const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(5)));
-    const up = sandbox.start('up', file, '--json', '--page-port', '0');
-    await waitUntilRunning(up, 2);
-    expect(processesWith(file)).toHaveLength(4);
-    up.signal('SIGINT');
-    await up.until('a node to leave', () => up.findFact('membership.left'));
-    up.signal('SIGINT');
-    expect(await up.ended()).toBe(1);
-    await expect.poll(() => processesWith(file), { timeout: 30_000 }).toEqual([]);
-  },
-);
+test('a second Ctrl-C exits immediately and leaves no processes behind', {
+  tags: ['long', 'linux'],
+  timeout: 120_000,
+}, async () => {
+  const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(5)));
+  const up = sandbox.start('up', file, '--json', '--page-port', '0');
+  await waitUntilRunning(up, 2);
+  expect(processesWith(file)).toHaveLength(4);
+  up.signal('SIGINT');
+  await up.until('a node to leave', () => up.findFact('membership.left'));
+  up.signal('SIGINT');
+  expect(await up.ended()).toBe(1);
+  await expect.poll(() => processesWith(file), { timeout: 30_000 }).toEqual([]);
+});
 
-test.skipIf(process.platform !== 'linux')(
-  'if `greenwave up` is killed, its district shuts down and can be started again',
-  { tags: 'long', timeout: 120_000 },
-  async () => {
-    const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(6)));
-    const up = sandbox.start('up', file, '--json');
-    await waitUntilRunning(up, 2);
-    up.signal('SIGKILL');
-    await up.ended();
-    const next = sandbox.start('up', file, '--json');
-    await waitUntilRunning(next, 2);
-    expect(processesWith(file)).toHaveLength(4);
-    next.signal('SIGINT');
-    expect(await next.ended(45_000)).toBe(0);
-  },
-);
+test('if `greenwave up` is killed, its district shuts down and can be started again', {
+  tags: ['long', 'linux'],
+  timeout: 120_000,
+}, async () => {
+  const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(6)));
+  const up = sandbox.start('up', file, '--json');
+  await waitUntilRunning(up, 2);
+  up.signal('SIGKILL');
+  await up.ended();
+  const next = sandbox.start('up', file, '--json');
+  await waitUntilRunning(next, 2);
+  expect(processesWith(file)).toHaveLength(4);
+  next.signal('SIGINT');
+  expect(await next.ended(45_000)).toBe(0);
+});
 
 test.skipIf(!hasScenarios).each([
   { name: 'ingolstadt7', count: 7 },

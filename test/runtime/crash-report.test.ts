@@ -28,7 +28,9 @@ const crash = (more: Partial<Crash> = {}): Crash => ({
 
 const read = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
 
-test('a report contains the error, the time, the process details and the preceding journal lines', async () => {
+test('a report contains the error, the time, the process details and the preceding journal lines', {
+  tags: 'posix',
+}, async () => {
   const inner = join(folder, 'deep', 'crashes');
   const path = await writeReport(inner, crash());
   expect(read(path)).toEqual({

@@ -6,6 +6,7 @@ import { assert, expect, onTestFinished, test, vi } from 'vitest';
 import type { OpenLamps } from '../../actors/lamps.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
+import { toEndpoint } from '../../cabinet/local-socket.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import { DRIVER_FEATURES, findNeededFeatures } from '../../protocol/cabinet/driver-features.ts';
 import {
@@ -58,7 +59,7 @@ const serveEarlierDriver = (path: string, intersection: Intersection, { closes =
         else if (closes) socket.destroy();
         else socket.write(serialiseLampLine({ type: 'lamps.refused', reason: 'malformed line' }));
       });
-  }).listen(path);
+  }).listen(toEndpoint(path));
   onTestFinished(() => void server.close());
   return received;
 };

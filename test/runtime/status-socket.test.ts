@@ -2,6 +2,7 @@
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { toEndpoint } from '../../cabinet/local-socket.ts';
 import type { NodeStatus } from '../../protocol/host-status.ts';
 import { serveStatus } from '../../runtime/status-socket.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
@@ -9,7 +10,7 @@ import { temporaryFolder } from '../cabinet/quick-district.ts';
 const read = (path: string): Promise<string> =>
   new Promise((resolve) => {
     let text = '';
-    connect({ path })
+    connect(toEndpoint(path))
       .on('data', (data) => {
         text += String(data);
       })
@@ -45,7 +46,7 @@ test('a node reports that its socket path is in use, and does not take over the 
   const other = createServer((socket) => {
     socket.on('error', () => {});
     socket.end('other');
-  }).listen(path);
+  }).listen(toEndpoint(path));
   onTestFinished(() => void other.close());
   await vi.waitFor(async () => expect(await read(path)).toBe('other'), 4_000);
   const { reports } = serve(path);

@@ -1,4 +1,8 @@
-/** Tests seed peers with real sockets on the loopback interface. */
+/**
+ * Tests seed peers with real sockets on the loopback interface.
+ *
+ * @module-tag linux
+ */
 import { test } from 'vitest';
 import { type UdpTcpOptions, udpTcp } from '../../transport/udp-tcp.ts';
 import { keyring } from './keys.ts';

@@ -56,7 +56,9 @@ test('if the TCP port is in use, the node uses and announces the next free port'
   expect(ports).toEqual(ports.toSorted((a, b) => a - b));
 });
 
-test('nodes on different addresses of one machine can use the same TCP port', async () => {
+test('nodes on different addresses of one machine can use the same TCP port', {
+  tags: 'linux',
+}, async () => {
   const discovery = ownDiscovery();
   const one = await open({ discovery, interface: '127.0.0.7' });
   const other = await open({ discovery, interface: '127.0.0.8' });

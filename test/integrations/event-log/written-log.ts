@@ -1,7 +1,7 @@
 /** Writes log files to a temporary directory, and reads them back with their warnings. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
 import { CACHE_BYTES, scanLog } from '../../../integrations/event-log/files/log-scan.ts';
 import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
@@ -25,7 +25,7 @@ export const writeAndReadLogs = async (
 ): Promise<ReadLog> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
   const notes: string[] = [];
-  const note = (text: string) => void notes.push(text.replaceAll(`${folder}/`, ''));
+  const note = (text: string) => void notes.push(text.replaceAll(folder + sep, ''));
   try {
     const logs = [];
     for (const [name, content] of Object.entries(files)) {
@@ -36,7 +36,7 @@ export const writeAndReadLogs = async (
     for await (const some of mergeLogs(logs, { note })) events.push(...some);
     return { events, notes };
   } catch (error) {
-    if (error instanceof Error) error.message = error.message.replaceAll(`${folder}/`, '');
+    if (error instanceof Error) error.message = error.message.replaceAll(folder + sep, '');
     throw error;
   } finally {
     rmSync(folder, { recursive: true });

@@ -1,5 +1,9 @@
-/** A controller process that is slow, wrong or dead costs bounded time and memory, and is ended. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+/**
+ * A controller process that is slow, wrong or dead costs bounded time and memory, and is ended.
+ *
+ * @module-tag posix
+ */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -91,14 +95,10 @@ const createStubbornCommand = () => {
 const expectEnded = (pids: readonly string[]) =>
   vi.waitFor(() => expect(pids.filter(isRunning)).toEqual([]), { timeout: LONG_MS });
 
-test.skipIf(!existsSync('/proc/self'))(
-  'closing ends a controller that hangs, and its children',
-  async () => {
-    const { command, readPids } = createStubbornCommand();
-    const { controller } = start(command);
-    const pids = await readPids();
-    await controller.close();
-    await expectEnded(pids);
-  },
-  60_000,
-);
+test('closing ends a controller that hangs, and its children', { tags: 'linux' }, async () => {
+  const { command, readPids } = createStubbornCommand();
+  const { controller } = start(command);
+  const pids = await readPids();
+  await controller.close();
+  await expectEnded(pids);
+});

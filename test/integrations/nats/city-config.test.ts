@@ -34,7 +34,7 @@ test('adding a district leaves the files of the others unchanged, and a removed 
   expect(read('centre/nats-server.conf')).not.toContain('west');
 });
 
-test('a password is private to its hosts and is never printed', () => {
+test('a password is private to its hosts and is never printed', { tags: 'posix' }, () => {
   const printed = configure(['north', 'south']) + configure(['north', 'south'], { json: true });
   const { password } = readLogin(sandbox.path('out/passwords/north.creds'));
   expect(read('districts/north/nats-server.conf')).toContain(password);

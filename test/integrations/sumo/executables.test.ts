@@ -8,7 +8,9 @@ import {
   explainUnknownOption,
 } from '../../../integrations/sumo/executables.ts';
 
-test('versions are compared numerically, and an unknown option is reported with the installed version', async () => {
+test('versions are compared numerically, and an unknown option is reported with the installed version', {
+  tags: 'posix',
+}, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-program-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, 'sumo'), '#!/bin/sh\necho "Eclipse SUMO sumo Version 1.15.0"\n');

@@ -90,7 +90,9 @@ describe('a scenario', () => {
     );
   });
 
-  test('that escapes its directory through a symbolic link is rejected', async () => {
+  test('that escapes its directory through a symbolic link is rejected', {
+    tags: 'posix',
+  }, async () => {
     cpSync(network, join(parent, 'other.net.xml'));
     symlinkSync(join(parent, 'other.net.xml'), join(folder, 'linked.net.xml'));
     const file = scenario('<net-file value="linked.net.xml"/>');
@@ -104,7 +106,9 @@ describe('a scenario', () => {
     );
   });
 
-  test('that writes through a symbolic link is rejected, even if the target does not exist yet', async () => {
+  test('that writes through a symbolic link is rejected, even if the target does not exist yet', {
+    tags: 'posix',
+  }, async () => {
     symlinkSync(parent, join(folder, 'out'));
     symlinkSync(join(parent, 'new.xml'), join(folder, 'trips.xml'));
     for (const name of ['out/trips.xml', 'trips.xml']) {

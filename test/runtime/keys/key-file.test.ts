@@ -44,7 +44,9 @@ const put = (content: unknown): string => {
 };
 
 describe('greenwave key', () => {
-  test('creates a node key file and an operator key file that only their owner can read', () => {
+  test('creates a node key file and an operator key file that only their owner can read', {
+    tags: 'posix',
+  }, () => {
     const { node, operator } = pair();
     expect(operator).toBe(node.replace('.key', '.operator.key'));
     for (const file of [node, operator]) expect(statSync(file).mode & 0o777).toBe(0o600);
@@ -149,7 +151,9 @@ describe('a key rotation', () => {
     expect(rotateKeys([node]).step).toBe(1);
   });
 
-  test('is picked up by running processes, which keep their keys if the file is rejected', async () => {
+  test('is picked up by running processes, which keep their keys if the file is rejected', {
+    tags: 'posix',
+  }, async () => {
     const { node, operator } = pair();
     const ring = ringOf(node);
     const reported: string[] = [];
@@ -177,7 +181,7 @@ describe('a key rotation', () => {
 });
 
 describe('a key file is rejected', () => {
-  test.each([0o640, 0o604, 0o620, 0o644, 0o666])('if its mode is %o', (mode) => {
+  test.each([0o640, 0o604, 0o620, 0o644, 0o666])('if its mode is %o', { tags: 'posix' }, (mode) => {
     const { node } = pair();
     chmodSync(node, mode);
     expect(() => readKeyFile(node)).toThrow(/is accessible to other users .*chmod 600/);

@@ -5,6 +5,7 @@
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { toEndpoint } from '../../../cabinet/local-socket.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { discoveryDefault } from '../../../protocol/district/timing.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
@@ -22,7 +23,7 @@ const startFakeDriver = async (onConnection: (socket: Socket) => void) => {
     socket.on('error', () => {});
     onConnection(socket);
   });
-  await new Promise<void>((resolve) => server.listen(path, resolve));
+  await new Promise<void>((resolve) => server.listen(toEndpoint(path), resolve));
   onTestFinished(() => {
     for (const socket of open) socket.destroy();
     server.close();

@@ -21,7 +21,9 @@ const nodeKeyring = ring({ public: operator.public });
 const operatorKeyring = ring(operator);
 const pin = (keyring?: Keyring) => pinOperatorKey(data, keyring, expect.fail);
 
-test('if the district has an operator key, a store can be recovered only with that key', () => {
+test('if the district has an operator key, a store can be recovered only with that key', {
+  tags: 'posix',
+}, () => {
   pin(nodeKeyring);
   expect(statSync(join(data, 'OPERATORS')).mode & 0o777).toBe(0o600);
   expect(() => assertCanRecover(data, operatorKeyring, {})).not.toThrow();

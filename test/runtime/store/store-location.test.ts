@@ -1,5 +1,5 @@
 /** Tests the warning for stores that a power cut erases or rolls back. */
-import { existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -29,12 +29,11 @@ test.each([
   );
 });
 
-test.skipIf(!existsSync('/dev/shm'))(
-  'a store that does not exist yet is found to be in memory through a symbolic link',
-  () => {
-    const folder = mkdtempSync(join(tmpdir(), 'greenwave-location-'));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    symlinkSync('/dev/shm', join(folder, 'link'));
-    expect(checkStoreLocation(join(folder, 'link/new/store'))).toContain('in memory');
-  },
-);
+test('a store that does not exist yet is found to be in memory through a symbolic link', {
+  tags: 'linux',
+}, () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-location-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  symlinkSync('/dev/shm', join(folder, 'link'));
+  expect(checkStoreLocation(join(folder, 'link/new/store'))).toContain('in memory');
+});

@@ -55,7 +55,7 @@ export const copyOf = (sabotage: Sabotage): Copy => {
   const copied = [...COPIED, ...LINKED.filter((name) => sabotage.file.startsWith(`${name}/`))];
   for (const name of copied) cpSync(join(ROOT, name), join(folder, name), { recursive: true });
   for (const name of LINKED.filter((one) => !copied.includes(one)))
-    symlinkSync(join(ROOT, name), join(folder, name));
+    symlinkSync(join(ROOT, name), join(folder, name), 'junction');
   change(folder, copied, sabotage);
   return {
     load: (path) => import(join(folder, path)),

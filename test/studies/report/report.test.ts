@@ -109,7 +109,7 @@ test('names cannot add elements or attributes', () => {
   expect(page).not.toMatch(/<script|"><script|<\/style>"/);
 });
 
-test('a shell splits the printed command into the original arguments', () => {
+test('a shell splits the printed command into the original arguments', { tags: 'posix' }, () => {
   const command = ['drive', "O'Neil & $HOME.sumocfg", '', '*', 'a\n`b`', '--seeds', '1..5'];
   const [, printed = ''] =
     /<pre>(.*)<\/pre>/s.exec(renderReport({ title: '', command, studies: [] })) ?? [];

@@ -1,7 +1,7 @@
 /** `computeMeasures` reports how it read each file, and which detectors yield no results. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { computeMeasures } from '../../../../integrations/event-log/index.ts';
 
@@ -20,7 +20,7 @@ const report = async (table: string) => {
   writeFileSync(log, LOG);
   writeFileSync(detectorFile, table);
   const lines: string[] = [];
-  const add = (line: string) => lines.push(line.replaceAll(`${folder}/`, ''));
+  const add = (line: string) => lines.push(line.replaceAll(folder + sep, ''));
   const options = { detectorFile, onInfo: add, onWarning: add };
   const { rows } = await computeMeasures([log], { ...options, measures: ['arrival_on_green'] });
   for await (const _ of rows);

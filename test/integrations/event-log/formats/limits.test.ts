@@ -121,7 +121,9 @@ test('a detector table is refused beyond its rows', async () => {
   );
 });
 
-test('a detector table in a pipe is read, and refused beyond its size', async () => {
+test('a detector table in a pipe is read, and refused beyond its size', {
+  tags: 'posix',
+}, async () => {
   const pipe = join(temporaryFolder(), 'pipe');
   execFileSync('mkfifo', [pipe]);
   const readFrom = (command: string) => {

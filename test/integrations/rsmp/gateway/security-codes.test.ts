@@ -14,7 +14,9 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-test('a file that other users can read, or that lacks one of the two codes, is rejected', () => {
+test('a file that other users can read, or that lacks one of the two codes, is rejected', {
+  tags: 'posix',
+}, () => {
   chmodSync(file, 0o640);
   expect(() => new SecurityCodes(file)).toThrow(`chmod 600 ${file}`);
   writeFileSync(file, '{"1": "secret"}');
@@ -25,7 +27,7 @@ test('a file that other users can read, or that lacks one of the two codes, is r
   expect(() => new SecurityCodes(folder)).toThrow(/cannot be read|is not a security code file/);
 });
 
-test('a changed code is written to the file, which stays private', () => {
+test('a changed code is written to the file, which stays private', { tags: 'posix' }, () => {
   const codes = new SecurityCodes(file);
   codes.change(2, 'three');
   expect(codes.verify(2, 'two')).toBe('Incorrect security code');

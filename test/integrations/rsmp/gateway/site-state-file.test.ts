@@ -13,7 +13,9 @@ import { alarmRequest, connected } from '../site-harness.ts';
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-rsmp-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('the file is written after a change, at most every five seconds, and on shutdown', async () => {
+test('the file is written after a change, at most every five seconds, and on shutdown', {
+  tags: 'posix',
+}, async () => {
   const warnings: string[] = [];
   const file = new SiteStateFile(folder, 'KK+AG/1', (message) => warnings.push(message));
   expect(file.read()).toBeUndefined();

@@ -1,0 +1,101 @@
+/** Tests the code that differs between operating systems. `npm run test:wine` runs the rest. */
+import { once } from 'node:events';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { replacePrivateFilesSync } from '../cabinet/durable-file.ts';
+import { toEndpoint } from '../cabinet/local-socket.ts';
+import { findSumo } from '../integrations/sumo/executables.ts';
+import { WarningCollector } from '../integrations/sumo/warnings.ts';
+import {
+  killShellCommand,
+  quoteForShell,
+  startShellCommand,
+} from '../runtime/io/child-processes.ts';
+import { createHardware } from '../runtime/lamp-hardware.ts';
+import { Multicast } from '../transport/multicast.ts';
+import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
+import { ROOT } from './source-text.ts';
+import { ownDiscovery } from './transport/ports.ts';
+
+const usePlatform = (name: NodeJS.Platform) =>
+  vi.spyOn(process, 'platform', 'get').mockReturnValue(name);
+afterEach(() => void vi.restoreAllMocks());
+
+test('on Windows, all spellings of a socket path stand for one named pipe', () => {
+  usePlatform('win32');
+  const pipe = toEndpoint('run/x1.sock');
+  expect(pipe.startsWith('\\\\.\\pipe\\')).toBe(true);
+  expect([pipe, './RUN/x1.sock'].map(toEndpoint)).toEqual([pipe, pipe]);
+  expect(toEndpoint('run/x2.sock')).not.toBe(pipe);
+});
+
+test('on Windows, sumo.exe is found, and the hint names the installer', () => {
+  const Path = temporaryFolder();
+  writeFileSync(join(Path, 'sumo.exe'), '', { mode: 0o755 });
+  usePlatform('win32');
+  expect(findSumo('sumo', { Path })).toBe(join(Path, 'sumo.exe'));
+  expect(() => findSumo('netconvert', { Path })).toThrow('run the installer');
+});
+
+test('warnings of SUMO are read with Windows line ends', () => {
+  const warnings = new WarningCollector();
+  warnings.write('Warning: Missing yellow phase.\r\n');
+  expect(warnings.list()).toHaveLength(1);
+});
+
+test.each(['win32', 'darwin'] as const)('on %s, real pins are refused', (platform) => {
+  const driver = { kind: 'files', folder: temporaryFolder() } as const;
+  usePlatform(platform);
+  expect(() => createHardware(driver, quickCrossing(), () => {})).toThrow('need Linux');
+});
+
+test('multicast works with the wildcard binding of macOS and Windows', async () => {
+  usePlatform('darwin');
+  const { address: host, port } = ownDiscovery();
+  const onMessage = vi.fn();
+  const options = { group: { host, port }, interface: '127.0.0.1', ttl: 0 };
+  const multicast = await Multicast.open({ ...options, onMessage, onStatusChange: () => {} });
+  onTestFinished(() => multicast.close());
+  multicast.send(Buffer.from('hello'));
+  await vi.waitFor(() => expect(onMessage).toHaveBeenCalledWith(Buffer.from('hello'), '127.0.0.1'));
+});
+
+test('a quoted command line runs in the shell of this system', async () => {
+  const script = join(temporaryFolder(), 'my controller.cjs');
+  writeFileSync(script, 'console.log(process.argv[2])');
+  const child = startShellCommand(
+    [process.execPath, script, "O'Neil & Co"].map(quoteForShell).join(' '),
+  );
+  onTestFinished(() => killShellCommand(child));
+  const [output] = await Promise.all([text(child.stdout!), once(child, 'exit')]);
+  expect(output).toBe("O'Neil & Co\n");
+});
+
+test('npm scripts use nothing that cmd.exe lacks', () => {
+  const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const unportable = Object.entries<string>(scripts).filter(([, script]) =>
+    /['$;]|\/dev\/|(^|[&|] )(sh |rm |cp |\w+=)/.test(script.replaceAll(/"[^"]*"/g, '')),
+  );
+  // That test needs Linux anyway.
+  expect(unportable.map(([name]) => name)).toEqual(['test:interop']);
+});
+
+test('a failed replacement changes no file, leaves no draft and names the file', () => {
+  const folder = temporaryFolder();
+  const files = [join(folder, 'a'), join(folder, 'missing', 'b')] as const;
+  writeFileSync(files[0], 'old');
+  expect(() => replacePrivateFilesSync(files.map((file) => ({ file, text: 'new' })))).toThrow(
+    expect.objectContaining({ code: 'ENOENT', path: files[1] }),
+  );
+  expect(readdirSync(folder)).toEqual(['a']);
+  expect(readFileSync(files[0], 'utf8')).toBe('old');
+});
+
+test('a replaced file does not inherit the mode of a leftover draft', { tags: 'posix' }, () => {
+  const file = join(temporaryFolder(), 'codes');
+  writeFileSync(`${file}.new`, 'leftover', { mode: 0o644 });
+  replacePrivateFilesSync([{ file, text: 'secret' }]);
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+});
