@@ -1,6 +1,6 @@
 /** The names that release 0.1 exported for what has since been renamed. They remain supported. */
 import type { SensorListener } from './actors/sensors.ts';
-import type { SocketAddress } from './cabinet/address.ts';
+import type { SocketAddress } from './cabinet/local-socket.ts';
 import {
   createSafetyChecker,
   type LampObservation,

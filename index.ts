@@ -32,7 +32,6 @@ export { newIncarnation, newStoreId, openLevelStore } from './runtime/store/leve
 
 // The lamp driver and custom lamp hardware.
 
-export type { SocketAddress } from './cabinet/address.ts';
 export { CabinetError, cabinetSocket, sensorSocket } from './cabinet/address.ts';
 export type { Bulb, Bulbs, ExtraBulb, Switch } from './cabinet/bulbs.ts';
 export { allBulbsOfHead, bulbsOfHead, switchesFor } from './cabinet/bulbs.ts';
@@ -40,6 +39,7 @@ export { fileHardware } from './cabinet/file-hardware.ts';
 export type { Hardware } from './cabinet/hardware.ts';
 export { memoryHardware } from './cabinet/hardware.ts';
 export { checkHardware } from './cabinet/lamp-test.ts';
+export type { SocketAddress } from './cabinet/local-socket.ts';
 export type { Report } from './cabinet/server.ts';
 export { printLine } from './runtime/io/live-output.ts';
 export type { LampDriverAddress } from './runtime/lamp-driver-client.ts';

@@ -21,8 +21,6 @@ const SOCKET_PATH_BYTES_MAX = process.platform === 'linux' ? 107 : PORTABLE_PATH
 /** Timeout for the connection attempt that checks whether a lamp driver is listening. */
 const CONNECT_TIMEOUT_MS = 2_000;
 
-export type { SocketAddress };
-
 /**
  * Thrown when a lamp driver cannot start for a reason that an operator can fix, such as a missing
  * bulb file or a socket that is already in use.

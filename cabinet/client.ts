@@ -19,9 +19,9 @@ import {
   serialiseLampLine,
   type Timelines,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
-import type { SocketAddress } from './address.ts';
 import { ClockComparison, type ClockOffset } from './clock-comparison.ts';
 import { readSocketLines } from './lines.ts';
+import type { SocketAddress } from './local-socket.ts';
 import { connectLocal } from './local-socket.ts';
 
 const MIN_RETRY_DELAY_MS = 50;

@@ -17,11 +17,10 @@ import {
   CabinetError,
   createInUseError,
   isListening,
-  type SocketAddress,
   validateSocketPath,
 } from './address.ts';
 import { readSocketLines } from './lines.ts';
-import { connectLocal, hasSocketFiles, toNetAddress } from './local-socket.ts';
+import { connectLocal, hasSocketFiles, type SocketAddress, toNetAddress } from './local-socket.ts';
 
 /** Default interval between checks that the socket file still exists. */
 const POLL_INTERVAL_MS = 2_000;

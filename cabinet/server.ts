@@ -25,7 +25,7 @@ import {
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
-import { CabinetError, type SocketAddress } from './address.ts';
+import { CabinetError } from './address.ts';
 import {
   authoriseClear,
   authoriseCommand,
@@ -41,7 +41,7 @@ import { CabinetInputs } from './inputs.ts';
 import { LampOutput } from './lamp-output.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { readSocketLines } from './lines.ts';
-import { issueSecret, type SocketSecret } from './local-socket.ts';
+import { issueSecret, type SocketAddress, type SocketSecret } from './local-socket.ts';
 import { MonitoredSocket, waitForPreviousDriver } from './monitored-socket.ts';
 import { readProcessMetrics, type TimerLag } from './process-metrics.ts';
 

@@ -6,9 +6,9 @@
  * undetected. The arrivals machine puts those on recall, and raises its alarm if no frame follows.
  */
 import { lstatSync, readFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { OpenSensors } from '../actors/sensors.ts';
+import { replaceFile } from '../cabinet/durable-file.ts';
 import type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { formatWriteError } from './files/system-errors.ts';
@@ -69,7 +69,7 @@ export const withExpectedSensors = (
     detected = [...known, ...added.map(({ id }) => id)];
     if (file === undefined) return;
     writing = writing
-      .then(() => writeFile(file, `${JSON.stringify(detected)}\n`, { flush: true }))
+      .then(() => replaceFile(file, `${JSON.stringify(detected)}\n`))
       .catch((error) =>
         report(`${formatWriteError(file, error)}; start the node with --expect-sensors`),
       );

@@ -3,8 +3,8 @@
  * ready only while the driver's digest of the description equals its own.
  */
 import type { LampHandlers, OpenLamps } from '../actors/lamps.ts';
-import type { SocketAddress } from '../cabinet/address.ts';
 import { connectLamps } from '../cabinet/client.ts';
+import type { SocketAddress } from '../cabinet/local-socket.ts';
 import { describeMissingFeatures } from '../protocol/cabinet/driver-features.ts';
 import type { FallbackCycle, LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../protocol/cabinet/latch-refusal.ts';

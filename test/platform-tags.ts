@@ -15,6 +15,6 @@ export const platformTags = [
   needs(
     'posix',
     process.platform !== 'win32',
-    'need Linux or macOS (sh, signals, socket files, symbolic links or file modes)',
+    'need Linux or macOS (sh, signals, POSIX paths, symbolic links or file modes)',
   ),
 ];

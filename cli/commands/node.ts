@@ -18,6 +18,7 @@ import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import { latchFolder } from '../../runtime/files/state-folder.ts';
+import { requestStop } from '../../runtime/io/child-processes.ts';
 import {
   closeLog,
   createLivePrinter,
@@ -264,14 +265,14 @@ const runUntilStopped = async (
       resolve(EXIT_CODES[why]);
     },
   }).catch((error: unknown) => {
-    lamps.child?.kill('SIGTERM');
+    requestStop(lamps.child);
     throw error;
   });
   process.exitCode = await exitCode;
   await node.stop();
   await eventLog.end();
   // Stop the lamp driver if this process started it. The driver exits once its lamps are red.
-  if (!isShared(intersection)) lamps.child?.kill('SIGTERM');
+  if (!isShared(intersection)) requestStop(lamps.child);
 };
 
 const eventLogArguments = ({ eventLog }: Options): string[] =>

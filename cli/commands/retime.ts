@@ -23,6 +23,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { readFirstChunk } from '../../runtime/files/text-stream.ts';
 import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
+import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
 import { writeReport } from '../../studies/report/report.ts';
 import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-report.ts';
@@ -322,6 +323,3 @@ const listArguments = (file: string, options: Options): string[] => {
   );
   return ['retime', file, ...flags];
 };
-
-const quoteForShell = (word: string): string =>
-  /^[\w./:=@%+,-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;

@@ -1,6 +1,5 @@
 /** Reads the output of `greenwave status --json`, to add the live status to a map. */
 
-import { readFileSync } from 'node:fs';
 import { formatAlarm } from '../../protocol/alarm-rows.ts';
 import { decodeText, EncodingError } from '../../protocol/input-text.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
@@ -74,7 +73,7 @@ export const readIntersectionStatuses = (file: string, district: string) => {
 };
 
 const readStatusFile = (file: string): Static<typeof statusSchema> => {
-  const content = file === '-' ? readFileSync(0) : readInputFile(file);
+  const content = readInputFile(file === '-' ? '/dev/stdin' : file);
   let value: unknown;
   try {
     value = JSON.parse(decodeText(content));

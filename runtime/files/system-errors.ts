@@ -112,6 +112,9 @@ export const assertWritableFile = (file: string): void => {
   // Skip the write test for a named pipe, because opening and closing the pipe would signal end of
   // file to its reader.
   if (stats?.isFIFO()) return;
+  // Windows opens a directory for appending.
+  if (stats?.isDirectory())
+    throw Object.assign(new Error(`${file} is a directory`), { code: 'EISDIR', path: file });
   closeSync(openSync(file, 'a'));
   if (!stats) rmSync(file);
 };

@@ -48,6 +48,9 @@ export async function* streamBytes(file: string): AsyncGenerator<Uint8Array> {
     // Close the stream explicitly, because the caller may stop iterating before the end of the
     // file.
     stream.destroy();
+    // Windows cannot remove the directory of an open file. Elsewhere, an idle pipe would block this.
+    if (process.platform === 'win32' && !stream.closed)
+      await new Promise<void>((resolve) => stream.once('close', resolve));
   }
 }
 

@@ -1,4 +1,6 @@
 /** The frame of every report: one HTML page without scripts or references to other resources. */
+
+import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { html, type Markup, trusted } from './html.ts';
 import { REPORT_STYLE } from './report-style.ts';
@@ -39,7 +41,3 @@ ${body}
 </html>
 `.markup;
 };
-
-/** Quotes a word for a POSIX shell. */
-const quoteForShell = (word: string): string =>
-  /^[\w.,:=/+%@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;

@@ -18,7 +18,9 @@ test('the cause of a latch stays on disk until the latch is cleared', async () =
   await writeLatch(file, undefined);
 });
 
-test('a failed write is reported, and the latch stays in effect in memory', async () => {
+test('a failed write is reported, and the latch stays in effect in memory', {
+  tags: 'posix',
+}, async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, 'taken'), '');
   const latch = await openDiskLatch(latchFile(join(folder, 'taken'), 'x'));

@@ -8,11 +8,11 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CabinetError, cabinetSocket, type SocketAddress } from '../../cabinet/address.ts';
+import { CabinetError, cabinetSocket } from '../../cabinet/address.ts';
 import type { OperatorAuthenticator } from '../../cabinet/connected-client.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { connectLocal, type SocketAddress } from '../../cabinet/local-socket.ts';
 import { type CabinetOptions, openCabinet, type Report } from '../../cabinet/server.ts';
 import {
   formatClearChallenge,
@@ -370,7 +370,7 @@ test('a second driver on the same socket is rejected', async () => {
     new CabinetError(
       `another lamp driver serves crossing (process ${process.pid}, ${address.path}). ` +
         'Stop one of the two; the driver of a killed node exits automatically within about a minute, ' +
-        `or stop it now with: kill ${process.pid}`,
+        `or stop it now with: ${process.platform === 'win32' ? 'taskkill /f /pid' : 'kill'} ${process.pid}`,
     ),
   );
 });

@@ -58,7 +58,9 @@ test.each([
   expect(thrownBy(() => readDistrict(file))).toMatchObject({ message });
 });
 
-test('a directory that cannot be created is reported with its path and the cause', () => {
+test('a directory that cannot be created is reported with its path and the cause', {
+  tags: 'posix',
+}, () => {
   const file = join(folder, 'file');
   writeFileSync(file, '');
   const error = thrownBy(() => makeFolder(join(file, 'within')));

@@ -94,7 +94,9 @@ test.each(commands.map((command) => [command.name(), command] as const))(
   },
 );
 
-test('the table covers the file options, and a file is judged by its content', async () => {
+test('the table covers the file options, and a file is judged by its content', {
+  tags: 'posix',
+}, async () => {
   const lines = commands.flatMap((command) => listCommandLines(command, [command.name()], text));
   const flags = commands.flatMap(({ options }) =>
     options.filter((one) => /<(file|path|dir|folder)>/.test(one.flags)),

@@ -195,7 +195,9 @@ test('a killed peer is immediately reported as reset, then as refused', async ()
   expect(recorder.losses.at(-1)).toEqual({ to: address, why: 'refused' });
 });
 
-test('a missing interface is reported once and has no other effect', async () => {
+test('a missing interface is reported once and has no other effect', {
+  tags: 'linux',
+}, async () => {
   const recorder = new RecordingHandlers();
   const { address, port } = ownDiscovery();
   const multicast = await Multicast.open({

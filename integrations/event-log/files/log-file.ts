@@ -135,7 +135,12 @@ const createFileSource = (name: string, byteLength: number): LogSource => ({
   },
   async *stream() {
     const file = await open(name);
-    yield* file.createReadStream();
+    try {
+      yield* file.createReadStream();
+    } finally {
+      // Windows cannot remove the directory of a file that is still being closed.
+      await file.close();
+    }
   },
 });
 

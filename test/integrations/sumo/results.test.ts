@@ -88,7 +88,7 @@ test('the scenario’s output files contain all requested data, and are compress
 
 test('an output that cannot be written is reported before the run', async () => {
   await expect(run({ 'tripinfo-output': 'none/trips.xml' })).rejects.toThrow(
-    /cannot write the scenario's output file .*none\/trips\.xml \(/,
+    /cannot write the scenario's output file .*none[\\/]trips\.xml \(/,
   );
 });
 

@@ -30,7 +30,7 @@ const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) =>
     writeFileSync(file, text);
   }
   const notes: string[] = [];
-  const note = (text: string) => void notes.push(text.replace(/^.*\//, ''));
+  const note = (text: string) => void notes.push(text.replace(/^.*[\\/]/, ''));
   const events: string[] = [];
   for await (const some of mergeRecords(
     await openCabinetRecords(folder, 'Main St', { sinceMs, note }),
