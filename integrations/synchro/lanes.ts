@@ -59,6 +59,10 @@ const PERCENT = { min: 0, max: 100 };
 const GRADES = { min: -50, max: 50 };
 export const STANDARD_LANE_WIDTH_M = 3.6576;
 
+/** True for a cell such as 1.200 that was parsed as a decimal, but probably means thousands. */
+export const isAmbiguousCount = (cell = '', value = 0): boolean =>
+  /^[1-9]\d?[.,]\d{3}$/.test(cell) && value < 1000;
+
 /**
  * Reads the columns of a node. Those of one approach are in order from left to right. Throws
  * `SynchroError` if a cell is damaged.
@@ -117,6 +121,8 @@ const readGeometry = (cells: Cells, unitM: number) => {
 
 const readTraffic = (cells: Cells) => {
   const volume = cells.optional('Volume', VOLUMES);
+  if (isAmbiguousCount(cells.text('Volume'), volume))
+    cells.reject(`has Volume “${cells.text('Volume')}” with an ambiguous thousands separator`);
   // A default is worth a warning only where there is traffic.
   const read = (record: string, range: Range, fallback: number) =>
     (volume ? cells.expected : cells.optional)(record, range, `${fallback} is assumed`) ?? fallback;

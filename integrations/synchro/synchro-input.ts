@@ -35,6 +35,11 @@ export const parseSynchroInput = (
   { street, signals, plan }: SynchroInputOptions = {},
 ): SynchroInput => {
   const tables = readTables(text, plan);
+  if ([...tables.timeplans.keys()].every((node) => node === '')) {
+    throw new SynchroError(
+      '[Timeplans] has no signal controllers under a header RECORDNAME,INTID,DATA',
+    );
+  }
   const all: Warning[] = [];
   const controllers = readControllers(tables, (warning) => all.push(warning));
   if (controllers.length === 0) throw new SynchroError('the file has no signal controllers');

@@ -163,6 +163,8 @@ class Table {
     });
     this.locations.set(row, { line, columns: this.#columns });
     const node = row.get('intid') ?? '';
+    // A note below a table belongs to no node.
+    if (node === '' && row.size <= 1 && this.#columns.includes('intid')) return;
     if (this.#columns[0] === 'intid') this.rows.set(node, row);
     else {
       const plan = row.get('planid');

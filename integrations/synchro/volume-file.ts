@@ -1,6 +1,6 @@
 /** Parses a UTDF volume file: turning movement counts under the header `DATE,TIME,INTID,NBL,…`. */
 import { normaliseName, splitLine } from '../../protocol/csv-line.ts';
-import { VOLUMES } from './lanes.ts';
+import { isAmbiguousCount, VOLUMES } from './lanes.ts';
 import { MOVEMENT_COLUMN } from './movements.ts';
 import { parseNumber, SynchroError } from './tables.ts';
 
@@ -59,8 +59,9 @@ export const parseVolumeFile = (text: string): VolumeFile => {
   const rows = lines.flatMap((content, k): CountRow | [] => {
     const fields = readFields(content, separator);
     const cell = (key: string) => fields[columns.indexOf(key)] ?? '';
-    // Notes, totals and repeated headers have neither a time nor a node.
-    if (k <= index || !/\d/.test(cell('time') + cell('intid'))) return [];
+    // Totals and repeated headers have no date or time, and notes have no time or node.
+    if (k <= index || !/\d/.test(cell('date') + cell('time')) || !(cell('time') + cell('intid')))
+      return [];
     const reject = (key: string, expected: string): never => {
       throw new SynchroError(
         `line ${k + 1} has ${key.toUpperCase()} “${cell(key).slice(0, 40)}” instead of ${expected}`,
@@ -68,6 +69,8 @@ export const parseVolumeFile = (text: string): VolumeFile => {
     };
     const readInteger = (key: string, max: number) => {
       const value = parseNumber(cell(key), separator) ?? -1;
+      if (isAmbiguousCount(cell(key), value))
+        reject(key, 'an integer without a thousands separator');
       return Number.isInteger(value) && value >= 0 && value <= max
         ? value
         : reject(key, `an integer from 0 to ${max}`);

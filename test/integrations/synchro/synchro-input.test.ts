@@ -48,6 +48,7 @@ test.each([
     'with clock times and semicolons',
     COUNTS.replace(/="0(\d)(\d+)"/g, '$1:$2:00 AM').replaceAll(',', ';'),
   ],
+  ['with a total and a note', `${COUNTS}\nTotal,,18,840\nCounted in 2026`],
   ['without titles', COUNTS.slice(COUNTS.indexOf('DATE'))],
   ['from different days', COUNTS.replace(/^3\/4(?=.*",2,)/gm, '3/5')],
 ])('counts %s give all nodes one peak hour', (_, text) => {
@@ -71,6 +72,7 @@ test('the peak hour has no gap, and lies within the period', () => {
 
 test.each([
   [',200,', ',#REF!,', /line 6 has EBT “#REF!”/],
+  [',200,', ',1.000,', /thousands separator/],
   ['0730', '0790', /line 6 has TIME/],
   ['INTID', 'NODE', /no header/],
   ['15 Minute', '60 Minute', /15 minutes apart/],
