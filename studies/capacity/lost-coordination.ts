@@ -17,14 +17,14 @@ export interface LostCoordination {
 /** A green that moves by no more than this still meets its platoons. */
 const SHIFT_MAX_S = 5;
 
-/** `retimed` has the new timings by id. The search has considered the offsets of `chosenIds`. */
+/** `retimed` has the new timings by id. The search has considered the offsets of `searchedIds`. */
 export const findLostCoordination = (
   retimed: ReadonlyMap<string, Controller>,
   {
     links,
     streets,
-    chosenIds,
-  }: { links: readonly SignalLink[]; streets: Streets; chosenIds: readonly string[] },
+    searchedIds,
+  }: { links: readonly SignalLink[]; streets: Streets; searchedIds: readonly string[] },
 ): LostCoordination[] => {
   const found = new Map<string, LostCoordination>();
   for (const { from, to } of links) {
@@ -37,7 +37,7 @@ export const findLostCoordination = (
       if (!after) continue;
       const cycleS = retimed.get(id)?.cycleS ?? oldS;
       const cause = findCommonCycleS(cycleS, after.cycleS)
-        ? !chosenIds.includes(id) && describeShift(before, after)
+        ? !searchedIds.includes(id) && describeShift(before, after)
         : `its cycle is ${cycleS} s, and the new cycle is ${after.cycleS} s`;
       if (cause)
         found.set(`${id} ${before.id}`, {

@@ -2,7 +2,7 @@
 import type { Controller } from '../../integrations/synchro/controllers.ts';
 import type { CycleRange } from '../retime/timing.ts';
 import type { Timing } from './analysis/capacity-profiles.ts';
-import type { Signal } from './analysis/network.ts';
+import { runsFree, type Signal } from './analysis/network.ts';
 import { assessSignal, averageDelayS } from './analysis/performance.ts';
 import { computeTraffic } from './analysis/platoons.ts';
 import { searchSystem } from './search/cycle-search.ts';
@@ -19,6 +19,10 @@ export type Decision =
 /** A smaller predicted gain is within the error of the method. */
 export const GAIN_MIN_PERCENT = 5;
 
+/** The queues of an impossible volume would outweigh the delay of all other signals. */
+export const joinsSearch = ({ signal, kept }: SignalStudy): boolean =>
+  !runsFree(signal.controller) && kept?.code !== 'impossible-volume';
+
 /** Returns a decision for each signal that may change. */
 export const proposeTimings = (
   studies: readonly SignalStudy[],
@@ -26,7 +30,7 @@ export const proposeTimings = (
 ): Map<SignalStudy, Decision> => {
   // Offsets spread from the root of a tree, so it should be a signal whose offset is given.
   const rank = ({ kept, isMaster }: SignalStudy) => (kept ? 0 : isMaster ? 1 : 2);
-  const ordered = studies.toSorted((a, b) => rank(a) - rank(b));
+  const ordered = studies.filter(joinsSearch).sort((a, b) => rank(a) - rank(b));
   return new Map(
     buildSignalTrees(ordered.map(({ signal }) => signal)).flatMap((tree) => {
       const members = ordered.filter(({ signal }) => tree.has(signal));

@@ -21,7 +21,7 @@ import { assessSignal, type GroupPerformance } from './analysis/performance.ts';
 import { computeTraffic, type Traffic } from './analysis/platoons.ts';
 import { checkVolumes } from './analysis/volume-checks.ts';
 import { findLostCoordination, type LostCoordination } from './lost-coordination.ts';
-import { proposeTimings } from './proposal.ts';
+import { joinsSearch, proposeTimings } from './proposal.ts';
 import { prepareSignal, type SearchLimits, type SignalStudy, serveTiming } from './signal-study.ts';
 import { assertSafeTiming } from './written-check.ts';
 
@@ -107,7 +107,7 @@ export const retimeUtdf = (
     lostCoordination: findLostCoordination(retimed, {
       links,
       streets,
-      chosenIds: chosen.map(({ id }) => id),
+      searchedIds: studies.filter(joinsSearch).map(({ signal }) => signal.controller.id),
     }),
     warnings,
   };

@@ -235,8 +235,8 @@ const computeTurnOnRedVph = (
   });
   let gapsVph = 0;
   for (let k = 0; k < length; k += 1) gapsVph += ((1 - (green[k] ?? 0)) * (gaps[k] ?? 0)) / redS;
-  // In a shared lane, turns on red end when the first through vehicle reaches the stop line.
-  const share = rightVph / group.flowVph;
-  const unblockedVph = (((group.column.lanes * share) / (1 - share)) * 3600) / redS;
-  return Math.min(rightVph, gapsVph, unblockedVph);
+  // In a shared lane, turns on red end when the first other vehicle reaches the stop line.
+  const blockers = ((group.flowVph - rightVph) * redS) / 3600 / group.column.lanes;
+  const unblockedShare = blockers > 0 ? (1 - Math.exp(-blockers)) / blockers : 1;
+  return Math.min(rightVph, gapsVph) * unblockedShare;
 };

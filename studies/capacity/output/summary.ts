@@ -122,6 +122,15 @@ const listMovements = ({ movements }: Controller, number: number): string[] => {
   return [...new Set(listed.map(formatMovement))];
 };
 
+/** People cross beside through traffic, or with the turns from the stem of a T junction. */
+const mayServeCrossing = ({ movements }: Controller, number: number): boolean =>
+  movements.some(
+    ({ node, heading, turn, protectedBy, permittedBy }) =>
+      [...protectedBy, ...permittedBy].includes(number) &&
+      (turn === 's' ||
+        !movements.some((one) => one.node === node && one.heading === heading && one.turn === 's')),
+  );
+
 /** Lists what an engineer must check before entering the timing. */
 const listFlags = (result: SignalResult) =>
   summarisePhases(result).flatMap(
@@ -138,7 +147,7 @@ const listFlags = (result: SignalResult) =>
         ],
         [
           'no-pedestrian-times',
-          after < before && !walkS && movements.some((name) => name.endsWith('T')),
+          after < before && !walkS && mayServeCrossing(result.timing.before, number),
           'the split shrinks, and the file has no pedestrian times for it; if people cross, enter Walk and DontWalk and retime again',
         ],
         ['no-all-red', allRedS === 0 && movements.length > 0, 'the file has no all-red'],

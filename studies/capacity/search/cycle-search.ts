@@ -3,7 +3,7 @@
  * offsets from the bandwidth search. The best few, and the existing timing, are then refined with
  * platoons. Nothing is random, so the same input gives the same result.
  */
-import type { CycleRange } from '../../retime/timing.ts';
+import { type CycleRange, sumOf } from '../../retime/timing.ts';
 import { HillClimb, type SignalSystem, type Timings } from './hill-climb.ts';
 import { findBandOffsetS } from './signal-tree.ts';
 
@@ -35,7 +35,13 @@ export const searchSystem = (system: SignalSystem, cycles: CycleRange): Timings 
     const keepsCycles = [...system.existing].every(
       ([signal, { cycleS }]) => timings.get(signal)?.cycleS === cycleS,
     );
-    return { timings, cost: keepsCycles ? cost * (1 - NEW_CYCLE_SAVING_MIN) : cost };
+    // Signals that cannot change may have most of the cost, so the share is that of the others.
+    const ownCost = sumOf(
+      [...timings].map(
+        ([signal, timing]) => system.searches.get(signal)?.computeIsolatedCost(timing) ?? 0,
+      ),
+    );
+    return { timings, cost: keepsCycles ? cost - NEW_CYCLE_SAVING_MIN * ownCost : cost };
   });
   return refined.sort((a, b) => a.cost - b.cost)[0]?.timings ?? system.existing;
 };

@@ -5,6 +5,7 @@
  */
 import { computeIncrementalDelayS } from '../../../machines/coordination/lane-service.ts';
 import type { Services } from '../analysis/capacity-profiles.ts';
+import { isLeft } from '../analysis/lane-groups.ts';
 import type { Approach } from '../analysis/network.ts';
 import { VEHICLE_SPACING_M } from '../analysis/performance.ts';
 import type { Discharges, ServedTiming } from '../analysis/platoons.ts';
@@ -13,6 +14,8 @@ import type { Discharges, ServedTiming } from '../analysis/platoons.ts';
 const STOP_S = 8;
 /** Counts vary from day to day, so a lane group should stay below this v/c. */
 const DEGREE_TARGET = 0.9;
+/** The capacity of a left turn is less certain, because it depends on gaps and on its bay. */
+const LEFT_TURN_DEGREE_TARGET = 0.8;
 /** The cost of each 0.01 by which a v/c exceeds the target, and the limit. */
 const ABOVE_TARGET_COST = 2_000;
 const OVERLOAD_COST = 200_000;
@@ -47,6 +50,7 @@ export const computeApproachCost = (
     const { waitS, stopped } = discharges?.get(group) ?? service.isolated;
     const overflowS = computeIncrementalDelayS(degree, capacityVph);
     const existingDegree = existing.get(group)?.degree ?? 0;
+    const target = isLeft(column) ? LEFT_TURN_DEGREE_TARGET : DEGREE_TARGET;
     const queued = (flowVph * (stopped * cycleS + overflowS)) / 3600;
     const isBay = (column.storageLanes ?? column.lanes) >= column.lanes;
     const roomM =
@@ -56,7 +60,7 @@ export const computeApproachCost = (
       flowVph * (waitS + overflowS + STOP_S * stopped) +
       LONG_DELAY.cost * Math.max(0, waitS + overflowS - LONG_DELAY.fromS) +
       SPILLBACK_COST * Math.max(0, spilled) +
-      100 * ABOVE_TARGET_COST * computeExcess(degree, existingDegree, DEGREE_TARGET) +
+      100 * ABOVE_TARGET_COST * computeExcess(degree, existingDegree, target) +
       100 * OVERLOAD_COST * computeExcess(degree, existingDegree, 1);
   }
   return cost;

@@ -9,7 +9,7 @@ import { type GreenWindow, maximiseBandwidth } from '../../../machines/coordinat
 import { findCommonCycleS } from '../../../machines/coordination/own-cycle.ts';
 import { phaseNumbersOf, type Timing } from '../analysis/capacity-profiles.ts';
 import { type LaneGroup, sumFlows } from '../analysis/lane-groups.ts';
-import { type Approach, type Feeder, runsFree, type Signal } from '../analysis/network.ts';
+import type { Approach, Feeder, Signal } from '../analysis/network.ts';
 
 /** The signals of a system, each with its parent in the tree. Parents come before their children. */
 export type SignalTree = ReadonlyMap<Signal, Signal | undefined>;
@@ -25,19 +25,18 @@ const listNeighbours = (signal: Signal) =>
             weight: sumFlows(feeder.sources) / feeder.travelS,
           }
         : [],
-    )
-    .filter(({ child }) => !runsFree(child.controller));
+    );
 
 /** Prim's algorithm. The root of each tree is the first of its signals in `signals`. */
 export const buildSignalTrees = (signals: readonly Signal[]): SignalTree[] => {
   const trees: SignalTree[] = [];
   for (const root of signals) {
-    if (runsFree(root.controller) || trees.some((tree) => tree.has(root))) continue;
+    if (trees.some((tree) => tree.has(root))) continue;
     const tree = new Map<Signal, Signal | undefined>([[root, undefined]]);
     const frontier = listNeighbours(root);
     while (frontier.length > 0) {
       const edge = frontier.sort((a, b) => a.weight - b.weight).pop();
-      if (!edge || tree.has(edge.child)) continue;
+      if (!edge || tree.has(edge.child) || !signals.includes(edge.child)) continue;
       tree.set(edge.child, edge.parent);
       frontier.push(...listNeighbours(edge.child));
     }

@@ -112,6 +112,21 @@ describe('searches', { tags: 'long', timeout: 60_000 }, () => {
     expect(retime(street(1), { minS: 70 }).signals[0]?.kept?.code).toBe('no-allowed-timing');
   });
 
+  test('an impossible volume does not affect the timing of a neighbour', () => {
+    const text = street(2, 'Volume,2,60,140,50,70,140,60,80,9000,40,60,6000,60');
+    const cycles = { minS: 80, maxS: 120 };
+    const result = retime(text, cycles);
+    expect(result.outcome).toBe('improved');
+    expect(result.text).toBe(retime(text, { ...cycles, signals: ['1'] }).text);
+  });
+
+  test('a through phase that shrinks without pedestrian times is flagged, and a turn phase is not', () => {
+    const { signals } = retime(street(1, 'Walk,1,,7,,,,7', 'DontWalk,1,,11,,,,11'));
+    expect(signals[0]?.flags).toMatchObject(
+      [4, 8].map((phase) => ({ phase, code: 'no-pedestrian-times' })),
+    );
+  });
+
   test('a signal without counts holds its neighbours to its cycle', () => {
     const { signals } = retime(street(3, 'Volume,2,'), { minS: 110, maxS: 130 });
     expect(signals.map(({ cycleS, kept }) => [cycleS.after, kept?.code])).toEqual([
