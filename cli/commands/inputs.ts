@@ -5,7 +5,7 @@ import { runInputs } from '../../integrations/inputs/run-inputs.ts';
 import { readWiring } from '../../integrations/inputs/wiring/read-wiring.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
-import { onStopSignal } from '../../runtime/io/process-io.ts';
+import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { parseSocketPath } from '../options/options.ts';
 import { createLineView, createLiveView, summariseWiring } from '../output/inputs-view.ts';
@@ -74,7 +74,7 @@ export const inputsCommand: DocumentedCommand = new DocumentedCommand('inputs')
       process.stdout.write(`${json ? JSON.stringify(result) : summariseWiring(wiring)}\n`);
       return;
     }
-    const stopped = new Promise<void>(onStopSignal);
+    const stopped = waitForStopSignal();
     const isLive = process.stdout.isTTY && !json && !quiet;
     const view = isLive ? await createLiveView(wiring) : createLineView({ isJson: json });
     try {

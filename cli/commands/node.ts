@@ -63,6 +63,8 @@ const CRASH_FLUSH_TIMEOUT_MS = 200;
 
 const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
+const FILE_ONLY_OPTIONS = ['data', 'wait-for-district', 'lamps', 'expect-sensors', 'event-log'];
+
 interface Options extends KeyOptions, NetworkOptions, TimingWarningOptions {
   readonly ttl: number;
   readonly port?: number;
@@ -79,8 +81,8 @@ interface Options extends KeyOptions, NetworkOptions, TimingWarningOptions {
 }
 
 export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
-  .argument('<district>', 'district file')
-  .argument('<node>', 'id of this node in the district file')
+  .argument('[district]', 'district file (default: none; run an ad hoc node)')
+  .argument('[node]', 'id of this node in the district file')
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())
@@ -122,6 +124,9 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .addOption(timingWarningsOption())
   .document({
     notes: [
+      'Without arguments, the command runs an ad hoc node with a free id, a generated intersection ' +
+        'and simulated lamps. Repeat it in other terminals to form a cluster. Ctrl-C retires the ' +
+        'node. See docs/ad-hoc-nodes.md.',
       'Nodes find each other by multicast. On a network without multicast, give every node and ' +
         'every command a few seed peers, for example `--interface 10.0.0.2 --peers ' +
         '10.0.0.1,x3.example.net`. See docs/networks.md.',
@@ -141,7 +146,13 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
       4: 'the node crashed; the error message contains the path of the crash report',
     },
   })
-  .action(async (file: string, id: string, options: Options) => {
+  .action(async (file: string | undefined, id: string | undefined, options: Options) => {
+    if (file === undefined) return runWithoutFile(options);
+    if (id === undefined) {
+      throw new OperatorError(
+        "missing required argument 'node': give a district file and a node id, or neither for an ad hoc node",
+      );
+    }
     const { district, list, fileProblem } = await readStartUpDistrict(file, (read) =>
       isStoredByNode({ district: read, id, data: options.data }),
     );
@@ -157,6 +168,34 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     }
     await runUntilStopped({ file, id, district, intersection, warnings, fileProblem }, options);
   });
+
+const runWithoutFile = async (options: Options) => {
+  const unsupported = nodeCommand.options.find(
+    (option) => FILE_ONLY_OPTIONS.includes(option.name()) && option.attributeName() in options,
+  );
+  if (unsupported) {
+    throw new OperatorError(
+      `${unsupported.long} does not apply to an ad hoc node; omit it, or give a district file and a node id`,
+    );
+  }
+  const { runAdHocCommand } = await import('../ad-hoc/ad-hoc-node.ts');
+  const failure = await runAdHocCommand(toHostOptions(options), options);
+  if (!failure) return;
+  printError(`greenwave: ${failure.reason}`);
+  process.exitCode = EXIT_CODES[failure.why];
+};
+
+/** Returns the options of `runNode` that apply with and without a district file. */
+const toHostOptions = ({ keyFile, insecure, port: tcpPort, inspect, ...options }: Options) => ({
+  interface: options.interface,
+  peers: options.peers,
+  ttl: options.ttl,
+  hasContents: options.contents === true,
+  ...(tcpPort !== undefined && { tcpPort }),
+  ...(keyFile !== undefined && { keyFile }),
+  ...(insecure && { insecure }),
+  ...(inspect !== undefined && { inspect }),
+});
 
 interface NodeToRun {
   readonly file: string;
@@ -223,7 +262,7 @@ const runUntilStopped = async (
     journal({ ...line, node: id, kind: 'lamps' });
   const { clock, through } = openFaultChannel(id);
   if (!(await waitForRelease(exitCode))) return;
-  const { keyFile, insecure, port: tcpPort, data, inspect } = options;
+  const { data } = options;
   const eventLog = recordNode(id, intersection, {
     district,
     folder: eventLogFolder(district, options),
@@ -240,15 +279,9 @@ const runUntilStopped = async (
     file,
     fileProblem,
     id,
-    interface: options.interface,
-    peers: options.peers,
-    ttl: options.ttl,
-    ...(tcpPort !== undefined && { tcpPort }),
-    ...(keyFile !== undefined && { keyFile }),
-    ...(insecure && { insecure }),
+    ...toHostOptions(options),
     ...(data !== undefined && { data }),
     waitForDistrict: options.waitForDistrict === true,
-    ...(inspect !== undefined && { inspect }),
     lamps: lampsAt({
       door: { path: lamps.path },
       now: clock.now,
@@ -256,7 +289,6 @@ const runUntilStopped = async (
     }),
     journal,
     expectSensors: options.expectSensors === true,
-    hasContents: options.contents === true,
     clock,
     through,
     began: onStarted,

@@ -7,7 +7,7 @@
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { parseRoute, resolveLegs } from '../../runtime/operator/command-targets.ts';
@@ -67,6 +67,8 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
   .addOptions(operatorOptions())
   .document({
     notes: [
+      'Without a district file, the command addresses the bundled district, or the ad hoc nodes ' +
+        'if that is not running.',
       'The lamps change safely: every green completes its minimum time, amber and red ' +
         'clearance. A stage that contains GROUP then stays green until the call is cleared or ' +
         'expires. A second call for the same intersection and group replaces the first. The ' +
@@ -118,7 +120,7 @@ a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s, green after 26.
         '--local uses the cabinet on this host and cannot be combined with --nats',
       );
     }
-    const district = readDistrict(file);
+    const district = await selectDistrict(file, options);
     if (options.local) process.exitCode = await runLocal(district, route, options);
     else {
       process.exitCode = await withDistrict(district, options, (observer) =>
@@ -136,9 +138,9 @@ const parseRouteArguments = (args: readonly string[], { route }: Options) => {
         `--route already specifies the intersections and groups; remove "${extraArguments}"`,
       );
     }
-    return { route: parseRoute(route), file: args[0] ?? shippedDistrict };
+    return { route: parseRoute(route), file: args[0] };
   }
-  const [intersection, group, file = shippedDistrict, ...rest] = args;
+  const [intersection, group, file, ...rest] = args;
   if (intersection === undefined || group === undefined || rest.length > 0) {
     throw new OperatorError(
       'specify an intersection and a signal group, optionally followed by the district file',

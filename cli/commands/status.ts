@@ -7,7 +7,8 @@
 import pc from 'picocolors';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
+import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { multicastAdvice } from '../../runtime/multicast-advice.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
@@ -18,11 +19,11 @@ import { findRosterWarnings, findStatusWarnings } from '../../runtime/operator/s
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { natsOptions } from '../options/nats-options.ts';
 import {
-  districtArgument,
   insecureOption,
   keyFileOption,
   networkOptions,
   parseSeconds,
+  runningDistrictArgument,
 } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
 import { formatStatusLines } from '../output/status-text.ts';
@@ -39,7 +40,7 @@ interface Options extends KeyOptions, NetworkOptions, Partial<NatsOptions> {
 }
 
 export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
-  .addArgument(districtArgument())
+  .addArgument(runningDistrictArgument())
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())
@@ -74,11 +75,12 @@ voters …; tolerates 2 failures
     ],
     exits: { 0: 'at least one node was found', 1: 'no node was found' },
   })
-  .action(async (file: string, options: Options) => {
-    const district = readDistrict(file);
+  .action(async (file: string | undefined, options: Options) => {
+    const district = await selectDistrict(file, options);
     const { received, warnings: surveyWarnings, rejections } = await survey(district, options);
     // If no district file was given, also show other districts that use the same multicast address.
-    const status = computeStatus(received, file === shippedDistrict ? undefined : district);
+    const isDefault = file === undefined || file === shippedDistrict;
+    const status = computeStatus(received, isDefault ? undefined : district);
     const warnings = [
       ...surveyWarnings,
       ...findStatusWarnings(received, status.nodes),

@@ -6,7 +6,7 @@
 
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
@@ -16,11 +16,11 @@ import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import {
-  districtArgument,
   insecureOption,
   integerInRange,
   keyFileOption,
   networkOptions,
+  runningDistrictArgument,
 } from '../options/options.ts';
 
 interface Options extends KeyOptions, NetworkOptions {
@@ -29,7 +29,7 @@ interface Options extends KeyOptions, NetworkOptions {
 }
 
 export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
-  .addArgument(districtArgument())
+  .addArgument(runningDistrictArgument())
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())
@@ -55,8 +55,8 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     ],
     exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
-  .action(async (file: string, options: Options) => {
-    const district = readDistrict(file);
+  .action(async (file: string | undefined, options: Options) => {
+    const district = await selectDistrict(file, options);
     const stream = new PageStream(district, 'greenwave watch is read-only');
     const print = createLivePrinter(options.json && journalNotice(() => 'watch'));
     const write = (line: JournalLine) => {

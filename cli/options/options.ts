@@ -119,6 +119,13 @@ export const referenceOption = (): Option =>
 export const districtArgument = (description = 'district file'): Argument =>
   new Argument('[district]', description).default(shippedDistrict, 'districts/arterial.json');
 
+/** Creates the `[district]` argument, for commands that also find ad hoc nodes. */
+export const runningDistrictArgument = (): Argument =>
+  new Argument(
+    '[district]',
+    'district file (default: districts/arterial.json, or the ad hoc nodes if it is not running)',
+  );
+
 export const parseIpv4Address = (text: string): string => {
   if (isIP(text) !== 4) throw new InvalidArgumentError('It must be an IPv4 address of this host.');
   return text;

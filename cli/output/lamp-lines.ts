@@ -70,16 +70,18 @@ const LAMP_COLOURS: Record<Lamp, (text: string) => string> = {
   dark: pc.dim,
 };
 
+export const formatLamps = (lamps: Shown['lamps']): string =>
+  Object.entries(lamps)
+    .map(([group, lamp]) => LAMP_COLOURS[lamp](`${group} ${lamp}`))
+    .join('  ');
+
 export const createTextWriter = (
   print: (line: string) => void,
   { kind }: LampsKind,
 ): LineWriter => ({
   lamps: ({ t, intersection, lamps }) => {
     if (kind !== 'terminal') return;
-    const heads = Object.entries(lamps).map(([group, lamp]) =>
-      LAMP_COLOURS[lamp](`${group} ${lamp}`),
-    );
-    print(`${pc.dim(formatLogTime(t))} ${pc.bold(intersection)}  ${heads.join('  ')}`);
+    print(`${pc.dim(formatLogTime(t))} ${pc.bold(intersection)}  ${formatLamps(lamps)}`);
   },
   report: ({ kind, intersection = '', message }) => {
     printError(`${formatLogTime(hostTimestamp())} ${intersection}: ${kind}: ${message}`);

@@ -30,13 +30,16 @@ export const createJsonPrinter = (): ((line: JournalLine) => void) => {
 
 /**
  * Calls `stop` on the first stop signal, or when the `greenwave up` process that started this
- * process exits. A second signal exits immediately.
+ * process exits. A second signal exits immediately, unless it arrives within `echoMs`.
  */
-export const onStopSignal = (stop: () => void): void => {
+export const onStopSignal = (stop: () => void, { echoMs = 0 } = {}): void => {
   let isStopping = false;
+  let echoUntilMs = 0;
   const onSignal = () => {
+    if (performance.now() < echoUntilMs) return;
     if (isStopping) process.exit(1);
     isStopping = true;
+    echoUntilMs = performance.now() + echoMs;
     stop();
   };
   for (const name of STOP_SIGNALS) process.on(name, onSignal);

@@ -182,8 +182,14 @@ export const toKeySet = ({ district, operator }: KeyFile): KeySet => {
   };
 };
 
+/** Standard input can be read only once, but a command may load its keys several times. */
+let standardInput: Uint8Array | undefined;
+
 const readKeyBytes = (name: string, file: string): Uint8Array => {
-  if (name === '-') return readDescriptor(0, file);
+  if (name === '-') {
+    standardInput ??= readDescriptor(0, file);
+    return standardInput;
+  }
   let fd: number;
   try {
     fd = openSync(name, 'r');

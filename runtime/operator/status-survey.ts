@@ -33,11 +33,8 @@ export interface SurveyOptions extends KeyOptions, NetworkOptions {
   readonly forMs: number;
 }
 
-/**
- * Asks all nodes to send their discovery announcements and signal forecasts. Collects the responses
- * for `forMs` milliseconds, or until the process is interrupted.
- */
-export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
+/** Starts listening. The caller sends the request and closes the port. */
+export const openSurvey = async (district: District, options: KeyOptions & NetworkOptions) => {
   const { discovery } = district;
   const keyring = loadKeyring(district.name, options.interface, options);
   const listener = new StatusListener(district.name, keyring);
@@ -50,7 +47,15 @@ export const surveyNodes = async (district: District, options: SurveyOptions): P
   const port = await transport.open(listener).catch((error: Error) => {
     throw new OperatorError(error.message);
   });
-  const request = announcementRequest(district, port.address);
+  return { listener, port, request: announcementRequest(district, port.address) };
+};
+
+/**
+ * Asks all nodes to send their discovery announcements and signal forecasts. Collects the responses
+ * for `forMs` milliseconds, or until the process is interrupted.
+ */
+export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
+  const { listener, port, request } = await openSurvey(district, options);
   listener.sendRequest(port, request);
   await new Promise<void>((resolve) => {
     const { forMs } = options;

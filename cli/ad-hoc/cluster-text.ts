@@ -1,0 +1,34 @@
+/** Formats what an ad hoc node knows about its cluster. */
+import pc from 'picocolors';
+import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
+import type { ClusterView } from '../../runtime/ad-hoc/cluster-view.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
+
+const formatNodes = (nodes: readonly VoterStatus[]): string =>
+  nodes
+    .toSorted((a, b) => a.node.localeCompare(b.node, 'en', { numeric: true }))
+    .map(({ node, isLive }) => (isLive ? node : pc.red(`${node} (down)`)))
+    .join(', ');
+
+/** Returns the members, the leader, the voters and what to do next, one item each. */
+export const formatCluster = ({ leader, members, voters, peers }: ClusterView): string[] => {
+  if (members.length === 0) {
+    return [
+      peers.length === 0
+        ? 'looking for other nodes'
+        : `found ${peers.join(', ')}; waiting for a leader, which needs a majority of the voters`,
+    ];
+  }
+  const tolerated = countToleratedFailures(voters);
+  const advice = tolerated === 0 ? ': start another node with the same command' : '';
+  return [
+    `members ${formatNodes(members)}`,
+    `leader ${leader === null || tolerated < 0 ? 'none' : pc.cyan(leader)}`,
+    `voters ${formatNodes(voters)}`,
+    tolerated < 0
+      ? pc.red(
+          `no majority: signals keep the last plan; start ${pluralise(-tolerated, 'node')} again to restore it`,
+        )
+      : `tolerates ${pluralise(tolerated, 'failure')}${advice}`,
+  ];
+};

@@ -1,0 +1,81 @@
+/**
+ * The text output of an ad hoc node. On a terminal, events scroll above a panel that is redrawn in
+ * place. Elsewhere, each change of the panel is a line.
+ */
+import pc from 'picocolors';
+import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
+import { formatLogTime } from '../output/journal-text.ts';
+
+const REDRAW_INTERVAL_MS = 100;
+/** Maximum number of events that are kept while the terminal is paused. */
+const PENDING_LINES_MAX = 200;
+
+const SECTIONS = ['title', 'signal', 'cluster'] as const;
+type Section = (typeof SECTIONS)[number];
+
+export interface NodeDisplay {
+  log(node: string, text: string): void;
+  show(node: string, section: Section, items: readonly string[]): void;
+  /** Removes the panel, because a shell may print its prompt before this process has ended. */
+  closePanel(): void;
+}
+
+const formatLine = (node: string, text: string) =>
+  `${pc.dim(formatLogTime(Date.now()))} ${pc.bold(node)} ${text}`;
+
+const createPlainDisplay = (): NodeDisplay => {
+  const print = createLivePrinter();
+  const shown = new Map<Section, string>();
+  const log = (node: string, text: string) => print(formatLine(node, text));
+  return {
+    log,
+    show: (node, section, items) => {
+      const text = items.join('; ');
+      if (shown.get(section) !== text) log(node, text);
+      shown.set(section, text);
+    },
+    closePanel: () => {},
+  };
+};
+
+const createPanelDisplay = async (): Promise<NodeDisplay> => {
+  const screen = new Screen();
+  // A hidden cursor would stay hidden after `kill -9`.
+  const draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
+  const plain = createPlainDisplay();
+  const panel = new Map<Section, readonly string[]>();
+  let pending: string[] = [];
+  let isOpen = true;
+  const flush = () => {
+    if (pending.length > 0) draw.persist(pending.join('\n'));
+    pending = [];
+  };
+  let drawn = '';
+  const timer = setInterval(() => {
+    const text = ['', ...SECTIONS.flatMap((section) => panel.get(section) ?? [])].join('\n');
+    if (!screen.isReady || (text === drawn && pending.length === 0)) return;
+    flush();
+    draw(text);
+    drawn = text;
+  }, REDRAW_INTERVAL_MS);
+  return {
+    log: (node, text) => {
+      if (isOpen) pending = [...pending, formatLine(node, text)].slice(-PENDING_LINES_MAX);
+      else plain.log(node, text);
+    },
+    show: (node, section, items) => {
+      if (!isOpen) return plain.show(node, section, items);
+      panel.set(section, section === 'title' ? [pc.bold(`${node} ${items.join('; ')}`)] : items);
+    },
+    closePanel: () => {
+      if (!isOpen) return;
+      isOpen = false;
+      clearInterval(timer);
+      flush();
+      draw.clear();
+    },
+  };
+};
+
+export const createNodeDisplay = async (): Promise<NodeDisplay> =>
+  process.stdout.isTTY ? createPanelDisplay() : createPlainDisplay();

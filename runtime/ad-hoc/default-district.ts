@@ -1,0 +1,56 @@
+/**
+ * Selects the district of a command that was given no file: the bundled district, unless only ad hoc
+ * nodes are running.
+ */
+import { cabinetSocket, isListening } from '../../cabinet/address.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { readDistrict, shippedDistrict } from '../files/district-file.ts';
+import type { KeyOptions } from '../keys/keyring.ts';
+import type { NetworkOptions } from '../network-options.ts';
+import { type Probe, probeDistrict } from '../operator/district-probe.ts';
+import { AD_HOC_IDS, createAdHocDistrict } from './district.ts';
+
+/** How long each district has to respond. */
+const PROBE_MS = 1_000;
+
+interface SelectionOptions extends KeyOptions, NetworkOptions {
+  /** Ad hoc nodes have no NATS gateway. */
+  readonly nats?: unknown;
+  /** True if the command uses the lamp drivers on this host, and no network. */
+  readonly local?: true;
+}
+
+const hasNodes = ({ nodes }: Probe) => nodes.length > 0;
+
+const listLocalNodes = async (district: District): Promise<string[]> => {
+  const { intersections } = district;
+  const isRunning = await Promise.all(
+    intersections.map(({ id }) => isListening(cabinetSocket(district, id))),
+  );
+  return intersections.filter((_, index) => isRunning[index]).flatMap(nodesOf);
+};
+
+/** Reads `file`, or looks for a running district if there is none. */
+export const selectDistrict = async (
+  file: string | undefined,
+  options: SelectionOptions,
+): Promise<District> => {
+  if (file !== undefined) return readDistrict(file);
+  const bundled = readDistrict(shippedDistrict);
+  if (options.nats !== undefined) return bundled;
+  if (options.local) {
+    if ((await listLocalNodes(bundled)).length > 0) return bundled;
+    const nodes = await listLocalNodes(createAdHocDistrict(AD_HOC_IDS));
+    return nodes.length > 0 ? createAdHocDistrict(nodes) : bundled;
+  }
+  const probeOptions = { ...options, forMs: PROBE_MS };
+  const first = await probeDistrict(bundled, probeOptions, hasNodes);
+  if (hasNodes(first)) return bundled;
+  const second = await probeDistrict(createAdHocDistrict(), probeOptions, hasNodes);
+  // With a missing or wrong key, the command then explains what to do.
+  const needsKey = second.rejections.length > 0 && first.rejections.length === 0;
+  return hasNodes(second) || needsKey
+    ? createAdHocDistrict(second.nodes.map(({ node }) => node))
+    : bundled;
+};

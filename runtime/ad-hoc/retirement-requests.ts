@@ -1,0 +1,69 @@
+/**
+ * Retires ad hoc nodes at their own request. A node registers again with the feature `leaving`, and
+ * the leader then proposes an ordinary retirement. Only ad hoc leaders do so: in a configured
+ * district, retiring remains the operator's decision.
+ *
+ * A node does not propose the retirement itself, because that needs the operator key, and because
+ * nodes that leave together would each count on the others to stay.
+ */
+import type { Clock } from '../../actors/bus/clock.ts';
+import type { GreenwaveNode } from '../../actors/node.ts';
+import { type RosterView, readRosterView } from '../../actors/roster-view.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
+import { buildRetireCommand, isRetired, isSameVoter } from '../../protocol/cluster/roster.ts';
+import { readReplica } from './cluster-view.ts';
+
+const LEAVING = 'leaving';
+
+export interface Proposer extends Pick<GreenwaveNode, 'stateOf'> {
+  propose(command: Command): unknown;
+}
+
+/** Does nothing unless the node is a member. The request can be lost, so repeat it. */
+export const requestRetirement = (node: Proposer): void => {
+  const replica = readReplica(node.stateOf);
+  const self = replica?.state.members.find((member) =>
+    isSameVoter(member, { node: replica.id, store: replica.store }),
+  );
+  if (!self) return;
+  const features = [...new Set([...(self.features ?? []), LEAVING])];
+  node.propose({ ...self, kind: 'district.admit', features });
+};
+
+const decideRetirement = (
+  { state, voters, liveStoreOf }: RosterView,
+  leaver: Voter,
+): Command | undefined => {
+  const isLive = ({ node, store }: Voter) => liveStoreOf(node) === store;
+  const stays = (one: Voter) => !isSameVoter(one, leaver) && !isRetired(state, one);
+  if (isRetired(state, leaver) || !state.members.filter(stays).some(isLive)) return undefined;
+  const remaining = voters.filter(stays);
+  const dead = remaining.filter((voter) => !isLive(voter));
+  // The dead voters go too if the others would have no majority, while a majority can still agree.
+  const nodes = [leaver, ...(dead.length * 2 >= remaining.length ? dead : [])].map(
+    ({ node }) => node,
+  );
+  const intersections = state.members.flatMap(({ node, intersection }) =>
+    intersection && nodes.includes(node) ? intersection.id : [],
+  );
+  return buildRetireCommand(state, { nodes, intersections });
+};
+
+/** Returns a listener for the node's events, which grants requests while the node is the leader. */
+export const createRequestListener =
+  (node: Proposer, clock: Pick<Clock, 'setTimeout'>) =>
+  (event: Emitted): void => {
+    if (event.type !== 'replica.committed') return;
+    const { command, term } = event;
+    if (command.kind !== 'district.admit' || !command.features?.includes(LEAVING)) return;
+    // Deferred until the bus is idle, so that each decision sees the previous one in the log.
+    clock.setTimeout(() => {
+      const replica = readReplica(node.stateOf);
+      const roster = readRosterView(node.stateOf);
+      // A request of an earlier term may be replayed after its node has been started again.
+      if (!roster || replica?.term !== term || replica.leader !== replica.id) return;
+      const retirement = decideRetirement(roster, command);
+      if (retirement) node.propose(retirement);
+    }, 0);
+  };
