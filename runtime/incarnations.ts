@@ -87,11 +87,12 @@ export const runIncarnations = (
   first: Store,
   { create, open, onError }: IncarnationOptions,
 ): (() => Promise<void>) => {
+  let isStopping = false;
   const start = (store: Store, outbids: number, agreed?: AgreedDescription): GreenwaveNode => {
     let hasEnded = false;
     const restart = (cause: Omit<PreviousIncarnation, 'store'>, restartCount: number) => {
       // Restart only once, even if the node both changes cluster and learns of a newer incarnation.
-      if (hasEnded) return;
+      if (hasEnded || isStopping) return;
       hasEnded = true;
       node.kill();
       // A log position has no meaning in another cluster.
@@ -117,5 +118,9 @@ export const runIncarnations = (
     return node;
   };
   let running: Promise<GreenwaveNode | undefined> = Promise.resolve(start(first, 0));
-  return async () => (await running)?.stop();
+  return async () => {
+    // A graceful stop takes time. Nothing would stop an incarnation that started meanwhile.
+    isStopping = true;
+    await (await running)?.stop();
+  };
 };
