@@ -32,7 +32,7 @@ const processes = [
  */
 const alone = [
   'test/tools/admission-cost.test.ts',
-  'test/e2e/{flood,output,page}.test.ts',
+  'test/e2e/{ad-hoc-nodes,flood,output,page}.test.ts',
   'test/visualizer/browser/*.test.ts',
 ];
 /** Tests that use network namespaces as virtual hosts. */

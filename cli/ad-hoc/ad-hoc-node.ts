@@ -20,7 +20,7 @@ import { createNodeDisplay } from './node-display.ts';
 const SIGNAL_ECHO_MS = 500;
 
 /** Events whose result the panel shows. */
-const HIDDEN_EVENTS = new Set(['phases.changed', 'genesis.formed']);
+const HIDDEN_EVENTS = new Set(['phases.changed', 'genesis.formed', 'detector.suspected']);
 
 const ENDING_TEXTS: Partial<Record<Ending['why'], string>> = {
   retired: 'retired',
@@ -37,7 +37,12 @@ interface OutputOptions {
   readonly crashes?: string;
 }
 
+/** The wording is part of the protocol (`machines/membership/enrolment.ts`). */
+const isRetiredRejection = (reason: string) => /^district\.admit: \S+ was retired/.test(reason);
+
 const isHidden = (line: JournalLine): boolean => {
+  // A leaving node repeats its request until it has received the entry that retires it.
+  if (line.kind === 'refused') return isRetiredRejection(line.reason);
   if (line.kind !== 'fact') return false;
   const { event } = line;
   if (event.type !== 'replica.committed') return HIDDEN_EVENTS.has(event.type);
@@ -60,7 +65,9 @@ export const runAdHocCommand = async (
   });
   const printText = (line: JournalLine) => {
     if (line.kind === 'lamps')
-      return display?.show(id, 'signal', [`signal ${formatLamps(line.lamps)}`]);
+      return display?.show(line.node, 'signal', [`signal ${formatLamps(line.lamps)}`]);
+    // A retired node may show no more greens.
+    if (stop.signal.aborted && line.kind === 'fact' && line.event.type === 'lamps.refused') return;
     const text = isHidden(line) ? undefined : formatJournalLine(line);
     if (text !== undefined) display?.log(id, text);
   };

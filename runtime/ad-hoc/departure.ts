@@ -18,13 +18,15 @@ const departureMachine = setup({
     events: { type: 'cluster.polled'; id: string; view: ClusterView };
     emitted: { type: 'retirement.due' } | { type: 'departed'; how: Departure };
   },
-  delays: { election: 4_000, timeout: 15_000 },
+  delays: { retry: 1_000, election: 4_000, timeout: 15_000 },
   guards: {
     isRemoved: ({ event }) => event.view.isRemoved,
     isAlone: ({ event }) => event.view.peers.length === 0,
     hasLeader: ({ event }) => event.view.leader !== null,
     isLeaderless: ({ event }) => event.view.leader === null,
-    hasSuccessor: ({ event: { id, view } }) =>
+    canRequest: ({ event: { id, view } }) =>
+      view.leader !== null &&
+      !view.isRemoved &&
       view.members.some(({ node, isLive }) => isLive && node !== id),
   },
   actions: {
@@ -43,8 +45,12 @@ const departureMachine = setup({
           { guard: 'isRemoved', target: 'retired' },
           { guard: 'isAlone', target: 'last' },
           { guard: 'isLeaderless', target: 'leaderless' },
-          { guard: 'hasSuccessor', actions: 'requestRetirement' },
         ],
+      },
+      initial: 'ready',
+      states: {
+        ready: { on: { 'cluster.polled': { guard: 'canRequest', target: 'sent' } } },
+        sent: { entry: 'requestRetirement', after: { retry: 'ready' } },
       },
     },
     leaderless: {

@@ -76,6 +76,6 @@ export const createAdHocDistrict = (nodes: readonly string[] = []): District => 
   plans: [],
   // Users kill the leader as soon as they see a third node, so new nodes must get their votes at
   // once. The shorter announcement interval speeds up the merge after a simultaneous start.
-  timing: { ...lan(), discoveryMs: 600, settleMs: 50, retryMs: 200, announceMs: 1000 },
+  timing: { ...lan(), discoveryMs: 600, settleMs: 50, retryMs: 300, announceMs: 2000 },
   discovery: { ...discoveryDefault, port: readDiscoveryPort(), tcpPort: FIRST_TCP_PORT },
 });

@@ -10,9 +10,10 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { checkWritableFolder, makeFolder } from '../files/system-errors.ts';
-import { hasStore, openExistingStore } from '../store/level-store.ts';
+import { hasStore, openExistingStore, openLevelStore } from '../store/level-store.ts';
 import { AD_HOC_IDS } from './district.ts';
 import { type ProcessLock, tryLock } from './process-lock.ts';
 
@@ -61,17 +62,28 @@ const hasRunningNode = async (folder: string): Promise<boolean> => {
   return false;
 };
 
-const belongsTo = async (data: string, clusters: readonly string[]): Promise<boolean> => {
-  if (clusters.length === 0) return false;
+/** Returns the cluster that a closed store belongs to, if any. */
+export const readCluster = async (data: string): Promise<string | undefined> => {
   const store = await openExistingStore(data, () => {}).catch(() => undefined);
   await store?.close();
-  return clusters.some((cluster) => cluster === store?.recovered.group?.group);
+  return store?.recovered.group?.group;
 };
 
-/** Throws an `OperatorError` if `folder` is unusable, or if all ids are taken. */
+/** Makes a new store the only voter of a new cluster, as if its node had started alone. */
+export const bootstrapAlone = async ({ id: node, data }: IdClaim): Promise<void> => {
+  const store = await openLevelStore(data, () => {});
+  const voter = { node, store: store.id };
+  const group = createClusterName({ generation: 1, founders: 1, round: 1, ...voter });
+  const puts = [{ key: 'group', value: { group, voters: [voter] } }];
+  await new Promise<void>((done) => store.write({ puts, removes: [] }, done));
+  await store.close();
+};
+
+/** Tries `ids` in order. Throws an `OperatorError` if all are taken or `folder` is unusable. */
 export const claimId = async (
   folder: string,
   { clusters, running, reserved }: Surroundings,
+  ids: readonly string[] = AD_HOC_IDS,
 ): Promise<IdClaim> => {
   const problem = checkWritableFolder(folder);
   if (problem !== undefined) {
@@ -83,10 +95,11 @@ export const claimId = async (
     // A node on this host counts even if it was too busy to respond.
     if (!(await hasRunningNode(folder))) {
       for (const data of listStoredIds(folder).map((id) => storeOf(folder, id))) {
-        if (!(await belongsTo(data, clusters))) removeFolder(data);
+        const cluster = clusters.length > 0 && (await readCluster(data));
+        if (!cluster || !clusters.includes(cluster)) removeFolder(data);
       }
     }
-    const unreserved = AD_HOC_IDS.filter((id) => !reserved.includes(id));
+    const unreserved = ids.filter((id) => !reserved.includes(id));
     for (const id of new Set([...listStoredIds(folder), ...unreserved])) {
       const lock = running.includes(id) ? undefined : await tryLock(lockOf(folder, id));
       const data = storeOf(folder, id);

@@ -1,7 +1,12 @@
 /**
  * Runs an ad hoc node: chooses an id, starts an ordinary node with simulated lamps, and retires it
  * at the end. The lamp driver runs in the same process, so `kill -9` leaves nothing running.
+ *
+ * A member that turns out to be a duplicate loses its store, and perhaps a vote without which its
+ * cluster can never elect a leader. It therefore returns as a cluster of its own. The ordinary merge
+ * then takes it into a cluster that has a leader, or brings it the nodes of one that has none.
  */
+import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { realClock } from '../../actors/bus/clock.ts';
 import { cabinetSocket, isListening } from '../../cabinet/address.ts';
@@ -17,7 +22,14 @@ import { checkStoreLocation } from '../store/store-location.ts';
 import { type ClusterView, readClusterView } from './cluster-view.ts';
 import { type Departure, depart } from './departure.ts';
 import { AD_HOC_IDS, createAdHocDistrict, intersectionIdOf } from './district.ts';
-import { claimId, type IdClaim, removeFolder, type Surroundings } from './id-claim.ts';
+import {
+  bootstrapAlone,
+  claimId,
+  type IdClaim,
+  readCluster,
+  removeFolder,
+  type Surroundings,
+} from './id-claim.ts';
 import { createRequestListener } from './retirement-requests.ts';
 
 /** How long to listen before choosing an id. With a key, the replay check comes first. */
@@ -115,15 +127,23 @@ const startLamps = (id: string, folder: string, { journal }: AdHocOptions) => {
   });
 };
 
+const rotateAtRandom = (ids: readonly string[]): string[] => {
+  const first = randomInt(ids.length);
+  return [...ids.slice(first), ...ids.slice(0, first)];
+};
+
 const mustRejoin = ({ why }: Ending) => why === 'duplicate' || why === 'removed';
 
 /** Runs until the node has left or failed. Returns undefined if it was stopped without an id. */
 export const runAdHocNode = async (options: AdHocOptions): Promise<Ending | undefined> => {
   const folder = join(latchFolder(createAdHocDistrict()), options.node.interface);
+  let mayHaveLostVote = false;
   for (let attempt = 1; ; attempt += 1) {
     const surroundings = await surveySurroundings(options);
     if (options.signal.aborted) return undefined;
-    const claim = await claimId(folder, surroundings);
+    // Hosts that have collided twice are in step with each other, and would do so again.
+    const ids = attempt > 2 ? rotateAtRandom(AD_HOC_IDS) : AD_HOC_IDS;
+    const claim = await claimId(folder, surroundings, ids);
     const lamps = await startLamps(claim.id, folder, options).catch(async (error: unknown) => {
       await claim.release();
       // A node on another interface of this host may have just chosen the same id.
@@ -133,7 +153,9 @@ export const runAdHocNode = async (options: AdHocOptions): Promise<Ending | unde
     if (!lamps) continue;
     try {
       options.onClaimed(claim);
+      if (mayHaveLostVote && !claim.isResumed) await bootstrapAlone(claim);
       const ending = await serve(claim, options);
+      mayHaveLostVote = ending.why === 'duplicate' && (await readCluster(claim.data)) !== undefined;
       // Even the last node keeps its store, because it may only be cut off from the others.
       if (ending.why === 'retired' || mustRejoin(ending)) removeFolder(claim.data);
       options.onEnded(ending);
