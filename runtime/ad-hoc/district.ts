@@ -24,13 +24,20 @@ const createCrossroads = (node: string): Intersection => ({
   id: intersectionIdOf(node),
   node,
   position: [AD_HOC_IDS.indexOf(node) * BLOCK_M, 0],
-  groups: ['EW', 'NS'].map((id) => ({
+  groups: ['EW', 'NS'].map((id, index) => ({
     id,
     kind: 'vehicle',
     minGreenS: 4,
     maxGreenS: 20,
     amberS: 3,
     redClearanceS: 1,
+    // The letters of a group's id are the two approaches that it serves.
+    movements: [0, 1].map((side) => ({
+      link: 2 * index + side,
+      from: `${intersectionIdOf(node)}.${id[side]}`,
+      to: `${intersectionIdOf(node)}.${id[1 - side]}`,
+      direction: 's',
+    })),
   })),
   conflicts: [['EW', 'NS']],
   yields: [],

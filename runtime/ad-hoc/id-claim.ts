@@ -70,7 +70,10 @@ export const readCluster = async (data: string): Promise<string | undefined> => 
 };
 
 /** Makes a new store the only voter of a new cluster, as if its node had started alone. */
-export const bootstrapAlone = async ({ id: node, data }: IdClaim): Promise<void> => {
+export const bootstrapAlone = async ({
+  id: node,
+  data,
+}: Pick<IdClaim, 'id' | 'data'>): Promise<void> => {
   const store = await openLevelStore(data, () => {});
   const voter = { node, store: store.id };
   const group = createClusterName({ generation: 1, founders: 1, round: 1, ...voter });

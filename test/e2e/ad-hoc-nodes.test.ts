@@ -1,5 +1,8 @@
 /** `greenwave node` without arguments, as a user sees it in several terminals. */
+import { readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { bootstrapAlone } from '../../runtime/ad-hoc/id-claim.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const AGREEMENT_MS = 5_000;
@@ -79,6 +82,23 @@ test('with a key, commands find the nodes, and Ctrl-C retires one', {
   expect(await follower.ended()).toBe(0);
   expect(await preempt.ended()).toBe(0);
   await leader.until('green', () => leader.stdout.includes('signal EW red  NS green'));
+});
+
+test('a node that has lost the only vote of its cluster brings the others a leader', async () => {
+  const voter = start('node');
+  await agree([voter], /leader n1/);
+  const learner = start('node');
+  await agree([voter, learner], /members n1, n2;/);
+  await kill(voter);
+  // This is what a duplicate does, whose collision cannot be timed from outside.
+  const state = sandbox.path('state');
+  const store = readdirSync(state, { recursive: true, encoding: 'utf8' }).find((path) =>
+    path.endsWith(join('stores', 'n1')),
+  );
+  const data = join(state, `${store}`);
+  rmSync(data, { recursive: true });
+  await bootstrapAlone({ id: 'n1', data });
+  await agree([learner, start('node')], /members n1, n2; leader n1/);
 });
 
 test.each([
