@@ -3,7 +3,6 @@
  * each statechart. Accepts Greenwave's own machines and machines exported by any module.
  */
 
-import { findMachines } from '../../integrations/generated-tests/machine-modules.ts';
 import {
   generateTests,
   isCoverageComplete,
@@ -28,7 +27,7 @@ interface Options {
 export const generateCommand: DocumentedCommand = new DocumentedCommand('generate')
   .argument(
     '[machine...]',
-    'modules that export machines, or names of Greenwave machines (default: all Greenwave machines)',
+    'JavaScript or TypeScript modules that export machines, or names of Greenwave machines (default: all Greenwave machines)',
   )
   .option('-o, --output <dir>', 'output directory', 'test/generated')
   .option('--check', 'do not write files; fail if a generated file is out of date')
@@ -62,22 +61,21 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
       1: 'a statechart element is neither covered nor declared unreachable, or a declaration is outdated',
     },
   })
-  .action(async (names: readonly string[], options: Options) => {
+  .action((names: readonly string[], options: Options) => {
     const { chart, output, check, coverage } = options;
-    if (!check && !coverage) {
+    const isDryRun = Boolean(check || coverage);
+    if (!isDryRun) {
       makeWritableFolder(output);
       if (chart !== undefined) assertWritableFile(chart);
     }
-    const sources = await findMachines(names, output);
-    const { suites, files, failures } = generateTests(sources, options);
-    // A user's module may have started timers or servers, which would keep the process running.
-    if (sources.some(({ path }) => path !== undefined))
-      setTimeout(() => process.stdout.write('', () => process.exit())).unref();
+    const { suites, files, failures, notes } = generateTests(names, { ...options, isDryRun });
+    for (const note of notes) process.stderr.write(`${note}\n`);
     if (!coverage && check) assertUpToDate(files, 'run this command without --check');
-    if (!coverage && !check) writeFiles(files);
+    if (!isDryRun) writeFiles(files);
     const print = createPrinter();
     if (options.json) for (const line of toCoverageLines(suites)) print(JSON.stringify(line));
     else if (suites.length > 0) print(formatCoverageTable(suites));
+    if (!isDryRun && !options.json) for (const file of files.keys()) print(`wrote ${file}`);
     if (failures.length > 0) throw new OperatorError(failures.join('\n'));
     if (!suites.every((generated) => isCoverageComplete(generated.coverage))) process.exitCode = 1;
   });

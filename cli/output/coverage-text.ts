@@ -2,8 +2,8 @@
 
 import Table from 'cli-table3';
 import pc from 'picocolors';
+import type { TestFile } from '../../integrations/generated-tests/test-files.ts';
 import type { Coverage, ElementKind } from '../../simulation/test-generator/coverage.ts';
-import type { Generated } from '../../simulation/test-generator/generate.ts';
 
 const KINDS: readonly ElementKind[] = ['state', 'transition', 'guard'];
 
@@ -17,7 +17,7 @@ const formatCoveredCount = ({ covered, uncovered }: Coverage, kind: ElementKind)
   return coveredCount + declaredUnreachable === total ? pc.green(text) : pc.red(text);
 };
 
-export const formatCoverageTable = (all: readonly Generated[]): string => {
+export const formatCoverageTable = (all: readonly TestFile[]): string => {
   const table = new Table({
     head: ['machine', 'states', 'transitions', 'guard outcomes', 'rows', 'steps explored'],
     style: { head: [], border: [] },
@@ -32,22 +32,28 @@ export const formatCoverageTable = (all: readonly Generated[]): string => {
   return [table.toString(), ...notes].join('\n');
 };
 
-const formatNotes = ({ machine, uncovered, needless, isExhausted, limits }: Coverage): string[] => [
-  ...uncovered.map(({ kind, name, reason }) => {
-    const defaultReason = isExhausted ? 'unreachable with these inputs and events' : 'not reached';
+const DEFAULT_HINT =
+  'the search tried only the given inputs and events; a guard may need others, or read state outside the machine';
+
+const formatNotes = ({ machine, uncovered, needless, limits }: Coverage): string[] => [
+  ...uncovered.map(({ kind, name, reason, isUnreachable }) => {
+    const defaultReason = isUnreachable ? 'unreachable in the statechart' : 'not reached';
     const line = `${machine}, ${kind} ${name}: ${reason ?? defaultReason}`;
     return reason === undefined ? pc.red(line) : pc.yellow(line);
   }),
-  ...(uncovered.some(({ reason }) => reason === undefined) ? limits : []).map(
-    (limit) => `${machine}: ${limit}`,
-  ),
+  ...(limits.length > 0 ? limits : [DEFAULT_HINT])
+    .filter(() =>
+      uncovered.some(({ reason, isUnreachable }) => reason === undefined && !isUnreachable),
+    )
+    .map((limit) => `${machine}: ${limit}`),
   ...needless.map((name) => pc.red(`${machine}: ${name} is declared unreachable, but was reached`)),
 ];
 
-export const toCoverageLines = (all: readonly Generated[]): object[] =>
-  all.map(({ suite, coverage: { covered, uncovered, ...rest } }) => ({
+export const toCoverageLines = (all: readonly TestFile[]): object[] =>
+  all.map(({ file, suite, coverage: { covered, uncovered, ...rest } }) => ({
     kind: 'coverage',
     ...rest,
+    file,
     rows: suite.steps,
     covered: Object.fromEntries(
       KINDS.map((kind) => [kind, covered.filter((element) => element.kind === kind).length]),

@@ -35,6 +35,7 @@ const PROPERTIES: Readonly<Record<keyof EventDomain, readonly [Check, expected: 
   contextsMax: [isAmount, 'a number'],
   stepsMax: [isAmount, 'a number'],
   fakeGlobals: [isBoolean, 'true or false'],
+  masked: [isListOf(isString), 'a list of field names'],
   bus: [isBoolean, 'true or false'],
   unreachable: [isRecordOf(isString), 'an object that maps element names to reasons'],
 };

@@ -1,21 +1,22 @@
-/**
- * Finds the machines to generate tests for: Greenwave's built-in machines and the machines that a
- * user's module exports.
- */
+/** Describes built-in machines and those that a user's module exports, and generates their tests. */
 
 import { existsSync } from 'node:fs';
-import { parse, relative, resolve } from 'node:path';
-import { pathToFileURL } from 'node:url';
+import { parse } from 'node:path';
 import type { AnyStateMachine } from 'xstate';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { Suite } from '../../simulation/test-generator/case-selection.ts';
+import type { Coverage } from '../../simulation/test-generator/coverage.ts';
 import type { EventDomain } from '../../simulation/test-generator/event-domain.ts';
-import {
-  allMachines,
-  type TestableMachine,
-} from '../../simulation/test-generator/event-domains/all-machines.ts';
+import type { TestableMachine } from '../../simulation/test-generator/event-domains/all-machines.ts';
+import { generatePaths } from '../../simulation/test-generator/generate.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
-import { messageOf } from '../../simulation/test-generator/machine-run.ts';
-import type { SourceOptions } from '../../simulation/test-generator/test-source.ts';
+import {
+  renderTests,
+  type SourceOptions,
+  sourceOf,
+} from '../../simulation/test-generator/test-source.ts';
+import { assertValidAlphabet } from './alphabet-validation.ts';
+import type { MachineIdentity } from './file-choice.ts';
+import { toImportPath, withImportExtension } from './import-paths.ts';
 
 /** A machine under test, together with the import details that its generated test file needs. */
 export interface MachineSource extends SourceOptions {
@@ -24,20 +25,31 @@ export interface MachineSource extends SourceOptions {
   readonly path?: string;
 }
 
-export const isModulePath = (name: string): boolean => /[./\\]/.test(name);
+/** The generated tests of one machine, as plain data that can pass between processes. */
+export interface MachineTests extends MachineIdentity {
+  readonly suite: Pick<Suite, 'steps' | 'counts'>;
+  readonly coverage: Coverage;
+  /** The contents of the test file. */
+  readonly text: string;
+  /** The tests as JavaScript without imports, for the replay. */
+  readonly script: string;
+}
 
-const relativeImportPath = (directory: string, file: string): string => {
-  const path = relative(directory, file).replaceAll('\\', '/');
-  return path.startsWith('.') ? path : `./${path}`;
-};
+const PACKAGE_IMPORTS = { library: 'greenwave/generate', by: 'greenwave generate' };
+const LIBRARY_SOURCE = 'simulation/test-generator/table.ts';
 
+/** In a clone of Greenwave, the tests import the source files. Elsewhere they import the package. */
 export const builtInMachineSource = (subject: TestableMachine, output: string): MachineSource => ({
   subject,
   machine: subject.name,
   exported: `${subject.name}Machine`,
-  from: relativeImportPath(output, fileOfMachine(subject.name)),
-  library: relativeImportPath(output, 'simulation/test-generator/table.ts'),
-  by: 'npm run generate',
+  ...(existsSync(LIBRARY_SOURCE)
+    ? {
+        from: toImportPath(output, fileOfMachine(subject.name)),
+        library: toImportPath(output, LIBRARY_SOURCE),
+        by: 'npm run generate',
+      }
+    : { ...PACKAGE_IMPORTS, from: 'greenwave' }),
 });
 
 /**
@@ -46,7 +58,8 @@ export const builtInMachineSource = (subject: TestableMachine, output: string): 
  */
 const DEFAULT_EVENT_DOMAIN: EventDomain = { starts: { 'a machine': undefined } };
 
-interface MachineModule {
+export interface MachineModule {
+  readonly [name: string]: unknown;
   readonly alphabets?: Readonly<Record<string, EventDomain>>;
 }
 
@@ -59,17 +72,17 @@ const isMachine = (value: unknown): value is AnyStateMachine =>
   value !== null &&
   ['root', 'provide', 'getInitialSnapshot'].every((member) => member in value);
 
-export const loadMachines = async (path: string, output: string): Promise<MachineSource[]> => {
-  if (!existsSync(path)) throw new OperatorError(`${path}: no such file`);
-  const module = (await import(pathToFileURL(resolve(path)).href).catch((error: unknown) => {
-    const remedy = /\.[cm]?tsx?$/.test(path) ? '; compile it to JavaScript first' : '';
-    throw new OperatorError(`${path} cannot be loaded: ${messageOf(error)}${remedy}`);
-  })) as MachineModule & Readonly<Record<string, unknown>>;
+export const listMachines = (
+  module: MachineModule,
+  { path, output, usesLoader = false }: { path: string; output: string; usesLoader?: boolean },
+): MachineSource[] => {
   const machines = Object.entries(module).filter((entry): entry is [string, AnyStateMachine] =>
     isMachine(entry[1]),
   );
   if (machines.length === 0) {
-    throw new OperatorError(`${path} exports no machine: export the result of createMachine()`);
+    throw new Error(
+      'exports no machine; export the result of createMachine() or of your factory function',
+    );
   }
   const { alphabets } = module;
   const isRepeatedAsDefault = ([exported, machine]: (typeof machines)[number]) =>
@@ -77,6 +90,7 @@ export const loadMachines = async (path: string, output: string): Promise<Machin
     machines.some(([name, other]) => name !== exported && other === machine);
   return machines
     .filter((entry) => !isRepeatedAsDefault(entry))
+    .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([exported, machine]) => {
       const fullName = exported === 'default' ? parse(path).name : exported;
       const name = fullName.replace(/Machine$/, '') || fullName;
@@ -85,36 +99,30 @@ export const loadMachines = async (path: string, output: string): Promise<Machin
         subject: { name, machine, eventDomain },
         machine: name,
         exported,
-        from: relativeImportPath(output, path),
-        library: 'greenwave/generate',
-        by: `greenwave generate ${path}`,
+        ...PACKAGE_IMPORTS,
+        from: toImportPath(output, usesLoader ? path : withImportExtension(path)),
+        setup: 'greenwave/generate/setup',
+        usesLoader,
         alphabets,
         path,
       };
     });
 };
 
-/**
- * Resolves each argument to machines: a name selects a built-in machine, and a path selects every
- * machine that the module exports. An empty list selects all built-in machines.
- */
-export const findMachines = async (
-  names: readonly string[],
-  output: string,
-): Promise<MachineSource[]> => {
-  const unknown = names.filter(
-    (name) => !isModulePath(name) && !allMachines.some((machine) => machine.name === name),
-  );
-  if (unknown.length > 0) {
-    const builtInNames = allMachines.map(({ name }) => name).join(', ');
-    throw new OperatorError(
-      `unknown machine ${unknown.join(', ')}; the built-in machines are ${builtInNames}; ` +
-        'to load a module, specify its path, such as ./machine.js',
-    );
-  }
-  const modules = await Promise.all(
-    [...new Set(names)].filter(isModulePath).map((path) => loadMachines(path, output)),
-  );
-  const selected = allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
-  return [...selected.map((machine) => builtInMachineSource(machine, output)), ...modules.flat()];
+/** `maxSteps` overrides the machine's `stepsMax`. */
+export const generateMachineTests = (source: MachineSource, maxSteps?: number): MachineTests => {
+  const { machine, subject, exported, path } = source;
+  const domainName = path === undefined ? machine : `alphabets.${exported}`;
+  const domain = { ...subject.eventDomain, ...(maxSteps !== undefined && { stepsMax: maxSteps }) };
+  assertValidAlphabet(domain, domainName);
+  const { suite, coverage } = generatePaths(machine, subject.machine, domain, { domainName });
+  return {
+    machine,
+    exported,
+    path,
+    suite: { steps: suite.steps, counts: suite.counts },
+    coverage,
+    text: sourceOf(suite, source),
+    script: renderTests(suite, source, { hasTypes: false }).body,
+  };
 };

@@ -3,22 +3,29 @@
  * nothing to disk.
  */
 
-import { join } from 'node:path';
 import { type GeneratedFiles, readOrEmpty } from '../../runtime/files/generated-files.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Coverage } from '../../simulation/test-generator/coverage.ts';
-import { type Generated, generatePaths } from '../../simulation/test-generator/generate.ts';
-import { messageOf } from '../../simulation/test-generator/machine-run.ts';
-import { sourceOf } from '../../simulation/test-generator/test-source.ts';
-import { assertValidAlphabet } from './alphabet-validation.ts';
-import type { MachineSource } from './machine-modules.ts';
-import { assertReplays } from './replay.ts';
+import { allMachines } from '../../simulation/test-generator/event-domains/all-machines.ts';
+import { chooseFile, listCandidates } from './file-choice.ts';
+import {
+  builtInMachineSource,
+  generateMachineTests,
+  type MachineTests,
+} from './machine-modules.ts';
+import { generateForModules } from './user-modules.ts';
+
+export interface TestFile extends MachineTests {
+  readonly file: string;
+}
 
 export interface GeneratedTests {
-  readonly suites: readonly Generated[];
+  readonly suites: readonly TestFile[];
   readonly files: GeneratedFiles;
-  /** One message for each of the user's machines that has no test file. */
+  /** Messages about the machines and modules that have no test file. */
   readonly failures: readonly string[];
+  /** Messages about an unusual loader or file name. */
+  readonly notes: readonly string[];
 }
 
 interface Options {
@@ -28,64 +35,61 @@ interface Options {
   readonly chart?: string;
   /** Overrides `stepsMax` of every machine. */
   readonly maxSteps?: number;
+  /** True if the files will not be written, so that no other file is at risk. */
+  readonly isDryRun: boolean;
 }
 
-/** Runs `body` without console output. A guard that logs would print at every step of a search. */
-const withoutConsole = <T>(body: () => T): T => {
-  const { log, info, debug, warn, error } = console;
-  const ignore = () => {};
-  Object.assign(console, { log: ignore, info: ignore, debug: ignore, warn: ignore, error: ignore });
-  try {
-    return body();
-  } finally {
-    Object.assign(console, { log, info, debug, warn, error });
+const isModulePath = (name: string): boolean => /[./\\]/.test(name);
+
+const selectBuiltInMachines = (names: readonly string[]) => {
+  const builtInNames = allMachines.map(({ name }) => name);
+  const unknown = names.filter((name) => !isModulePath(name) && !builtInNames.includes(name));
+  if (unknown.length > 0) {
+    throw new OperatorError(
+      `unknown machine ${unknown.join(', ')}; the built-in machines are ${builtInNames.join(', ')}; ` +
+        'to load a module, specify its path, such as ./machine.js',
+    );
   }
+  return allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
 };
 
-const generateFile = (source: MachineSource, { maxSteps }: Options) => {
-  const { machine: name, subject, exported, path } = source;
-  const domainName = path === undefined ? name : `alphabets.${exported}`;
-  const domain = { ...subject.eventDomain, ...(maxSteps !== undefined && { stepsMax: maxSteps }) };
-  assertValidAlphabet(domain, domainName);
-  const generated = withoutConsole(() =>
-    generatePaths(name, subject.machine, domain, { domainName }),
+/**
+ * Generates a test suite for each machine. A name selects a built-in machine, a path selects every
+ * machine that the module exports, and an empty list selects all built-in machines. A user's
+ * machine that fails does not stop the others.
+ */
+export const generateTests = (names: readonly string[], options: Options): GeneratedTests => {
+  const { output, maxSteps, isDryRun } = options;
+  const builtIn = selectBuiltInMachines(names).map((subject) =>
+    generateMachineTests(builtInMachineSource(subject, output), maxSteps),
   );
-  const text = sourceOf(generated.suite, source);
-  if (path !== undefined) assertReplays(generated.suite, source, path);
-  return { generated, text };
-};
-
-/** Generates a test suite for each machine. One that fails does not stop the others. */
-export const generateTests = (
-  sources: readonly MachineSource[],
-  options: Options,
-): GeneratedTests => {
-  const suites: Generated[] = [];
+  const { tests, failures, notes } = generateForModules(names.filter(isModulePath), options);
+  const suites: TestFile[] = [];
   const files = new Map<string, string>();
-  const failures: string[] = [];
-  for (const source of sources) {
-    const file = join(options.output, `${source.machine}.test.ts`);
-    try {
-      if (files.has(file))
-        throw new Error(`two machines would write ${file}; rename the export ${source.exported}`);
-      const { generated, text } = generateFile(source, options);
-      suites.push(generated);
-      files.set(file, text);
-    } catch (error) {
-      if (source.path === undefined) throw error;
-      failures.push(`${source.path}: ${messageOf(error).replaceAll(/\s*\n\s*/g, ' ')}`);
+  for (const one of [...builtIn, ...tests]) {
+    const [preferred] = listCandidates(one, output);
+    const file = chooseFile(one, output, [...files.keys()]) ?? (isDryRun ? preferred : undefined);
+    const conflict = `${preferred} was not generated from this ${one.exported} export`;
+    if (file === undefined) {
+      failures.push(`${conflict}; move it, or choose another directory with -o`);
+      continue;
     }
+    const existing = readOrEmpty(file);
+    if (file !== preferred && existing === '') notes.push(`${conflict}; using ${file}`);
+    suites.push({ ...one, file });
+    // Git may have converted the line ends.
+    files.set(file, existing.replaceAll('\r\n', '\n') === one.text ? existing : one.text);
   }
   const { chart } = options;
   if (chart !== undefined) files.set(chart, serialiseCoverage(suites, chart));
-  return { suites, files, failures };
+  return { suites, files, failures, notes };
 };
 
 /**
  * Serialises the coverage file for the web UI, which holds the number of test cases for each state
  * and transition. Preserves the file's existing entries for other machines.
  */
-const serialiseCoverage = (results: readonly Generated[], file: string): string => {
+const serialiseCoverage = (results: readonly MachineTests[], file: string): string => {
   const updated = results.map(({ suite: { counts }, coverage: { machine, uncovered } }) => ({
     machine,
     counts,

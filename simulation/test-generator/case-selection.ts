@@ -119,7 +119,7 @@ const selectSteps = (exploration: Exploration): ExploredStep[] => {
   const selected = steps.toSorted(byDepth).filter((step) => {
     const behaviours = listBehaviours(run, step).filter((behaviour) => !covered.has(behaviour));
     for (const behaviour of behaviours) covered.add(behaviour);
-    return behaviours.length > 0 || (step.isEndOfOpening && step.after.visited.length > 0);
+    return behaviours.length > 0 || (step.isRequired && step.after.visited.length > 0);
   });
   if (run.hasBus) return selected;
   return [...selected, ...findBoundaryCases(exploration, selected)].sort(byDepth);
@@ -177,12 +177,13 @@ export const buildSuite = (exploration: Exploration, domain: EventDomain): Suite
     ...initialStates.map(({ runState }) => runState),
     ...[...drafts.values()].flatMap(({ rows }) => [...rows.values()]),
   ];
-  const { bus, fakeGlobals } = domain;
+  const { bus, fakeGlobals, masked } = domain;
   return {
     words: {
-      format: 2,
+      format: bus ? 2 : 3,
       ...(bus && { bus }),
       ...(fakeGlobals && { fakeGlobals }),
+      ...(masked && { masked }),
       starts,
       events: names.events(),
     },

@@ -7,6 +7,7 @@ import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
 import type { EventDomain } from './event-domain.ts';
 import { type InstrumentedMachine, outcomeName } from './instrumented-machine.ts';
 import type { RunState } from './machine-run.ts';
+import { findUnreachable } from './unreachable-elements.ts';
 
 export type ElementKind = 'state' | 'transition' | 'guard';
 
@@ -21,6 +22,8 @@ export interface Uncovered extends ChartElement {
    * the element.
    */
   readonly reason?: string;
+  /** Set if the statechart has no path to the element, whatever its guards return. */
+  readonly isUnreachable?: true;
 }
 
 /** The statechart coverage of the tests generated for one machine. */
@@ -39,7 +42,10 @@ export interface Coverage {
   readonly steps: number;
   /** Length of the longest path to a state that the search expanded. */
   readonly depth: number;
-  /** True if the search was exhaustive: it skipped only duplicate states. */
+  /**
+   * True if the search skipped only duplicate states. That does not prove an element unreachable,
+   * because a guard may read something that the search does not vary.
+   */
   readonly isExhausted: boolean;
   /** What kept the search from being exhaustive, and the remedies. */
   readonly limits: readonly string[];
@@ -85,12 +91,14 @@ export const classifyElements = (
   for (const runState of reached) for (const name of visitedElements(runState)) visited.add(name);
   const elements = listElements(instrumented);
   const covered = elements.filter(({ name }) => visited.has(name));
+  const isUnreachable = findUnreachable(instrumented.machine);
   const usedPrefixes = new Set<string>();
   const uncovered = elements
     .filter(({ name }) => !visited.has(name))
     .map((element): Uncovered => {
       const prefix = Object.keys(unreachable).find((key) => element.name.startsWith(key));
-      if (prefix === undefined) return element;
+      if (prefix === undefined)
+        return isUnreachable(element.name) ? { ...element, isUnreachable: true } : element;
       usedPrefixes.add(prefix);
       return { ...element, reason: unreachable[prefix] as string };
     });

@@ -74,10 +74,16 @@ export interface EventDomain {
    */
   readonly stepsMax?: number;
   /**
-   * If true, `Math.random` returns a fixed sequence and `Date` follows the virtual clock during
-   * each step. Otherwise, a machine that calls either is rejected as not deterministic.
+   * If true, `Math.random` and `crypto` return a fixed sequence during each step, and `Date` and
+   * `performance.now` follow the virtual clock. Otherwise, a machine that calls one of them is
+   * rejected as not deterministic.
    */
   readonly fakeGlobals?: boolean;
+  /**
+   * Names of fields, at any depth of the context and the effects, whose values the tests do not
+   * compare. Use this for a value such as an id that is created while the module loads.
+   */
+  readonly masked?: readonly string[];
   /**
    * If true, the machine runs as on the event bus of a Greenwave node: every event gets the virtual
    * time in its `at` field, `clock.wake` starts a timer, and the protocol's schemas supply example

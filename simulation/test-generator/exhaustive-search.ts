@@ -5,6 +5,7 @@
  * away its result when it reaches its limit.
  */
 import { visitedElements } from './coverage.ts';
+import { outcomeName } from './instrumented-machine.ts';
 import type { Move, RunState } from './machine-run.ts';
 import type { ExploredStep, SearchContext, SearchRoot } from './search-context.ts';
 
@@ -48,6 +49,14 @@ export const searchExhaustively = (
   const result = { steps: [] as ExploredStep[], expandedCount: 0, depth: 0, isAtLimit: false };
   let level = roots.map((root): Node => ({ root, runState: root.runState, path: undefined }));
   let cost = 0;
+  /** Applies a move, and adds the guards that it discovers in `enqueueActions` to the goals. */
+  const apply = (before: RunState, when: Move): RunState => {
+    const knownCount = run.machine.guards.length;
+    const after = search.apply(before, when);
+    for (const guard of run.machine.guards.slice(knownCount))
+      missing.add(outcomeName(guard, true)).add(outcomeName(guard, false));
+    return after;
+  };
   for (let depth = 0; level.length > 0; depth += 1) {
     const nextLevel: Node[] = [];
     result.depth = depth;
@@ -56,7 +65,7 @@ export const searchExhaustively = (
       result.expandedCount += 1;
       for (const when of movesIn(before)) {
         if (cost >= stepsMax) return { ...result, isAtLimit: true };
-        const after = search.apply(before, when);
+        const after = apply(before, when);
         if (visitedElements(after).filter((name) => missing.delete(name)).length > 0)
           result.steps.push({ start: root.start, given: listMoves(node), before, when, after });
         if (missing.size === 0) return result;

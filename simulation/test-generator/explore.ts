@@ -7,6 +7,7 @@
  */
 import type { ActorLogic, EventObject, Snapshot } from 'xstate';
 import { getAdjacencyMap } from 'xstate/graph';
+import { searchAssignments } from './assignment-search.ts';
 import { classifyElements } from './coverage.ts';
 import { type ExhaustiveResult, searchExhaustively } from './exhaustive-search.ts';
 import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
@@ -30,10 +31,7 @@ export interface Exploration {
   /** Number of states that the search expanded. */
   readonly expandedCount: number;
   readonly depth: number;
-  /**
-   * True if the search was exhaustive, which proves that the configured inputs and events cannot
-   * reach the uncovered statechart elements.
-   */
+  /** True if the search skipped only duplicate states. */
   readonly isExhausted: boolean;
   /** What kept the search from being exhaustive, and the remedies. */
   readonly limits: readonly string[];
@@ -74,7 +72,9 @@ export const explore = (subject: Subject): Exploration => {
   const isSampleComplete = samplers.every(({ isComplete }) => isComplete);
   const { uncovered } = classifyElements(search.run.machine, domain, reached);
   const missing = new Set(
-    uncovered.flatMap(({ name, reason }) => (reason === undefined ? [name] : [])),
+    uncovered.flatMap(({ name, reason, isUnreachable }) =>
+      reason === undefined && !isUnreachable ? [name] : [],
+    ),
   );
   const roots = samplers.flatMap(({ roots }) => roots);
   const rest: ExhaustiveResult[] = [];
@@ -86,6 +86,8 @@ export const explore = (subject: Subject): Exploration => {
       searchExhaustively(search, roots, missing, (state) => search.listMovesWithStall(state)),
     );
   const searches = [...samplers, ...rest];
+  const explored = searches.flatMap(({ steps }) => steps);
+  const steps = [...explored, ...(domain.bus ? [] : searchAssignments(search, explored))];
   const isAtLimit = rest.some((result) => result.isAtLimit);
   const stepLimit =
     `the search stopped at its limit of ${search.stepsMax.toLocaleString('en')} steps; raise it ` +
@@ -94,8 +96,8 @@ export const explore = (subject: Subject): Exploration => {
   return {
     run: search.run,
     initialStates,
-    steps: searches.flatMap(({ steps }) => steps),
-    reached: [...reached, ...rest.flatMap(({ steps }) => steps).map(({ after }) => after)],
+    steps,
+    reached: [...reached, ...steps.slice(sampled.length).map(({ after }) => after)],
     stepCount: search.stepCount,
     expandedCount: searches.reduce((sum, { expandedCount }) => sum + expandedCount, 0),
     depth: Math.max(...searches.map(({ depth }) => depth)),
@@ -134,7 +136,7 @@ class Sampler {
     const runState = opening.reduce((before, when, k) => {
       const after = this.#search.apply(before, when);
       const step = { start, given: opening.slice(0, k), before, when, after };
-      this.steps.push(k === opening.length - 1 ? { ...step, isEndOfOpening: true } : step);
+      this.steps.push(k === opening.length - 1 ? { ...step, isRequired: true } : step);
       return after;
     }, first);
     return { start, given: opening, runState };

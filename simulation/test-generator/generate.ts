@@ -17,6 +17,8 @@ import { explore } from './explore.ts';
  */
 export type { EventDomain as Alphabet } from './event-domain.ts';
 export { retold, type Situation, type Words } from './table.ts';
+export { createTestModel, type TestModel, type TestModelOptions } from './test-model.ts';
+export type { TestParams, TestPath, TestStep } from './test-path.ts';
 export { sourceOf } from './test-source.ts';
 
 /** The result of `generatePaths` for one machine. */

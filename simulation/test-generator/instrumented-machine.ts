@@ -21,6 +21,7 @@ import {
   type TransitionElement,
 } from './chart-elements.ts';
 import type { Action } from './effects.ts';
+import { observeEnqueuedGuards } from './enqueued-guards.ts';
 import { TestSystem } from './test-system.ts';
 
 /** A step that visits more transitions and guards than this is taken to be an infinite loop. */
@@ -69,7 +70,8 @@ export class InstrumentedMachine {
   readonly transitions: readonly TransitionElement[];
   /**
    * The name of every guard, which consists of its transition's name and its expression. Full
-   * coverage requires both outcomes of each guard.
+   * coverage requires both outcomes of each guard. Guards in `enqueueActions` are appended when
+   * their action first runs.
    */
   readonly guards: readonly string[];
   /** The names of all transitions. */
@@ -90,6 +92,10 @@ export class InstrumentedMachine {
     this.transitionNames = new Set(this.transitions.map(({ name }) => name));
     this.guards = this.#guardNames;
     if (!isInstrumented) return;
+    observeEnqueuedGuards(this.machine, (guard, isTrue) => {
+      if (!this.#guardNames.includes(guard)) this.#guardNames.push(guard);
+      if (isTrue !== undefined) this.#visited.push(outcomeName(guard, isTrue));
+    });
     for (const transition of this.transitions) this.#instrument(transition);
     for (const node of listStateNodes(this.machine.root)) {
       const initial = node.type === 'compound' ? node.initial.target : [];

@@ -17,7 +17,7 @@ import {
 } from './effects.ts';
 import { FakeGlobals } from './fake-globals.ts';
 import { InstrumentedMachine, type StepResult } from './instrumented-machine.ts';
-import { serialiseValue, toPlainValue } from './plain-value.ts';
+import { maskFields, serialiseValue, toPlainValue } from './plain-value.ts';
 
 export type { MachineEvent };
 
@@ -45,12 +45,15 @@ export interface RunSettings {
   /**
    * The table format. Without it, a table has format 1, which is replayed but never generated.
    * Format 1 implies `bus`, and omits parameters, sent events, children, tags and output.
+   * Format 3 groups the events that have no effect.
    */
-  readonly format?: 2;
+  readonly format?: 2 | 3;
   /** See `Alphabet.bus`. */
   readonly bus?: boolean;
   /** See `Alphabet.fakeGlobals`. */
   readonly fakeGlobals?: boolean;
+  /** See `Alphabet.masked`. */
+  readonly masked?: readonly string[];
 }
 
 export interface RunState {
@@ -82,11 +85,15 @@ export class MachineRun {
   readonly globals: FakeGlobals | undefined;
   readonly hasBus: boolean;
   readonly isFormat1: boolean;
+  readonly groupsIgnoredEvents: boolean;
+  readonly #masked: readonly string[];
   /** The names of the `after` timers, such as `patience of open`, by timer id. */
   readonly delayNames: ReadonlyMap<string, string>;
 
   constructor(machine: AnyStateMachine, settings: RunSettings, { isInstrumented = true } = {}) {
     this.isFormat1 = settings.format === undefined;
+    this.groupsIgnoredEvents = settings.format === 3;
+    this.#masked = settings.masked ?? [];
     this.hasBus = this.isFormat1 || settings.bus === true;
     this.globals = settings.fakeGlobals ? new FakeGlobals() : undefined;
     this.machine = new InstrumentedMachine(machine, { isInstrumented, hasParent: !this.isFormat1 });
@@ -169,15 +176,18 @@ export class MachineRun {
   #toRunState(origin: Origin, { snapshot, actions, visited, entered }: StepResult): RunState {
     const { hasBus, isFormat1 } = this;
     const { nowMs } = origin;
+    const mask = (value: unknown) => maskFields(value, this.#masked);
     return {
       snapshot,
-      context: hasBus ? snapshot.context : toPlainValue(snapshot.context),
+      context: mask(hasBus ? snapshot.context : toPlainValue(snapshot.context)),
       nowMs,
       randomIndex: this.globals?.randomIndex ?? 0,
       timers: updateTimers(origin.timers, actions, { nowMs, hasBus, isFormat1 }),
       statements: isFormat1
         ? describeStepInFormat1(actions)
-        : describeStep(actions, origin.snapshot, snapshot),
+        : describeStep(actions, origin.snapshot, snapshot).map((clauses) =>
+            clauses.map(([keyword, value]) => [keyword, mask(value)]),
+          ),
       visited,
       entered,
     };

@@ -59,5 +59,18 @@ const convertInstance = (value: object, convertChild: Convert): unknown => {
 
 export const toPlainValue = (value: unknown): unknown => convert(value, new Set());
 
+/** Replaces the values of the named fields in plain data. An unset field stays recognisable. */
+export const maskFields = (value: unknown, names: readonly string[]): unknown => {
+  if (names.length === 0) return value;
+  if (Array.isArray(value)) return value.map((child) => maskFields(child, names));
+  if (!isPlainObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, child]) => {
+      const isMasked = names.includes(key) && child !== null && child !== undefined;
+      return [key, isMasked ? '*' : maskFields(child, names)];
+    }),
+  );
+};
+
 /** Serialises any value as a comparison key. */
 export const serialiseValue = (value: unknown): string => canonicalText(toPlainValue(value));

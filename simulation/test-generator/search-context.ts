@@ -14,7 +14,9 @@ import {
   nextTimer,
   type RunState,
 } from './machine-run.ts';
+import { inferPayload } from './placeholder-payload.ts';
 import { SearchGaps } from './search-gaps.ts';
+import { assertSupportedXState } from './xstate-support.ts';
 
 /** The default of `Alphabet.stepsMax`. */
 const STEPS_MAX = 200_000;
@@ -38,11 +40,8 @@ export interface ExploredStep {
   readonly before: RunState;
   readonly when: Move;
   readonly after: RunState;
-  /**
-   * True if this is the last event of a hand-written event sequence. A test case is always
-   * generated for that event.
-   */
-  readonly isEndOfOpening?: true;
+  /** True if the step always becomes a test case, as the last event of an opening does. */
+  readonly isRequired?: true;
 }
 
 export interface Subject {
@@ -64,9 +63,15 @@ export class SearchContext {
 
   constructor(subject: Subject) {
     const { name, machine, domain, domainName } = subject;
-    const { bus = false, fakeGlobals = false } = domain;
+    const { bus = false, fakeGlobals = false, masked = [] } = domain;
+    assertSupportedXState(machine, name);
     this.#subject = subject;
-    this.run = new MachineRun(machine, { format: 2, bus, fakeGlobals: fakeGlobals || !bus });
+    this.run = new MachineRun(machine, {
+      format: bus ? 2 : 3,
+      bus,
+      masked,
+      fakeGlobals: fakeGlobals || !bus,
+    });
     this.gaps = new SearchGaps(this.run, domain, domainName);
     this.stepsMax = domain.stepsMax ?? STEPS_MAX;
     this.#listEvents = bus
@@ -113,6 +118,20 @@ export class SearchContext {
     this.#assertDeterministic();
     this.gaps.observe(before, when, after);
     return after;
+  }
+
+  /** Applies a move. An event type without examples gets placeholders, unless the step then throws. */
+  applyWithPayload(before: RunState, move: Move): Pick<ExploredStep, 'when' | 'after'> {
+    const attempt = (when: Move) => ({ when, after: this.run.apply(before, when) });
+    const event =
+      move.type === 'receive' &&
+      !this.gaps.hasExamples(move.event.type) &&
+      inferPayload(move.event, (probe) => attempt({ ...move, event: probe }));
+    const filled = event && attempt({ type: 'receive', event });
+    const result = filled && filled.after.throws === undefined ? filled : attempt(move);
+    this.stepCount += 1;
+    this.#assertDeterministic();
+    return result;
   }
 
   #assertDeterministic(): void {

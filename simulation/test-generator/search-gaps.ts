@@ -1,6 +1,6 @@
 /**
  * Collects the reasons why a search may have missed behaviour even if it visited every state that
- * it could produce. While there is such a reason, no element is reported as unreachable.
+ * it could produce.
  */
 import type { EventDomain } from './event-domain.ts';
 import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
@@ -27,6 +27,10 @@ export class SearchGaps {
     return [...this.#messages].flatMap(([subject, message]) =>
       this.#exampleTypes.has(subject) ? [] : [message],
     );
+  }
+
+  hasExamples(eventType: string): boolean {
+    return this.#exampleTypes.has(eventType);
   }
 
   observe(before: RunState, when: Move, after: RunState): void {

@@ -97,6 +97,22 @@ export const formatOutcomeRow = (when: string, outcome: Outcome): string => {
   return formatRow(`${when}${ARROW}${target}`, outcomeParts(outcome));
 };
 
+const IGNORED_PREFIX = `${ROW_INDENT}ignores `;
+
+export const hasNoEffect = (outcome: Outcome): boolean =>
+  outcome.entered.length === 0 && outcomeParts(outcome).length === 0;
+
+/** Lists the names of events that have no effect, in as few rows as possible. */
+export const formatIgnoredRows = (names: readonly string[]): string[] => {
+  const rows: string[] = [];
+  for (const name of names) {
+    const extended = `${rows.at(-1)}; ${name}`;
+    if (rows.length > 0 && extended.length <= WIDTH) rows[rows.length - 1] = extended;
+    else rows.push(IGNORED_PREFIX + name);
+  }
+  return rows;
+};
+
 /**
  * Extracts the name of the input (an event, `wait` or `stall N`) from each row of a table, in
  * order. Trimming removes the indentation of the heading, whose values may contain an arrow.
@@ -106,6 +122,8 @@ export const parseMoveNames = (table: string): string[] =>
     .trimStart()
     .split('\n')
     .flatMap((line) => {
+      if (line.startsWith(IGNORED_PREFIX) && !line.includes(ARROW))
+        return line.slice(IGNORED_PREFIX.length).split('; ');
       const isRow =
         line.startsWith(ROW_INDENT) && line[ROW_INDENT.length] !== ' ' && line.includes(ARROW);
       return isRow ? [line.slice(ROW_INDENT.length, line.indexOf(ARROW))] : [];

@@ -13,7 +13,14 @@ import {
   type RunState,
 } from './machine-run.ts';
 import { computeOutcome, computeStartOutcome, statesOf } from './outcome.ts';
-import { formatGivenRow, formatOutcomeRow, formatStartRow, parseMoveNames } from './table-text.ts';
+import {
+  formatGivenRow,
+  formatIgnoredRows,
+  formatOutcomeRow,
+  formatStartRow,
+  hasNoEffect,
+  parseMoveNames,
+} from './table-text.ts';
 
 /** The machine inputs and events that a generated test refers to by name, and its settings. */
 export interface Words extends RunSettings {
@@ -101,10 +108,15 @@ export const renderTable = (
   const head = started
     ? formatStartRow(computeStartOutcome(run, started.input, before))
     : formatGivenRow(statesOf(before));
-  const lines = rows.map(({ when, after }) =>
-    formatOutcomeRow(when, computeOutcome(run, before, after)),
-  );
-  return `\n${[head, ...lines].join('\n')}\n`;
+  const lines: string[] = [];
+  const ignored: string[] = [];
+  for (const { when, after } of rows) {
+    const outcome = computeOutcome(run, before, after);
+    if (run.groupsIgnoredEvents && after.nowMs === before.nowMs && hasNoEffect(outcome))
+      ignored.push(when);
+    else lines.push(formatOutcomeRow(when, outcome));
+  }
+  return `\n${[head, ...lines, ...formatIgnoredRows(ignored)].join('\n')}\n`;
 };
 
 /**
@@ -119,7 +131,7 @@ export const renderTable = (
  * @throws If a move is not a defined event, `wait` or `stall N`.
  * @example
  * ```ts
- * const definitions = { format: 2, starts, events } as const;
+ * const definitions = { format: 3, starts, events } as const;
  * const actual = retold(barrierMachine, definitions, { given: 'a barrier', table });
  * expect(actual).toBe(table);
  * ```

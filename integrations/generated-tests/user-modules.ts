@@ -1,0 +1,91 @@
+/**
+ * Generates and replays the tests of users' modules, each with the first loader that can load it.
+ * The project's Vitest comes first, because the tests must later see the same machine there.
+ */
+import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { SUPPORTED_XSTATE } from '../../simulation/test-generator/xstate-support.ts';
+import { toRealPath } from './import-paths.ts';
+import { findVitest, runJobProcess } from './job-process.ts';
+import type { MachineTests } from './machine-modules.ts';
+import type { Job, Loader, ModuleResult } from './module-job.ts';
+
+const REPLAY_TIMEOUT_MS = 120_000;
+
+const toOneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, ' ');
+
+/** Names the XState version beside a module that failed, if that version is unsupported. */
+const explainVersion = (path: string): string[] => {
+  try {
+    const { version } = createRequire(path)('xstate/package.json');
+    const [major, minor = 0] = String(version).split('.').map(Number);
+    if (major === 5 && minor >= 19) return [];
+    return [`XState ${version} is not supported; install ${SUPPORTED_XSTATE}`];
+  } catch {
+    return [];
+  }
+};
+
+const generateAndReplay = (job: Job): ModuleResult[] => {
+  const generated = runJobProcess(job);
+  const modules = generated.filter(({ tests }) => tests.length > 0);
+  const replayed = runJobProcess({ ...job, modules }, REPLAY_TIMEOUT_MS);
+  return generated.map((result) => {
+    const {
+      tests = [],
+      failures = [],
+      loadError,
+    } = replayed.find(({ path }) => path === result.path) ?? {};
+    const replayErrors = loadError === undefined ? [] : [`cannot be replayed: ${loadError}`];
+    return { ...result, tests, failures: [...failures, ...replayErrors, ...result.failures] };
+  });
+};
+
+export const generateForModules = (
+  paths: readonly string[],
+  options: { readonly output: string; readonly maxSteps?: number },
+): { tests: MachineTests[]; failures: string[]; notes: string[] } => {
+  const missing = paths.find((path) => !existsSync(path));
+  if (missing !== undefined) throw new OperatorError(`${missing}: no such file`);
+  const output = resolve(options.output);
+  const hasVitest = findVitest(output) !== undefined;
+  const loaders: Loader[] = hasVitest ? ['vitest', 'node', 'jiti'] : ['node', 'jiti'];
+  const distinct = new Map(paths.map((path) => [toRealPath(path), path]));
+  const modules = [...distinct.values()].map((name) => ({ name, path: resolve(name) }));
+  const attempts: (ModuleResult & { loader: Loader })[] = [];
+  const findLoaded = (path: string) =>
+    attempts.find((one) => one.path === path && one.loadError === undefined);
+  for (const loader of loaders) {
+    const pending = modules.filter(({ path }) => !findLoaded(path));
+    const results = generateAndReplay({
+      loader,
+      output,
+      maxSteps: options.maxSteps,
+      modules: pending,
+    });
+    attempts.push(...results.map((result) => ({ ...result, loader })));
+  }
+  const reports = modules.map(({ name, path }) => {
+    const loaded = findLoaded(path);
+    // Node.js is left out, because its error is usually just the unknown file extension.
+    const errors = attempts
+      .filter((one) => one.path === path && one.loader !== 'node' && one !== loaded)
+      .map(({ loader, loadError }) => `cannot be loaded with ${loader}: ${loadError}`);
+    const failures = loaded?.failures ?? errors;
+    const format = (text: string) => `${name}: ${toOneLine(text)}`;
+    return {
+      tests: loaded?.tests ?? [],
+      failures: failures.length > 0 ? [...explainVersion(path), ...failures].map(format) : [],
+      notes: loaded
+        ? errors.map((error) => format(`loaded with ${loaded.loader}; it ${error}`))
+        : [],
+    };
+  });
+  return {
+    tests: reports.flatMap(({ tests }) => tests),
+    failures: reports.flatMap(({ failures }) => failures),
+    notes: reports.flatMap(({ notes }) => notes),
+  };
+};

@@ -1,0 +1,135 @@
+/** Runs one path of a model against a system under test. */
+import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
+import { toPlainValue } from './plain-value.ts';
+import { formatOutcomeValue, formatStates } from './table-text.ts';
+
+/** An event that XState creates: the start, a delayed transition or the result of a child. */
+export interface InternalEvent {
+  readonly type: `xstate.${string}`;
+  readonly [field: string]: unknown;
+}
+
+/** One step of a path. */
+export interface TestStep<Snapshot, Event> {
+  readonly event: Event;
+  /** The snapshot of the model after the event. */
+  readonly state: Snapshot;
+  /** The time that passes before a timer sends the event. Absent for other events. */
+  readonly delayMs?: number;
+}
+
+type WithType<Event extends EventObject, Type> = Event extends unknown
+  ? Type extends Event['type']
+    ? Event
+    : never
+  : never;
+
+/** Connects a model to the system under test. Each function may return a promise. */
+export interface TestParams<Snapshot, Event extends EventObject> {
+  /** For each event type, an executor that makes the event happen in the system. */
+  readonly events?: {
+    readonly [Type in Event['type'] | InternalEvent['type']]?: (
+      step: TestStep<Snapshot, Type extends Event['type'] ? WithType<Event, Type> : InternalEvent>,
+    ) => unknown;
+  };
+  /**
+   * Assertions by state path (`a.b`) or id (`#id`). After each step, those of all active states
+   * run, or `*` if there is none.
+   */
+  readonly states?: Readonly<Record<string, (state: Snapshot) => unknown>>;
+  /** Lets time pass in the system until a timer of the model fires. */
+  readonly advanceTime?: (delayMs: number) => unknown;
+}
+
+/** A sequence of events through a model. */
+export interface TestPath<Snapshot, Event extends EventObject> {
+  /** A title for the test. */
+  readonly description: string;
+  /** The steps, beginning with `xstate.init`. */
+  readonly steps: readonly TestStep<Snapshot, Event | InternalEvent>[];
+  /** The snapshot in which the path ends. */
+  readonly state: Snapshot;
+  /** The number of steps after the start. */
+  readonly weight: number;
+  /**
+   * Executes each step in the system, and asserts the state after it.
+   *
+   * @throws The error of an executor or assertion, with the steps that led to it. Also throws if an
+   * executor is missing or a key of `states` matches no state of the model.
+   */
+  test(params: TestParams<Snapshot, Event>): Promise<void>;
+}
+
+export type AnyStep = TestStep<AnyMachineSnapshot, EventObject>;
+interface AnyParams extends Omit<TestParams<AnyMachineSnapshot, EventObject>, 'events'> {
+  readonly events?: Readonly<Record<string, (step: AnyStep) => unknown>>;
+}
+
+/** Lists the active state nodes of a snapshot, including the root. */
+export const listActiveNodes = ({ machine, value }: AnyMachineSnapshot) => {
+  const leaves = toStatePaths(value);
+  return listStateNodes(machine.root).filter(
+    (node) => !node.parent || leaves.some((leaf) => `${leaf}.`.startsWith(`${pathOf(node)}.`)),
+  );
+};
+
+const listKeys = (nodes: ReturnType<typeof listStateNodes>): string[] =>
+  nodes.flatMap((node) => [pathOf(node), `#${node.id}`]);
+
+const formatEvent = ({ event, delayMs }: AnyStep): string =>
+  delayMs === undefined ? formatOutcomeValue(toPlainValue(event)) : `after ${delayMs} ms`;
+
+const formatState = ({ state }: AnyStep): string => formatStates(toStatePaths(state.value));
+
+const execute = (step: AnyStep, { events = {}, advanceTime }: AnyParams): unknown => {
+  const { event, delayMs } = step;
+  const executor = Object.hasOwn(events, event.type) ? events[event.type] : undefined;
+  const isInternal = event.type.startsWith('xstate.');
+  if (delayMs !== undefined && !(isInternal && executor)) {
+    if (!advanceTime) throw new Error('the path has a delay; pass advanceTime to path.test()');
+    return advanceTime(delayMs);
+  }
+  if (!executor && !isInternal)
+    throw new Error(`the event ${event.type} has no executor; add one to events`);
+  return executor?.(step);
+};
+
+const assertState = async ({ state }: AnyStep, { states = {} }: AnyParams): Promise<void> => {
+  const known = ['*', ...listKeys(listStateNodes(state.machine.root))];
+  const unknown = Object.keys(states).filter((key) => !known.includes(key));
+  if (unknown.length > 0) throw new Error(`the model has no state ${unknown.join(', ')}`);
+  const active = listKeys(listActiveNodes(state));
+  const keys = Object.keys(states).filter((key) => active.includes(key));
+  for (const key of keys.length > 0 ? keys : ['*']) await states[key]?.(state);
+};
+
+export const createTestPath = (first: AnyStep, rest: readonly AnyStep[]) => {
+  const steps = [first, ...rest];
+  const last = rest.at(-1) ?? first;
+  return {
+    description: `reaches ${formatState(last)}: ${rest.map(formatEvent).join(' → ') || 'at the start'}`,
+    steps,
+    state: last.state,
+    weight: rest.length,
+    test: async (params: AnyParams): Promise<void> => {
+      let trace = '';
+      try {
+        for (const step of steps) {
+          trace += `\n  ${formatEvent(step)} → ${formatState(step)}`;
+          await execute(step, params);
+          await assertState(step, params);
+        }
+      } catch (error) {
+        // The original error is kept, because test runners show its expected and actual values.
+        if (error instanceof Error)
+          Reflect.set(
+            error,
+            'message',
+            `${error.message}\nFailed in the last of these steps:${trace}`,
+          );
+        throw error;
+      }
+    },
+  };
+};
