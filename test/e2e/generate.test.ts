@@ -1,9 +1,17 @@
 /** Tests the built `greenwave generate` on users' modules, and runs the files that it writes. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { ROOT } from '../source-text.ts';
 
 let project: string;
@@ -14,7 +22,10 @@ beforeEach(() => {
   for (const name of ['xstate', 'vitest'])
     symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
 });
-afterEach(() => rmSync(project, { recursive: true }));
+afterEach(() => {
+  vi.unstubAllEnvs();
+  rmSync(project, { recursive: true });
+});
 
 const run = (script: string, ...args: string[]) =>
   spawnSync(process.execPath, [join(ROOT, script), ...args], {
@@ -57,19 +68,19 @@ test('each machine without a repeatable test gets one line and no file', () => {
     export const room = createMachine({ context: ({ input }) => ({ seats: input.seats }) });
     export const typo = createMachine({});
     export const alphabets = { typo: { events: ['go'] } };`);
-  expect([status, files]).toEqual([2, ['good.test.ts']]);
+  expect([status, files]).toEqual([2, ['good.test.ts', 'm.good.test.ts']]);
   expect(stderr.trim().split('\n')).toEqual(
     [
+      'good.test.ts was not generated from this goodMachine export',
       'machine counting is not deterministic',
       'machine dated is not deterministic',
-      'two machines would write out/good.test.ts',
       'machine room needs an input; give it in alphabets.room.starts',
       'alphabets.typo.events must be a list of events',
     ].map((text) => expect.stringContaining(text)),
   );
 });
 
-test('only an exhaustive search calls a state unreachable, and both searches exit with 1', () => {
+test('a state behind a guard is not called unreachable, and uncovered states exit with 1', () => {
   const { status, stdout } = generate(
     `export const attic = createMachine({ initial: 'a', states: { a: {}, b: {} } });
     export const counter = createMachine({
@@ -85,4 +96,75 @@ test('only an exhaustive search calls a state unreachable, and both searches exi
   expect(stdout).toContain('attic, state b: unreachable');
   expect(stdout).toContain('counter, state b: not reached');
   expect(stdout).toContain('limit of 50 steps; raise it with --max-steps');
+});
+
+const write = (files: Readonly<Record<string, string>>) => {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(project, name)), { recursive: true });
+    writeFileSync(join(project, name), text);
+  }
+};
+const greenwave = (...args: string[]) =>
+  run('dist/bin/greenwave.js', 'generate', ...args, '-o', 'out');
+const expectTestsToPass = () => {
+  const vitest = run('node_modules/vitest/vitest.mjs', 'run', '--maxWorkers', '1');
+  expect(vitest.status, vitest.stdout + vitest.stderr).toBe(0);
+};
+
+test.each([
+  {
+    file: 'vitest.config.mjs',
+    text: "export default { test: { projects: [{ resolve: { alias: { '@': import.meta.dirname + '/src' } } }] } };",
+    note: /^$/,
+  },
+  {
+    file: 'tsconfig.json',
+    text: '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
+    note: /loaded with jiti/,
+  },
+])(
+  'TypeScript with an alias in $file gives tests that pass on another computer',
+  ({ file, text, note }) => {
+    write({
+      [file]: text,
+      'src/step.ts': "export enum Step { Idle = 'idle' }",
+      'src/note.ts': `
+      import { randomUUID } from 'node:crypto';
+      import { assign, createMachine } from 'xstate';
+      import { Step } from '@/step';
+      const createId: () => string = randomUUID;
+      export const note = createMachine({
+        context: { step: Step.Idle, session: createId(), due: new Date(2020, 0, 1) },
+        on: { save: { actions: assign(() => ({ id: createId(), at: new Date().toLocaleString() })) } },
+      });
+      export const alphabets = { note: { fakeGlobals: true, masked: ['session'] } };`,
+    });
+    const output = join('out', 'note.test.ts');
+    expect(greenwave('./src/note.ts')).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining(`wrote ${output}`),
+      stderr: expect.stringMatching(note),
+    });
+    write({ [output]: readFileSync(join(project, output), 'utf8').replaceAll('\n', '\r\n') });
+    vi.stubEnv('TZ', 'Pacific/Auckland');
+    vi.stubEnv('LC_ALL', 'de_DE.UTF-8');
+    expectTestsToPass();
+    expect(greenwave(join(project, 'src/note.ts'), '--check').status).toBe(0);
+  },
+);
+
+test('outside a clone, the tests of a built-in machine import the package', () => {
+  expect(greenwave('reload').status).toBe(0);
+  expectTestsToPass();
+});
+
+test('an unsupported version of XState is named', () => {
+  write({
+    'old/node_modules/xstate/package.json': '{ "version": "4.38.3" }',
+    'old/door.mjs': 'export const door = { __xstatenode: true };',
+  });
+  expect(greenwave('old/door.mjs')).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('XState 4.38.3 is not supported; install XState 5.19.0'),
+  });
 });

@@ -4,7 +4,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { loadMachines } from '../../../integrations/generated-tests/machine-modules.ts';
+import { listMachines } from '../../../integrations/generated-tests/machine-modules.ts';
+import { generateForModules } from '../../../integrations/generated-tests/user-modules.ts';
 import { generatePaths } from '../../../simulation/test-generator/generate.ts';
 import { retold } from '../../../simulation/test-generator/table.ts';
 import { sourceOf } from '../../../simulation/test-generator/test-source.ts';
@@ -15,7 +16,10 @@ const BARRIER = join(ROOT, 'examples/barrier.js');
 
 describe('the example of docs/generated-tests.md', () => {
   test('is fully covered, and yields the tests that the page shows, which pass', async () => {
-    const [origin] = await loadMachines(BARRIER, join(ROOT, 'examples'));
+    const [origin] = listMachines(await import(BARRIER), {
+      path: BARRIER,
+      output: join(ROOT, 'examples'),
+    });
     if (!origin) throw new Error('there is no machine');
     const { name, machine, eventDomain } = origin.subject;
     const { suite, coverage } = generatePaths(name, machine, eventDomain);
@@ -31,11 +35,22 @@ describe('the example of docs/generated-tests.md', () => {
   });
 });
 
-test('a missing module is reported by its path', async () => {
-  await expect(loadMachines('./nothing.js', '.')).rejects.toThrow(/nothing\.js: no such file/);
+test('the code of docs/model-based-tests.md is taken from the district model', () => {
+  const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+  const source = ['model', 'simulated.test'].map((name) => read(`test/district-model/${name}.ts`));
+  const blocks = [...read('docs/model-based-tests.md').matchAll(/```ts\n(.*?)```/gs)];
+  expect(blocks).toHaveLength(3);
+  for (const [, block] of blocks) expect(source.join('')).toContain(block);
 });
 
-test('a module without a machine is rejected with advice on what to export', async () => {
-  const path = join(ROOT, 'protocol/cluster/incarnation.ts');
-  await expect(loadMachines(path, '.')).rejects.toThrow(/exports no machine/);
+test('a missing module is reported by its path', () => {
+  expect(() => generateForModules(['./nothing.js'], { output: '.' })).toThrow(
+    /nothing\.js: no such file/,
+  );
+});
+
+test('a module without a machine is rejected with advice on what to export', () => {
+  expect(() => listMachines({ limit: 3 }, { path: 'limit.js', output: '.' })).toThrow(
+    /exports no machine/,
+  );
 });

@@ -50,11 +50,11 @@ describe('generated tests', () => {
 `);
   });
 
-  test('show the initial state, and have a row for each event even if nothing changes', () => {
+  test('show the initial state, and list the events that change nothing', () => {
     expect(tables['a turnstile']).toBe(`
   starts in locked; paid = 0
   coin → stays; paid = 1
-  push → stays
+  ignores push
 `);
   });
 
@@ -72,6 +72,13 @@ describe('generated tests', () => {
     expect(holds(other)).toBeLessThan(suite.situations.length);
   });
 
+  test('of format 2 keep a row for each ignored event', () => {
+    const table = '\n  starts in locked; paid = 0\n  push → stays\n';
+    expect(retold(turnstile, { ...suite.words, format: 2 }, { given: 'a turnstile', table })).toBe(
+      table,
+    );
+  });
+
   test('are deterministic', () => {
     expect(generatePaths('turnstile', turnstile, eventDomain).suite).toEqual(suite);
   });
@@ -80,7 +87,7 @@ describe('generated tests', () => {
 describe('an element that the generated tests do not cover', () => {
   const poor = { ...eventDomain, events: [] };
 
-  test('is listed, and is proven unreachable with the given events', () => {
+  test('is listed after an exhaustive search with the given events', () => {
     const { coverage: little } = generatePaths('turnstile', turnstile, poor);
     expect(little.isExhausted).toBe(true);
     expect(little.uncovered.map(({ name }) => name)).toContain('open');

@@ -1,0 +1,96 @@
+/** Tests the paths that `createTestModel` generates, and how they drive a system. */
+import { expect, expectTypeOf, test } from 'vitest';
+import { assign, createMachine, fromPromise, setup } from 'xstate';
+import { createTestModel } from '../../../simulation/test-generator/generate.ts';
+
+const door = setup({
+  types: {} as { events: { type: 'push'; force: number } | { type: 'pull' } },
+}).createMachine({
+  initial: 'shut',
+  states: {
+    shut: { on: { push: { guard: ({ event }) => event.force > 1, target: 'open' } } },
+    open: {
+      after: { 5000: 'shut' },
+      on: { pull: 'shut' },
+      initial: 'quiet',
+      states: { quiet: { after: { 3000: 'beeping' } }, beeping: { id: 'alarm' } },
+    },
+  },
+});
+const push = { type: 'push', force: 2 } as const;
+const timer = { type: 'xstate.after' } as const;
+const model = createTestModel(door, { events: [{ type: 'push', force: 1 }, push] });
+const [timeout] = model.getPathsFromEvents([push, timer, timer]);
+const describeAll = (paths: readonly { description: string }[]) =>
+  paths.map(({ description }) => description);
+
+test('shortest paths try every event in every state, and timers fire in order', () => {
+  expect(describeAll(model.getShortestPaths())).toEqual([
+    'reaches shut: push {force: 1}',
+    'reaches shut: push {force: 2} → pull',
+    'reaches shut: push {force: 2} → after 3000 ms → pull',
+    'reaches shut: push {force: 2} → after 3000 ms → after 2000 ms',
+  ]);
+  expect(
+    describeAll(model.getShortestPaths({ toState: (state) => state.matches('open') })),
+  ).toEqual(['reaches open.quiet: push {force: 2}']);
+});
+
+test('simple paths also continue from a state that another path has reached', () => {
+  const fetching = createTestModel(
+    createMachine({
+      initial: 'a',
+      states: {
+        a: { invoke: { src: fromPromise(async () => 1), onDone: 'b', onError: 'b' } },
+        b: { on: { go: 'c' } },
+        c: {},
+      },
+    }),
+  );
+  expect(fetching.getShortestPaths().map(({ weight }) => weight)).toEqual([1, 2]);
+  expect(fetching.getSimplePaths().map(({ weight }) => weight)).toEqual([2, 2]);
+});
+
+test('a path runs each executor and then the assertions of all active states', async () => {
+  const calls: unknown[] = [];
+  await timeout?.test({
+    events: {
+      push: async ({ event }) => {
+        expectTypeOf(event).toEqualTypeOf<{ type: 'push'; force: number }>();
+        calls.push(await Promise.resolve(event.force));
+      },
+    },
+    states: Object.fromEntries(['open', '#alarm', '*'].map((key) => [key, () => calls.push(key)])),
+    advanceTime: (ms) => calls.push(ms),
+  });
+  expect(calls).toEqual(['*', 2, 'open', 3000, 'open', '#alarm', 2000, '*']);
+});
+
+const events = { push: () => {} };
+test.each([
+  ['a missing executor', {}, /push has no executor/],
+  ['a delay that nothing executes', { events }, /pass advanceTime/],
+  ['a misspelt state', { states: { opne: () => {} } }, /no state opne/],
+  [
+    'an assertion',
+    { events, states: { open: () => expect.fail('stuck') } },
+    /^stuck.*→ open.quiet$/s,
+  ],
+])('a path fails on %s', async (_, params, message) => {
+  await expect(timeout?.test(params)).rejects.toThrow(message);
+});
+
+test('an unbounded model is rejected with a remedy that works', () => {
+  const counter = createTestModel(
+    createMachine({
+      context: { n: 0 },
+      on: { add: { actions: assign({ n: ({ context }) => context['n'] + 1 }) } },
+    }),
+    { limit: 20 },
+  );
+  expect(() => counter.getShortestPaths()).toThrow(/more than 20 steps.*stopWhen/);
+  expect(counter.getShortestPaths({ stopWhen: ({ context }) => context.n === 3 })).toMatchObject([
+    { weight: 3 },
+  ]);
+  expect(counter.getShortestPaths({ serializeState: () => '' })).toMatchObject([{ weight: 1 }]);
+});
