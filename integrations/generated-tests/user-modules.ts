@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SUPPORTED_XSTATE } from '../../simulation/test-generator/xstate-support.ts';
 import { toRealPath } from './import-paths.ts';
@@ -14,7 +15,10 @@ import type { Job, Loader, ModuleResult } from './module-job.ts';
 
 const REPLAY_TIMEOUT_MS = 120_000;
 
-const toOneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, ' ');
+const toOneLine = (text: string): string =>
+  stripVTControlCharacters(text)
+    .trim()
+    .replaceAll(/\s*\n\s*/g, ' ');
 
 /** Names the XState version beside a module that failed, if that version is unsupported. */
 const explainVersion = (path: string): string[] => {

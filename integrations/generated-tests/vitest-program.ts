@@ -51,5 +51,6 @@ const run = async (): Promise<unknown[]> => {
 Object.assign(process.env, { TEST: 'true', VITEST: 'true' });
 process.env['NODE_ENV'] ??= 'test';
 const [error] = await run().catch((cause: unknown) => [cause]);
-if (error) writeSync(2, `\nError: ${Object(error).cause?.message ?? Object(error).message}\n`);
+const message = String(Object(error).cause?.message ?? Object(error).message);
+if (error) writeSync(2, `\nError: ${message.replaceAll(/\s+/g, ' ')}\n`);
 process.exit();

@@ -29,7 +29,9 @@ interface BuiltInParams {
   readonly label?: string;
 }
 
-const paramsOf = ({ params }: Action) => (params ?? {}) as BuiltInParams;
+/** The parameters of a custom action are not read, because they may be a probe of an event. */
+const paramsOf = ({ type, params }: Action) =>
+  ((type.startsWith('xstate.') && params) || {}) as BuiltInParams;
 
 /**
  * A fact in a test row, as pairs of a keyword and a plain value. For example,
