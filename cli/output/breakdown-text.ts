@@ -1,4 +1,5 @@
 /** Formats the vehicle account of a SUMO run, and its delay by class, intersection and approach. */
+import { withStreet } from '../../integrations/sumo/approach-names.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 
 /** Maximum number of intersections in the text. The JSON output has all of them. */
@@ -56,7 +57,7 @@ const formatIntersections = ({ intersections }: RunFigures): string[] => {
     ...shown.flatMap(({ id, vehicles, meanDelayS, approaches }) => [
       [shorten(id), `${vehicles}`, meanDelayS.toFixed(1)],
       ...approaches.map((approach) => [
-        `  from ${approach.name}`,
+        withStreet(`  from ${approach.name}`, approach.street),
         `${approach.vehicles}`,
         approach.meanDelayS.toFixed(1),
         approach.meanQueueVehicles.toFixed(1),

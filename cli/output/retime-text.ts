@@ -9,11 +9,17 @@ import {
   estimateDifference,
   estimateMean,
 } from '../../studies/comparison/statistics.ts';
+import type { FiledLight } from '../../studies/retime/filed-lights.ts';
 import { groupByMessage, listCycles } from '../../studies/retime/list-text.ts';
 import type { RetimeProgress, Retiming } from '../../studies/retime/retime.ts';
 import { isRetimed } from '../../studies/retime/retimed-programs.ts';
-import { cycleOf } from '../../studies/retime/timing.ts';
-import { listSheetWarnings, type SheetRow } from '../../studies/retime/timing-sheet.ts';
+import { splitOf } from '../../studies/retime/ring-timing.ts';
+import { cycleOf, type LightTiming, timingOf } from '../../studies/retime/timing.ts';
+import {
+  listSheetWarnings,
+  nameStreets,
+  type SheetRow,
+} from '../../studies/retime/timing-sheet.ts';
 import { formatCsvField } from './row-text.ts';
 
 export interface RetimeContext {
@@ -47,6 +53,18 @@ const compare = ({ filedRuns, candidateRuns }: Retiming, measure: Measure) => {
   };
 };
 
+const summariseTiming = (light: FiledLight, timing: LightTiming) => {
+  const { offsetS, phases } = light.toSumo(timing);
+  return {
+    cycleS: cycleOf(timing),
+    durationsS: timingOf(light.toFixedTime(timing)).durationsS,
+    offsetS,
+    ...(light.rings && {
+      splitsS: Object.fromEntries(phases.map((phase) => [phase.nema?.name ?? '', splitOf(phase)])),
+    }),
+  };
+};
+
 export const summariseRetiming = (retiming: Retiming, context: RetimeContext) => {
   const { outcome, reason, searchSeeds, searchRuns, filedRuns, candidateRuns, lights } = retiming;
   const measures = Object.keys(MEASURES) as Measure[];
@@ -56,6 +74,7 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
     ...context,
     outcome,
     reason,
+    warmUpS: retiming.warmUpS,
     searchSeeds,
     searchRuns,
     comparison: Object.fromEntries(measures.map((name) => [name, compare(retiming, name)])),
@@ -66,12 +85,16 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
     })),
     intersections: lights.map(({ light, timing }) => ({
       id: light.id,
+      streets: nameStreets(light) || undefined,
       isRetimed: isRetimed(light, timing),
       keptBecause: light.keptBecause,
-      before: { cycleS: cycleOf(light.filed), ...light.filed },
-      after: { cycleS: cycleOf(timing), ...timing },
+      before: summariseTiming(light, light.filed),
+      after: summariseTiming(light, timing),
     })),
-    warnings: lights.flatMap(listSheetWarnings).map(toImportWarning),
+    warnings: [
+      ...retiming.warnings.map((message) => ({ place: context.scenario, message })),
+      ...lights.flatMap(listSheetWarnings),
+    ].map(toImportWarning),
   };
 };
 

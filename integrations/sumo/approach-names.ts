@@ -58,3 +58,11 @@ const toCompassPoint = (degrees: number, points: 4 | 8): string => {
   const step = COMPASS.length / points;
   return COMPASS[(Math.round(degrees / sector) % points) * step] ?? 'N';
 };
+
+/** Names an intersection by the streets of its approaches. Returns '' if they have no names. */
+export const joinStreets = (streets: readonly (string | undefined)[]): string =>
+  [...new Set(streets.filter(Boolean))].join(' & ');
+
+/** Adds a street name, if there is one, to an id or a direction. */
+export const withStreet = (label: string, street: string | undefined): string =>
+  street ? `${label} (${street})` : label;

@@ -13,10 +13,13 @@ export interface ApproachZone {
   readonly light: string;
   /** The compass direction that the traffic comes from, as in the names of signal groups. */
   readonly name: string;
+  readonly street?: string | undefined;
   /** The edge that ends at the stop line. */
   readonly edge: string;
   /** The edges before the stop line, including `edge` and those inside unsignalised junctions. */
   readonly upstream: readonly string[];
+  /** The edges further upstream that lead nowhere else. */
+  readonly feeders: readonly string[];
   /** The internal edges after the stop line. */
   readonly inside: readonly string[];
   /** True if all its traffic has already passed another stop line of the same traffic light. */
@@ -61,15 +64,29 @@ export const findApproachZones = (network: SumoNetwork): ApproachZone[] => {
     return found;
   };
 
+  const listFeeders = (upstream: readonly string[]): string[] => {
+    const found = new Set(upstream);
+    for (const id of found) {
+      for (const { from } of incoming.get(id) ?? []) {
+        const exits = (outgoing.get(from) ?? []).filter(isForward);
+        if (!taken.has(from) && exits.every(({ to }) => to === id)) found.add(from);
+      }
+    }
+    return [...found].slice(upstream.length);
+  };
+
   return [...groupBy(stopLines, ({ light }) => light)].flatMap(([light, lines]) =>
     [...nameApproaches(lines.map(({ edge }) => bearingOf(edge)))].map(([edge, name]) => {
       const entries = incoming.get(edge) ?? [];
       const exits = (outgoing.get(edge) ?? []).filter(({ signal }) => signal);
+      const upstream = [...new Set(traceUpstream(edge, 0))];
       return {
         light,
         name,
         edge,
-        upstream: [...new Set(traceUpstream(edge, 0))],
+        street: upstream.map((id) => edges.get(id)?.name).find(Boolean),
+        upstream,
+        feeders: listFeeders(upstream),
         inside: [...new Set(exits.flatMap(internalEdgesOf))],
         isInner: entries.length > 0 && entries.every(({ signal }) => signal?.light === light),
       };

@@ -30,6 +30,7 @@ const OPTION_SYNONYMS = {
   begin: ['begin', 'b'],
   end: ['end', 'e'],
   trips: ['tripinfo-output', 'tripinfo'],
+  people: ['personinfo-output', 'personinfo'],
   statistics: ['statistic-output', 'statistics-output'],
   summary: ['summary-output', 'summary'],
   prefix: ['output-prefix'],

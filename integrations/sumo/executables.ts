@@ -46,9 +46,11 @@ export const hasSumo = (program: SumoExecutable, environment: Environment): bool
 };
 
 /** Returns the version of the installed SUMO, such as 1.15.0. */
-const readInstalledVersion = async (environment: Environment): Promise<string | undefined> => {
+export const readInstalledVersion = async (
+  environment: Environment,
+): Promise<string | undefined> => {
   const { stdout } = await promisify(execFile)(findSumo('sumo', environment), ['--version']);
-  return / Version v?(\d+(?:\.\d+)*)/.exec(stdout)?.[1];
+  return / (?:Version|sumo) v?(\d+(?:\.\d+)*)/.exec(stdout)?.[1];
 };
 
 /**

@@ -5,6 +5,7 @@
  */
 
 import type { ApproachZone } from './approach-zones.ts';
+import type { EntryWait } from './entry-waits.ts';
 import { SumoError } from './error.ts';
 import { escapeXml } from './program-file.ts';
 import type { ApproachDelay, IntersectionDelay } from './summary/output-figures.ts';
@@ -38,10 +39,18 @@ interface Tally {
 export const readIntersectionDelays = async (
   zones: readonly ApproachZone[],
   chunks: AsyncIterable<string> | Iterable<string>,
+  entryWaits: ReadonlyMap<string, EntryWait>,
 ): Promise<IntersectionDelay[]> => {
-  const tallies = zones.map(
-    (zone): Tally => ({ zone, lossS: 0, vehicles: 0, waitingS: new Map() }),
-  );
+  const tallies = zones.map((zone): Tally => {
+    const waits = [...zone.upstream, ...zone.feeders].flatMap((edge) => entryWaits.get(edge) ?? []);
+    const lossS = sum(waits.map(({ delayS }) => delayS));
+    return {
+      zone,
+      lossS,
+      vehicles: sum(waits.map(({ vehicles }) => vehicles)),
+      waitingS: new Map(),
+    };
+  });
   const places = new Map(
     tallies.flatMap(
       (tally) =>
@@ -97,6 +106,7 @@ const summariseApproach = (
   const queues = [...waitingS.values()].map((s) => s / QUEUE_PERIOD_S).sort((a, b) => b - a);
   return {
     name: zone.name,
+    ...(zone.street !== undefined && { street: zone.street }),
     edge: zone.edge,
     vehicles,
     meanDelayS: divide(lossS, vehicles),

@@ -3,22 +3,38 @@
  * each traffic light, so these programs take effect without changing the network.
  */
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
+import { formatStatedTimes } from './stated-times.ts';
 
 /** Formats the additional file. Phase attributes that are undefined are omitted. */
 export const formatProgramFile = (programs: readonly SumoProgram[]): string =>
   `<additional>\n${programs.map(formatProgram).join('')}</additional>\n`;
 
-const formatProgram = ({ light, id, type, offsetS, params, phases }: SumoProgram): string => {
+const formatProgram = ({
+  light,
+  id,
+  type,
+  offsetS,
+  params,
+  stated,
+  phases,
+}: SumoProgram): string => {
   const header = formatAttributes({ id: light, programID: id, type, offset: offsetS });
-  const settings = [...(params ?? [])].map(
+  const settings = [...(params ?? []), ...formatStatedTimes(stated)].map(
     ([key, value]) => `<param${formatAttributes({ key, value })}/>`,
   );
   const rows = [...settings, ...phases.map(formatPhase)].map((row) => `    ${row}\n`);
   return `  <tlLogic${header}>\n${rows.join('')}  </tlLogic>\n`;
 };
 
-const formatPhase = ({ durationS, state, minS, maxS, nema }: SumoPhase): string => {
-  const { name, yellowS, redS, gapS } = nema ?? {};
+const formatPhase = ({
+  durationS,
+  state,
+  minS,
+  maxS,
+  nema,
+  name = nema?.name,
+}: SumoPhase): string => {
+  const { yellowS, redS, gapS } = nema ?? {};
   const times = { duration: durationS, state, minDur: minS, maxDur: maxS };
   return `<phase${formatAttributes({ ...times, vehext: gapS, yellow: yellowS, red: redS, name })}/>`;
 };

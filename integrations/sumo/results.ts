@@ -4,8 +4,8 @@
  * temporary directory, parsed, and then copied to the paths that the scenario specifies.
  */
 import { createReadStream, createWriteStream } from 'node:fs';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -13,15 +13,19 @@ import { type ApproachZone, findApproachZones } from './approach-zones.ts';
 import { isEnabled, optionOf } from './config.ts';
 import { copyWithoutDeviceParameters } from './device-parameters.ts';
 import { createDiscardsReader } from './discards.ts';
+import { locateEntryWaits } from './entry-waits.ts';
 import { SumoError } from './error.ts';
 import { formatEdgeDataRequest, readIntersectionDelays } from './intersection-delay.ts';
+import { type Affixes, convertToCsv, findOutput, isCsvOutput, nameOutput } from './output-files.ts';
 import type { SumoScenario } from './scenario.ts';
+import type { Discards, TripDetails } from './summary/output-figures.ts';
 import { accountForVehicles, type RunFigures } from './summary/run-figures.ts';
 import { parseSumoTime } from './time.ts';
 import { createTripsReader, readStatistics, readVehicleCounts } from './trips.ts';
 
 const OUTPUT_FILES = {
   trips: 'greenwave-trips.xml',
+  people: 'greenwave-people.xml',
   statistics: 'greenwave-statistics.xml',
   summary: 'greenwave-summary.xml',
 } as const;
@@ -37,6 +41,8 @@ const PRECISION_MIN = 2;
 const PATH_TO_ROOT = '../'.repeat(process.platform === 'win32' ? 20 : 64);
 
 export interface ResultsOptions {
+  /** The end of the warm-up. The figures leave out the trips that were due before it. */
+  readonly measuredFromS?: number | undefined;
   /** Measures delay and queues by intersection and approach. */
   readonly byIntersection?: boolean | undefined;
   /**
@@ -73,11 +79,11 @@ export class Results {
     if (options.discardsOutputs) return results;
     const prefix = optionOf(scenario.values, 'prefix') ?? '';
     await mkdir(join(folder, dirname(`${prefix}-`)), { recursive: true });
-    // SUMO replaces `TIME` in `output-prefix` with its start time, so such output paths cannot be
-    // checked in advance.
-    if (!prefix.includes('TIME')) {
-      for (const output of ['trips', 'statistics', 'summary'] as const)
-        await results.#write(output, prefix, []);
+    const suffix = scenario.values.get('output-suffix') ?? '';
+    // SUMO replaces `TIME` with its start time, so such output paths cannot be checked in advance.
+    if (!`${prefix} ${suffix}`.includes('TIME')) {
+      for (const output of ['trips', 'people', 'statistics', 'summary'] as const)
+        await results.#write(output, { prefix, suffix }, []);
     }
     return results;
   }
@@ -94,6 +100,9 @@ export class Results {
     const isSampled = [...values.keys()].some((name) => name.startsWith('device.tripinfo.'));
     const options = {
       'tripinfo-output': join(this.#folder, OUTPUT_FILES.trips),
+      ...(optionOf(values, 'people') && {
+        'personinfo-output': join(this.#folder, OUTPUT_FILES.people),
+      }),
       'statistic-output': join(this.#folder, OUTPUT_FILES.statistics),
       'summary-output': join(this.#folder, OUTPUT_FILES.summary),
       'tripinfo-output.write-unfinished': 'true',
@@ -121,8 +130,13 @@ export class Results {
    */
   async read(): Promise<RunFigures> {
     const { values, fleet, state } = this.#scenario;
-    const trips = createTripsReader({ fleet, removals: listRemovals(values) });
+    const { measuredFromS } = this.#options;
+    const trips = createTripsReader({ fleet, measuredFromS, removals: listRemovals(values) });
     await this.#readAndCopy('trips', trips.write, (text) => filterTripinfo(text, values));
+    if (optionOf(values, 'people')) {
+      trips.nextFile();
+      await this.#readAndCopy('people', trips.write, (text) => filterTripinfo(text, values));
+    }
     const discards = createDiscardsReader(
       parseSumoTime(values.get('max-depart-delay') ?? '-1'),
       parseSumoTime(values.get('step-length') ?? '1'),
@@ -130,20 +144,20 @@ export class Results {
     await this.#readAndCopy('summary', discards.write, (text) =>
       filterSummary(text, this.#scenario),
     );
-    const statistics = await this.#find(OUTPUT_FILES.statistics);
+    const statistics = await findOutput(this.#folder, OUTPUT_FILES.statistics);
     const text = await readFile(statistics.file, 'utf8');
-    await this.#write('statistics', statistics.prefix, [text]);
+    await this.#write('statistics', statistics, [text]);
     return {
       ...accountForVehicles({
         trips: trips.end(),
         details: trips.details,
         counts: readVehicleCounts(text),
         discards: discards.end(),
-        endedBefore: state?.endedVehicles ?? 0,
+        endedBefore: (state?.endedVehicles ?? 0) + trips.details.warmUpVehicles,
       }),
       ...readStatistics(text),
       junctionCollisionsChecked: checksJunctionCollisions(this.#scenario),
-      intersections: await this.#readIntersections(),
+      intersections: await this.#readIntersections(trips.details, discards.end()),
     };
   }
 
@@ -162,18 +176,23 @@ export class Results {
     this.#hasRouteCopies = routes.some((file, k) => file !== scenario.routes[k]);
     if (this.#options.byIntersection) this.#zones = findApproachZones(scenario.roads);
     if (this.#zones.length > 0) {
-      const request = join(this.#folder, 'greenwave-edges.add.xml');
+      const request = join(this.#folder, 'greenwave-request.add.xml');
       const output = join(this.#folder, EDGES_FILE);
-      await writeFile(request, formatEdgeDataRequest(this.#zones, { ...scenario, output }));
+      const beginS = this.#options.measuredFromS ?? scenario.beginS;
+      await writeFile(request, formatEdgeDataRequest(this.#zones, { beginS, output }));
       additional.push(request);
     }
     this.#scenario = { ...scenario, routes, additional };
   }
 
-  async #readIntersections(): Promise<RunFigures['intersections']> {
+  async #readIntersections(
+    details: TripDetails,
+    discards: Discards,
+  ): Promise<RunFigures['intersections']> {
     if (this.#zones.length === 0) return [];
-    const { file } = await this.#find(EDGES_FILE);
-    return readIntersectionDelays(this.#zones, createReadStream(file, 'utf8'));
+    const { file } = await findOutput(this.#folder, EDGES_FILE);
+    const waits = await locateEntryWaits(this.#scenario, details, discards);
+    return readIntersectionDelays(this.#zones, createReadStream(file, 'utf8'), waits);
   }
 
   async #readAndCopy(
@@ -181,7 +200,7 @@ export class Results {
     read: (text: string) => void,
     filter: (text: string) => string,
   ): Promise<void> {
-    const { file, prefix } = await this.#find(OUTPUT_FILES[output]);
+    const { file, ...affixes } = await findOutput(this.#folder, OUTPUT_FILES[output]);
     const isCopied = this.#targetOf(output) !== undefined;
     const chunks = async function* () {
       for await (const text of streamWholeElements(file)) {
@@ -189,7 +208,7 @@ export class Results {
         if (isCopied) yield filter(text);
       }
     };
-    await this.#write(output, prefix, chunks());
+    await this.#write(output, affixes, chunks());
   }
 
   /** The path that the scenario specifies for an output, unless that output is discarded. */
@@ -202,23 +221,12 @@ export class Results {
   }
 
   /**
-   * Finds an output file by suffix, because SUMO prepends the scenario's `output-prefix` to its
-   * name.
-   */
-  async #find(name: string): Promise<{ file: string; prefix: string }> {
-    const files = await readdir(this.#folder, { recursive: true });
-    const found = files.find((file) => file.endsWith(name));
-    if (found === undefined) throw new SumoError('SUMO did not write its result files');
-    return { file: join(this.#folder, found), prefix: found.slice(0, -name.length) };
-  }
-
-  /**
    * Writes one of the output files that the scenario specifies. `text` is always read to the end,
    * even if that output is disabled.
    */
   async #write(
     output: Output,
-    prefix: string,
+    affixes: Affixes,
     text: AsyncIterable<string> | Iterable<string>,
   ): Promise<void> {
     const path = this.#targetOf(output);
@@ -226,10 +234,12 @@ export class Results {
       for await (const _ of text);
       return;
     }
-    const outputPath = join(dirname(path), `${prefix}${basename(path)}`);
+    const outputPath = nameOutput(path, affixes);
+    const { values } = this.#scenario;
+    const content = isCsvOutput(path, values) ? convertToCsv(text, values) : text;
     try {
       const compressor = path.endsWith('.gz') ? createGzip() : new PassThrough();
-      await pipeline(text, compressor, createWriteStream(outputPath));
+      await pipeline(content, compressor, createWriteStream(outputPath));
     } catch (error) {
       if (error instanceof SumoError) throw error;
       const { code } = error as NodeJS.ErrnoException;

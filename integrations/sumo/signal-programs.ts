@@ -3,10 +3,12 @@
  * programs, SUMO runs the one that it loaded last.
  */
 import { type Element, readNumberAttribute, readTextAttribute, splitList } from './element.ts';
+import { addStatedTime, STATED_PREFIX, type StatedTimes } from './stated-times.ts';
 
 export interface SumoPhase {
   readonly durationS: number;
   readonly state: string;
+  readonly name?: string;
   readonly minS?: number;
   readonly maxS?: number;
   /** The names of the attributes that may hold or branch the program, such as `earlyTarget`. */
@@ -38,6 +40,7 @@ export interface SumoProgram {
   readonly params?: Map<string, string>;
   /** The `linkMinDur` parameters and the conditions of an actuated program, by key or id. */
   readonly limits?: Map<string, string>;
+  readonly stated?: StatedTimes;
   /** True if the offset is the simulation's begin time (`offset="begin"`). */
   readonly isFromBegin?: true;
   /**
@@ -100,6 +103,7 @@ export const programElements: Readonly<
     program.phases.push({
       durationS: readNumberAttribute(element, 'duration'),
       state: readTextAttribute(element, 'state'),
+      ...(name && program.type !== 'NEMA' && { name }),
       ...(minDur !== undefined && { minS: readNumberAttribute(element, 'minDur') }),
       ...(maxDur !== undefined && { maxS: readNumberAttribute(element, 'maxDur') }),
       ...(rules.length > 0 && { rules }),
@@ -152,8 +156,14 @@ export const programElements: Readonly<
   assignment: ({ programs }, { attributes: { id = '' } }) => {
     programs.at(-1)?.limits?.set(id, '');
   },
-  param: ({ programs }, { attributes: { key = '', value = '' } }) => {
-    const { params, limits } = programs.at(-1) ?? {};
+  param: ({ programs }, { attributes: { key = '', value = '' }, fail }) => {
+    const program = programs.at(-1);
+    if (program && key.startsWith(STATED_PREFIX)) {
+      const stated = addStatedTime(program.stated, { key, value }, fail);
+      programs.splice(-1, 1, { ...program, stated });
+      return;
+    }
+    const { params, limits } = program ?? {};
     if (key.startsWith('linkMinDur:')) limits?.set(key.replace(/:[\s+0]+(?=\d)/, ':'), value);
     if (params?.has(key) === false) params.set(key, value);
   },
@@ -175,10 +185,20 @@ export const mergePrograms = (
     if (read.type === WAUT_TYPE) continue;
     const program = isFromBegin ? { ...read, offsetS: beginS } : read;
     const programKey = key(program.light, program.id);
-    const { phases = [], type = program.type, limits } = merged.get(programKey) ?? {};
+    const {
+      phases = [],
+      type = program.type,
+      limits,
+      params,
+      stated,
+    } = merged.get(programKey) ?? {};
     const isOffsetOnly = program.phases.length === 0 && phases.length > 0;
     merged.delete(programKey);
-    const kept = limits && { limits: new Map([...limits, ...(program.limits ?? [])]) };
+    const kept = {
+      ...(limits && { limits: new Map([...limits, ...(program.limits ?? [])]) }),
+      ...(params && { params: new Map([...params, ...(program.params ?? [])]) }),
+      ...(stated && { stated: { ...stated, ...program.stated } }),
+    };
     merged.set(programKey, isOffsetOnly ? { ...program, type, phases, ...kept } : program);
   }
   for (const { light, id } of programs.filter(({ type }) => type === WAUT_TYPE)) {

@@ -34,6 +34,8 @@ export interface SumoEdge {
    * `connector`.
    */
   readonly use: string;
+  /** The name of the street. */
+  readonly name?: string;
   /** Ids of the edge's start and end junctions. Undefined for edges inside a junction. */
   readonly start?: string;
   readonly end?: string;
@@ -183,13 +185,14 @@ interface NetworkDraft {
 const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: Element) => void>> = {
   edge: ({ edges, names }, element) => {
     const id = readTextAttribute(element, 'id');
-    const { function: use = 'normal', crossingEdges = '', from, to } = element.attributes;
+    const { function: use = 'normal', crossingEdges = '', from, to, name } = element.attributes;
     const ends = from !== undefined && to !== undefined ? { start: from, end: to } : {};
     names.set(id, id);
     edges.push({
       id,
       use: intern(names, use, () => use),
       ...ends,
+      ...(name && { name: intern(names, name, () => name) }),
       crosses: splitList(crossingEdges),
       lanes: [],
     });

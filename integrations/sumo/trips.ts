@@ -33,6 +33,8 @@ interface TripsOptions {
   readonly fleet?: Fleet | undefined;
   /** The values of `vaporized` that mean that SUMO removed a vehicle before its destination. */
   readonly removals?: readonly string[];
+  /** Trips that were due before this time are left out, unless they never began. */
+  readonly measuredFromS?: number | undefined;
 }
 
 type Attributes = Record<string, string | undefined>;
@@ -60,6 +62,8 @@ const parseNumber = (attributes: Attributes, name: string): number => {
  */
 export interface TripsReader {
   write(text: string): void;
+  /** Ends one file, so that another can be written. */
+  nextFile(): void;
   /** Returns the statistics of all trips. Call this once, after the last chunk. */
   end(): Trips;
   readonly details: TripDetails;
@@ -74,13 +78,29 @@ export const readTrips = (text: string): Trips => {
 export const createTripsReader = ({
   fleet = new Fleet(),
   removals = [],
+  measuredFromS = Number.NEGATIVE_INFINITY,
 }: TripsOptions = {}): TripsReader => {
-  const details: TripDetails = { classes: new Map(), rides: 0, rideDelayS: 0, hasOccupancy: false };
+  const details: TripDetails = {
+    classes: new Map(),
+    rides: 0,
+    rideDelayS: 0,
+    hasOccupancy: false,
+    entryDelaysS: new Map(),
+    undepartedS: new Map(),
+    warmUpVehicles: 0,
+  };
   const sums = { vehicles: 0, arrived: 0, began: 0, delayS: 0, tripS: 0, waitingS: 0, stops: 0 };
   let co2Mg = 0;
   const pedestrians = { count: 0, arrived: 0, delayS: 0, isNew: false, isOnTheWay: false };
-  const { write, end } = createReader((name, attributes) => {
+  let isWarmUp = false;
+  const readElement = (name: string, attributes: Attributes) => {
     const attribute = (key: string) => parseNumber(attributes, key);
+    if (name === 'tripinfo' || name === 'personinfo') {
+      const departS = attribute('depart');
+      isWarmUp = departS >= 0 && departS - attribute('departDelay') < measuredFromS;
+      if (isWarmUp && name === 'tripinfo') details.warmUpVehicles += 1;
+    }
+    if (isWarmUp) return;
     if (name === 'emissions') co2Mg += attribute('CO2_abs');
     if (name === 'personinfo') {
       pedestrians.isNew = true;
@@ -104,6 +124,7 @@ export const createTripsReader = ({
     const { vaporized = '' } = attributes;
     const isRemoved = removals.includes(vaporized);
     addToClass(details, attributes, { fleet, isRemoved });
+    addEntryDelay(details, attributes);
     sums.vehicles += 1;
     sums.delayS += Math.max(0, attribute('departDelay'));
     if (attribute('depart') < 0) return;
@@ -113,7 +134,8 @@ export const createTripsReader = ({
     sums.waitingS += attribute('waitingTime');
     sums.stops += attribute('waitingCount');
     if (attribute('arrival') >= 0 && !isRemoved) sums.arrived += 1;
-  });
+  };
+  let reader = createReader(readElement);
   const mean = (sum: number, count: number) => (count > 0 ? sum / count : 0);
   const computeMeans = (): Trips => ({
     vehicles: sums.vehicles,
@@ -128,13 +150,28 @@ export const createTripsReader = ({
     meanPeopleDelayS: mean(pedestrians.delayS, pedestrians.arrived),
   });
   return {
-    write,
+    write: (text) => reader.write(text),
+    nextFile: () => {
+      reader.end();
+      reader = createReader(readElement);
+    },
     details,
     end: () => {
-      end();
+      reader.end();
       return computeMeans();
     },
   };
+};
+
+const addEntryDelay = (
+  { entryDelaysS, undepartedS }: TripDetails,
+  attributes: Attributes,
+): void => {
+  const { id = '', departLane = '' } = attributes;
+  const delayS = Math.max(0, parseNumber(attributes, 'departDelay'));
+  const edge = departLane.replace(/_\d+$/, '');
+  if (parseNumber(attributes, 'depart') < 0) undepartedS.set(id, delayS);
+  else entryDelaysS.set(edge, (entryDelaysS.get(edge) ?? 0) + delayS);
 };
 
 const addToClass = (

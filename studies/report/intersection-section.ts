@@ -1,4 +1,5 @@
 /** Renders the level of service of each intersection and approach, and lists who loses. */
+import { joinStreets, withStreet } from '../../integrations/sumo/approach-names.ts';
 import type { Estimate } from '../comparison/statistics.ts';
 import {
   type Comparison,
@@ -13,7 +14,7 @@ import {
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table } from './html.ts';
 import { compareClasses, LOSS_S_MIN, pedestrianDelayOf } from './results-section.ts';
-import type { ReportRun } from './study.ts';
+import type { ReportRun, Variant } from './study.ts';
 
 /** The table of intersections has the remaining approaches. */
 const LOSING_APPROACHES_MAX = 15;
@@ -43,19 +44,35 @@ const formatId = (id: string): Content =>
     ? html`<span title="${id}">${id.slice(0, 18)}…${id.slice(-8)}</span>`
     : id;
 
-const compareIntersections = (pair: Pair) =>
-  (pair.before.runs[0]?.intersections ?? []).flatMap(({ id, approaches }) => {
-    const find = (run: ReportRun) => run.intersections.find((one) => one.id === id);
-    return comparePlace(pair, formatId(id), find).map((place) => ({
-      ...place,
-      approaches: approaches.flatMap(({ name, edge }) => {
-        const findApproach = (run: ReportRun) =>
-          find(run)?.approaches.find((one) => one.edge === edge);
-        const queue = compare(pair, (run) => findApproach(run)?.p95QueueVehicles);
-        return comparePlace(pair, `from ${name}`, findApproach).map((one) => ({ ...one, queue }));
-      }),
-    }));
-  });
+/** Puts the intersections of the diagram's street first, in their order along it. */
+export const sortAlongStreet = <T>(
+  items: readonly T[],
+  idOf: (item: T) => string,
+  { timeSpace }: Variant,
+): T[] => {
+  const ids = timeSpace?.ways[0]?.way.stops.map(({ intersection }) => intersection.id) ?? [];
+  const rankOf = (item: T) => (ids.includes(idOf(item)) ? ids.indexOf(idOf(item)) : ids.length);
+  return items.toSorted((a, b) => rankOf(a) - rankOf(b));
+};
+
+export const compareIntersections = (pair: Pair) =>
+  sortAlongStreet(pair.before.runs[0]?.intersections ?? [], ({ id }) => id, pair.before).flatMap(
+    ({ id, approaches }) => {
+      const find = (run: ReportRun) => run.intersections.find((one) => one.id === id);
+      const streets = joinStreets(approaches.map(({ street }) => street));
+      return comparePlace(pair, [formatId(id), withStreet('', streets)], find).map((place) => ({
+        ...place,
+        approaches: approaches.flatMap(({ name, street, edge }) => {
+          const findApproach = (run: ReportRun) =>
+            find(run)?.approaches.find((one) => one.edge === edge);
+          const queue = compare(pair, (run) => findApproach(run)?.p95QueueVehicles);
+          return comparePlace(pair, withStreet(`from ${name}`, street), findApproach).map(
+            (one) => ({ ...one, queue }),
+          );
+        }),
+      }));
+    },
+  );
 
 const renderLevel = ({ mean }: Estimate): Markup => {
   const level = levelOfServiceOf(mean);

@@ -9,6 +9,7 @@ import { formatWriteError } from '../../runtime/files/system-errors.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import { renderTimeSpaceElement, type TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import { listFindingCaveats } from './caveats.ts';
 import {
   compare,
   formatChange,
@@ -68,7 +69,7 @@ const renderOverview = (chapters: readonly Chapter[]): Markup => {
     const isUnsafe = countViolations(chapter) > 0;
     const heading = html`<tr class="total"><th scope="row" colspan="6">${study.name}, compared with: ${study.before.name}</th></tr>`;
     const cells = [
-      html`<a href="#${id}">${after.name}</a>`,
+      html`<a href="#${id}">${after.name}</a>${listFindingCaveats(chapter).length > 0 && ' (with caveats)'}`,
       formatEstimate(delay.before),
       formatEstimate(delay.after),
       formatChange(delay.percent),
@@ -92,7 +93,7 @@ const renderChapter = (chapter: Chapter, hasSeveral: boolean): Markup => {
   const { study, after, id } = chapter;
   return html`<section id="${id}" class="${hasSeveral && 'new-page'}">
 <h2>${hasSeveral ? `${study.name}: ${after.name}` : 'Results'}</h2>
-${renderFinding(chapter)}
+${renderFinding(chapter, listFindingCaveats(chapter))}
 ${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="remark">${note}</p>`)}
 <h3>Conditions</h3>
 <dl>${listConditions(chapter).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
@@ -103,6 +104,7 @@ ${renderLosers(chapter)}
 <h3>Level of service</h3>
 <p class="note lead">The level of service (LOS) grades the simulated time loss per vehicle on the approaches, with the thresholds of the Highway Capacity Manual; see <a href="#method">Method</a>.</p>
 ${renderServiceLevels(chapter)}
+${study.sections}
 <div class="diagrams"><h3>Time-space diagrams</h3>
 ${renderDiagrams(chapter)}</div>
 </section>\n`;
@@ -163,10 +165,11 @@ that had not arrived by the end. A vehicle that could not enter, or that SUMO di
 removed, counts as delayed until the end of the run. Planned stops are not delay. A
 <strong>stop</strong> is a drop below 0.1 m/s. Pedestrian delay covers completed walks.</p>
 <p><strong>Delay at an intersection</strong> is the time lost inside the junction and on its
-approaches, back to the previous signal or about ${APPROACH_REACH_M} m, divided by the number of
-vehicles. It approximates the control delay of the Highway Capacity Manual (HCM): it includes time
-lost to other traffic on the approach, and omits acceleration beyond the junction and waiting
-outside the network. The <strong>level of service</strong> uses the HCM's limits for signalised
+approaches, back to the previous signal or about ${APPROACH_REACH_M} m, plus the wait to enter the
+network there, divided by the number of vehicles, including those that could not enter.
+ It approximates the control delay of the Highway Capacity Manual (HCM): it includes time
+lost to other traffic on the approach, and omits acceleration beyond the junction.
+ The <strong>level of service</strong> uses the HCM's limits for signalised
 intersections: ${LEVEL_LIMITS}, and F above. It covers the whole simulated period, and does not
 consider the volume-to-capacity ratio. The <strong>95 % queue</strong> is the number of stopped
 vehicles on all lanes of an approach that is exceeded 5 % of the time.</p>

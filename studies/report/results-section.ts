@@ -112,7 +112,7 @@ const describeSafety = (pair: Pair): string => {
 };
 
 /** States the result in words, and claims no change that the seeds do not support. */
-export const renderFinding = (pair: Pair): Content => {
+export const renderFinding = (pair: Pair, caveats: readonly Content[]): Content => {
   const [delay, stops] = [compare(pair, delayOf), compare(pair, stopsOf)];
   if (!delay || !stops) return undefined;
   const violations = countViolations(pair);
@@ -121,6 +121,7 @@ export const renderFinding = (pair: Pair): Content => {
 ${violations > 0 && html`<p class="worse">The signals violated a safety rule ${violations} times. Do not use this control.</p>`}
 <p><strong>${describeChange('Delay per vehicle', delay, { digits: 1, unit: ' s' })}</strong>
 ${describeChange('The number of stops per vehicle', stops, { digits: 2, unit: '' })}</p>
+${caveats.map((caveat) => html`<p><strong>${caveat}</strong></p>`)}
 ${losers.length > 0 && html`<p>Delay rises significantly for: ${losers.join(', ')}.</p>`}
 ${renderBars(pair, delay)}</div>`;
 };

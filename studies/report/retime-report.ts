@@ -7,8 +7,10 @@ import { selectReportView } from '../diagrams/report-view.ts';
 import { groupByMessage, listCycles } from '../retime/list-text.ts';
 import type { Retiming } from '../retime/retime.ts';
 import { listSheetWarnings } from '../retime/timing-sheet.ts';
+import { sortAlongStreet } from './intersection-section.ts';
 import type { Study } from './study.ts';
-import { describeScenario, recordTimeSpace } from './study-inputs.ts';
+import { describeScenario, describeSimulator, recordTimeSpace } from './study-inputs.ts';
+import { renderTiming } from './timing-section.ts';
 
 export interface StudyOptions {
   readonly seeds: readonly number[];
@@ -52,16 +54,21 @@ export const buildRetimingStudy = async (
     name: basename(scenario.file, '.sumocfg'),
     seeds,
     conditions: [
-      ...describeScenario(scenario, { teleportS }),
-      ['Safety times', 'As filed, before and after'],
+      ...describeScenario(scenario, { teleportS, sumo: await describeSimulator() }),
+      [
+        'Safety times',
+        'Those that the scenario states are kept; the remarks above name those that it does not state',
+      ],
       ['Cycles', `${filedCycles} s before; ${cycles} s after`],
       ['Search', `${searchRuns} runs on the seeds ${searchSeeds.join(', ')}`],
     ],
     notes: [
       ...(isImproved ? [] : [`The filed programs are kept: ${reason}.`]),
+      ...retiming.warnings,
       ...groupByMessage([...kept, ...lights.flatMap(listSheetWarnings).map(toImportWarning)]),
       ...(signal.aborted ? ['The time budget ended before all diagrams were recorded.'] : []),
     ],
+    sections: renderTiming(sortAlongStreet(lights, (one) => one.after.id, before)),
     before,
     after: [after],
   };

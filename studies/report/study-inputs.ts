@@ -4,11 +4,16 @@ import {
   type ProgramRecordingOptions,
   recordPrograms,
 } from '../../integrations/sumo/drive/program-recording.ts';
+import { readInstalledVersion } from '../../integrations/sumo/executables.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { buildTimeSpace, type TimeSpaceView } from '../diagrams/diagrams.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import type { Condition } from './study.ts';
+
+/** Names the installed SUMO with its version. */
+export const describeSimulator = async (): Promise<string> =>
+  `SUMO ${(await readInstalledVersion(process.env)) ?? '(unknown version)'}`;
 
 /** Describes a scenario. `teleportS` is SUMO's `--time-to-teleport`. */
 export const describeScenario = (

@@ -1,12 +1,14 @@
 /** The input of a report: traffic studies that compare signal controls on the same seeds. */
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import type { Markup } from './html.ts';
 
 /** The figures of one run. Only runs under Greenwave's control have the additional fields. */
 export interface ReportRun extends RunFigures {
   readonly unsafe?: number;
   readonly longestRedS?: number;
   readonly fallbackPercent?: number;
+  readonly controller?: { readonly fallbackPercent: number } | undefined;
 }
 
 /** One way to control the signals of a scenario. */
@@ -32,6 +34,8 @@ export interface Study {
   readonly conditions: readonly Condition[];
   /** Remarks that the reader must not miss. They are shown before the results. */
   readonly notes?: readonly string[];
+  /** Further sections, which follow the level of service. */
+  readonly sections?: Markup;
   readonly before: Variant;
   /** Each of these is compared with `before`. */
   readonly after: readonly Variant[];

@@ -107,10 +107,12 @@ export const alignOffsets = (
 };
 
 const findLongestGreen = (
-  { program: { phases } }: FiledLight,
-  { durationsS, offsetS }: LightTiming,
+  light: FiledLight,
+  timing: LightTiming,
   { exits }: Movement,
 ): GreenWindow => {
+  const { phases, offsetS } = light.toFixedTime(timing);
+  const durationsS = phases.map(({ durationS }) => durationS);
   const link = exits.find(({ signal }) => signal)?.signal?.link ?? 0;
   const windows = phases.map((_, start) => {
     let lengthS = 0;

@@ -4,6 +4,7 @@
  * a longer headway, and the error that remains becomes a weight on the movement's delay. A candidate
  * that overloads a movement in SUMO thereby corrects the next one.
  */
+import { computeMean } from '../comparison/statistics.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 import type { QueueModel } from './queue-model.ts';
 import type { QueueNetwork } from './queue-network.ts';
@@ -24,31 +25,45 @@ const REGULARISATION = 0.7;
 const FACTOR_MIN = 0.7;
 const FACTOR_MAX = 3;
 
-/** Attributes the delay between two traffic lights of a trip to the movement at the second. */
-export const measureMovementDelays = (
+/** When a vehicle would have reached a stop line without delay, and when it crossed it, if it did. */
+export interface Passage {
+  readonly dueS: number;
+  readonly exitS: number | undefined;
+}
+
+/** Lists the passages of each movement. The delay between two lights belongs to the second. */
+export const listPassages = (
   network: QueueNetwork,
   trips: readonly MeasuredTrip[],
-  endS: number,
-): Observation['delaysS'] => {
-  const sums = network.movements.map(() => ({ delayS: 0, vehicles: 0 }));
+): Passage[][] => {
+  const passages = network.movements.map((): Passage[] => []);
   for (const { departS, edges, exitsS } of trips) {
     let freeArrivalS = departS;
     for (const [k, edge] of edges.entries()) {
       freeArrivalS += network.freeTimeS(edge, edges[k + 1]);
       const movement = network.movementOf(edge, edges[k + 1]);
-      const sum = movement && sums[movement.index];
-      if (!sum) continue;
+      if (!movement) continue;
       const exitS = exitsS[k];
       // SUMO records the exit at the stop line, but the free time includes the junction.
       const crossingS = movement.exits[0]?.crossingS ?? 0;
-      sum.delayS += Math.max(0, (exitS ?? endS) + crossingS - freeArrivalS);
-      sum.vehicles += 1;
+      passages[movement.index]?.push({ dueS: freeArrivalS - crossingS, exitS });
       if (exitS === undefined) break;
       freeArrivalS = exitS + crossingS;
     }
   }
-  return sums.map(({ delayS, vehicles }) => (vehicles > 0 ? delayS / vehicles : undefined));
+  return passages;
 };
+
+export const measureMovementDelays = (
+  network: QueueNetwork,
+  trips: readonly MeasuredTrip[],
+  endS: number,
+): Observation['delaysS'] =>
+  listPassages(network, trips).map((passages) =>
+    passages.length > 0
+      ? computeMean(passages.map(({ dueS, exitS = endS }) => Math.max(0, exitS - dueS)))
+      : undefined,
+  );
 
 export const calibrate = async (
   model: QueueModel,

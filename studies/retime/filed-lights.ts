@@ -3,28 +3,46 @@
  * the import derives from them, and the limits within which each may be retimed.
  */
 
-import { convertLight, indexLanes } from '../../integrations/sumo/import/convert-light.ts';
+import { type ApproachZone, findApproachZones } from '../../integrations/sumo/approach-zones.ts';
+import { readDualRing } from '../../integrations/sumo/dual-ring.ts';
+import {
+  type ConvertedLight,
+  convertLight,
+  indexLanes,
+} from '../../integrations/sumo/import/convert-light.ts';
 import { extractLights, type Light, turnOf } from '../../integrations/sumo/import/lights.ts';
+import { withPhaseMinimums } from '../../integrations/sumo/import/phase-minimums.ts';
 import { type CheckedPhase, selectSafePhases } from '../../integrations/sumo/import/phases.ts';
 import { flattenRings } from '../../integrations/sumo/nema.ts';
 import { orderPhases, type SumoProgram } from '../../integrations/sumo/signal-programs.ts';
 import type { SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
-import type { Intersection, Program } from '../../protocol/district/district.ts';
-import { checkTimetable } from '../../protocol/district/timetable.ts';
+import type { Program } from '../../protocol/district/district.ts';
+import { relaxIntergreens } from './clearances.ts';
+import { createClearingTime } from './clearing-time.ts';
 import { findPhaseLimits, isGreen } from './phase-limits.ts';
+import { createRingTiming, type RingTiming, withPhaseTimes } from './ring-timing.ts';
 import { applyTiming, type LightTiming, type PhaseLimits, timingOf } from './timing.ts';
+import { findBrokenRule, type TimingRules } from './timing-check.ts';
 
 export interface FiledLight extends PhaseLimits {
   readonly id: string;
-  /** The program that SUMO runs, with its phases in execution order. */
+  readonly approaches: readonly ApproachZone[];
+  /** The phases whose durations a timing lists. They are in execution order, unless it has `rings`. */
   readonly program: SumoProgram;
   readonly filed: LightTiming;
   /** The signal groups and timing rules of the filed program. */
-  readonly rules: Omit<Intersection, 'id' | 'node' | 'nodes'>;
+  readonly rules: TimingRules;
+  /** The import of the existing program, with its intergreens as inferred. */
+  readonly imported: ConvertedLight;
+  readonly rings?: RingTiming['rings'];
   /** The import's warnings about the filed program, such as a yellow trap. */
   readonly faults: readonly string[];
   /** Why the program must stay as it is. Undefined if it may be retimed. */
   readonly keptBecause: string | undefined;
+  /** Returns the signals of one cycle under a timing. */
+  toFixedTime(timing: LightTiming): SumoProgram;
+  /** Returns the program that SUMO runs for a timing. */
+  toSumo(timing: LightTiming): SumoProgram;
   /** Converts a timing to a program for a district, and checks it against the filed rules. */
   convert(timing: LightTiming): { readonly program: Program } | { readonly problem: string };
 }
@@ -32,27 +50,42 @@ export interface FiledLight extends PhaseLimits {
 /** Returns the lights that Greenwave can import, in the order of the imported intersections. */
 export const listFiledLights = (network: SumoNetwork, minGreenS?: number): FiledLight[] => {
   const roads = { edges: network.edges, lanes: indexLanes(network) };
+  const clearingTime = createClearingTime(network);
+  const zones = findApproachZones(network);
   const describe = (light: Light) => convertLight(light, roads, { asFiled: true });
-  return extractLights(network).lights.map((light) => {
-    const source = network.programs.findLast((one) => one.light === light.id) as SumoProgram;
-    const program = flattenRings(orderPhases(source));
-    const { description: rules, warnings } = describe(light);
-    const filed = timingOf(program);
+  return extractLights(network).lights.map((extracted) => {
+    const source = network.programs.findLast((one) => one.light === extracted.id) as SumoProgram;
+    const rings = source.type === 'NEMA' ? readDualRing(source) : undefined;
+    const ringTiming =
+      rings && createRingTiming(rings, describe(extracted).description.groups, minGreenS);
+    const variables = ringTiming ?? createIntervalTiming(source);
+    const { program, filed, toFixedTime } = variables;
+    const light = rings ? { ...extracted, programs: [toFixedTime(filed)] } : extracted;
+    const imported = describe(light);
+    const reason = findReasonToKeep(light, source, imported.description);
+    const rules =
+      rings || reason
+        ? imported.description
+        : relaxIntergreens(imported, withPhaseMinimums(source), clearingTime);
     const convert: FiledLight['convert'] = (timing) => {
-      const programs = [applyTiming(program, timing)];
-      const [converted] = describe({ ...light, programs }).description.programs ?? [];
+      const { description } = describe({ ...light, programs: [toFixedTime(timing)] });
+      const [converted] = description.programs ?? [];
       if (!converted?.timetable)
         return { problem: 'its greens are too short for its safety times' };
-      const [problem] = checkTimetable(rules, converted.timetable);
-      return problem ? { problem: problem.message } : { program: converted };
+      // The splits of a dual-ring controller decide which phases overlap, so its rules are by phase.
+      const groups = rings && description.groups.map((group) => withPhaseTimes(group, rings));
+      const original = groups ? { ...description, groups, intergreensS: {} } : rules;
+      const problem = findBrokenRule(original, converted.timetable);
+      return problem ? { problem } : { program: converted };
     };
     const base = {
+      ...variables,
       id: light.id,
-      program,
-      filed,
+      approaches: zones.filter((zone) => zone.light === light.id),
       rules,
+      imported,
       convert,
-      faults: warnings.map(({ message }) => message),
+      faults: imported.warnings.map(({ message }) => message),
     };
     const keep = (keptBecause: string) => ({
       ...base,
@@ -60,19 +93,26 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
       adjustable: [],
       minimumsS: filed.durationsS,
     });
-    const reason = findReasonToKeep(light, source, rules);
     if (reason !== undefined) return keep(reason);
     const converted = convert(filed);
     if ('problem' in converted) return keep(`it breaks a timing rule: ${converted.problem}`);
-    const limits = findPhaseLimits({
-      phases: program.phases,
-      groups: rules.groups,
-      minGreenS,
-      keepsRules: (durationsS) => 'program' in convert({ durationsS, offsetS: 0 }),
-    });
+    const limits =
+      ringTiming ??
+      findPhaseLimits({
+        program,
+        groups: rules.groups,
+        minGreenS,
+        keepsRules: (durationsS) => 'program' in convert({ durationsS, offsetS: 0 }),
+      });
     if (limits.adjustable.length === 0) return keep('it has no green whose length may change');
     return { ...base, ...limits, keptBecause: undefined };
   });
+};
+
+const createIntervalTiming = (source: SumoProgram) => {
+  const program = flattenRings(orderPhases(source));
+  const toSumo = (timing: LightTiming) => applyTiming(program, timing);
+  return { program, filed: timingOf(program), toSumo, toFixedTime: toSumo };
 };
 
 const findReasonToKeep = (
@@ -82,9 +122,15 @@ const findReasonToKeep = (
 ): string | undefined => {
   if (rules.control === 'fixed')
     return 'it stops traffic for a reason that the network does not show, as a ramp meter does';
-  if (source.type === 'NEMA') return 'it is a dual-ring (NEMA) controller';
+  if (source.type === 'NEMA' && !readDualRing(source))
+    return 'its parameters do not give each phase one place in the rings and barriers';
   if (source.switched) return `WAUT ${source.switched.waut} switches it during the scenario`;
   const { phases } = orderPhases(source);
+  const stray = source.stated?.crossings?.find((one) =>
+    one.phases.some((k) => !phases[k] || phases[k] !== source.phases[k]),
+  );
+  if (stray)
+    return `the parameter of crossing ${stray.id} lists a phase that is missing or out of order`;
   const isServed = (link: number, by: SumoProgram['phases']) =>
     by.some(({ state }) => isGreen(state, link));
   if (light.signals.some(({ link }) => isServed(link, source.phases) && !isServed(link, phases)))

@@ -4,6 +4,7 @@ import { SumoError } from '../../integrations/sumo/error.ts';
 import { streamNetworkText } from '../../integrations/sumo/files.ts';
 import { parseSumoTime } from '../../integrations/sumo/time.ts';
 import { createXmlReader } from '../../integrations/sumo/xml.ts';
+import type { Period } from '../comparison/short-period.ts';
 
 export interface MeasuredTrip {
   /** The time at which the vehicle was due to depart. */
@@ -57,4 +58,28 @@ export const readMeasuredTrips = async (file: string): Promise<MeasuredTrip[]> =
   for await (const chunk of streamNetworkText(file)) reader.write(chunk);
   reader.end();
   return trips.sort((a, b) => a.departS - b.departS);
+};
+
+/** Demand that starts or ends within this fraction of its length from a scenario's limit reaches it. */
+const PERIOD_TOLERANCE = 0.1;
+
+/** Returns the part of a scenario's period in which vehicles are due. */
+export const findDemandPeriod = (
+  { beginS, endS }: { readonly beginS: number; readonly endS?: number },
+  {
+    trips,
+    results,
+  }: {
+    readonly trips: readonly MeasuredTrip[];
+    readonly results: { readonly waitingOutside: number };
+  },
+): Period => {
+  const [firstS = beginS, lastS = beginS] = [trips[0]?.departS, trips.at(-1)?.departS];
+  const toleranceS = PERIOD_TOLERANCE * (lastS - firstS);
+  const reachesEnd =
+    endS !== undefined && (results.waitingOutside > 0 || endS - lastS <= toleranceS);
+  return {
+    beginS: firstS - beginS <= toleranceS ? beginS : firstS,
+    endS: reachesEnd ? endS : lastS,
+  };
 };

@@ -10,6 +10,7 @@ import type { Random } from '../../simulation/district/random.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { alignOffsets, findLightPairs, type LightPair } from './band-offsets.ts';
 import type { FiledLight } from './filed-lights.ts';
+import type { OverloadGuard } from './overload-guard.ts';
 import { estimatePedestrianDelays } from './pedestrian-delay.ts';
 import type { ModelDelay, QueueModel } from './queue-model.ts';
 import {
@@ -26,6 +27,7 @@ import { estimateWebsterDelay, listWebsterTimings, measureLaneFlows } from './we
 
 export interface ModelSearchOptions {
   readonly model: QueueModel;
+  readonly guard: OverloadGuard;
   readonly lights: readonly FiledLight[];
   readonly cycles: CycleRange;
   /** The number of pedestrians in the scenario. */
@@ -307,12 +309,13 @@ export class ModelSearch {
 
   async #estimate(timing: Timing): Promise<Estimated> {
     await this.#options.checkpoint();
-    const { model, lights, people } = this.#options;
+    const { model, guard, lights, people } = this.#options;
     const { totalS, byLightS } = model.estimate(timing);
     const waitsS = estimatePedestrianDelays(lights, timing, people);
+    const penaltiesS = guard.computePenaltiesS(timing);
     const delay = {
-      totalS: totalS + sumOf(waitsS),
-      byLightS: byLightS.map((s, k) => s + (waitsS[k] ?? 0)),
+      totalS: totalS + sumOf(waitsS) + sumOf(penaltiesS),
+      byLightS: byLightS.map((s, k) => s + (waitsS[k] ?? 0) + (penaltiesS[k] ?? 0)),
     };
     return { timing, delay };
   }

@@ -7,7 +7,12 @@
  */
 
 import { roundToMs } from '../../integrations/sumo/import/program-greens.ts';
-import { type SumoPhase, withOffAsGreen } from '../../integrations/sumo/signal-programs.ts';
+import { listRuns } from '../../integrations/sumo/phase-runs.ts';
+import {
+  type SumoPhase,
+  type SumoProgram,
+  withOffAsGreen,
+} from '../../integrations/sumo/signal-programs.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { type PhaseLimits, sumOf } from './timing.ts';
 
@@ -20,8 +25,11 @@ const WALK_S = 7;
 export const WALK_MPS = 1.2;
 const BUFFER_S = 3;
 
+/** The names of phases that time pedestrians or a clearance. */
+const SAFETY_NAME = /walk|fdw|clear/i;
+
 interface LimitsInput {
-  readonly phases: readonly SumoPhase[];
+  readonly program: SumoProgram;
   readonly groups: readonly Group[];
   /** A minimum that the operator sets for every adjustable phase that starts a green. */
   readonly minGreenS: number | undefined;
@@ -35,17 +43,20 @@ export const linksOf = ({ movements = [] }: Group): number[] =>
 export const isGreen = (state: string, link: number): boolean => /[GgOo]/.test(state[link] ?? '');
 
 export const findPhaseLimits = (input: LimitsInput): PhaseLimits => {
-  const { phases, groups, minGreenS = 0 } = input;
-  const filedS = phases.map(({ durationS }) => durationS);
-  const roles = phases.map((_, k) => classifyPhase(phases, k, groups));
+  const { program, groups, minGreenS = 0 } = input;
+  const filedS = program.phases.map(({ durationS }) => durationS);
+  const classes = classifyPhases(program, groups);
+  const roles = classes.map(({ role }) => role);
   const adjustable = roles.flatMap((role, k) => (role === 'fixed' ? [] : [k]));
-  const minimumsS = phases.map(({ durationS, minS }, k) => {
-    if (roles[k] === 'fixed') return durationS;
-    const defaultS = roles[k] === 'start' ? MIN_GREEN_S : CLEARANCE_S_MAX;
-    return Math.max(Math.min(durationS, MIN_GREEN_S), minS ?? Math.min(durationS, defaultS));
-  });
-  for (const crossing of groups.filter(({ kind }) => kind === 'pedestrian'))
-    reserveWalks(crossing, phases, minimumsS);
+  const minimumsS = classes.map(({ minS }) => minS);
+  // A green that is already shorter than it needs to be keeps its length.
+  for (const { phases, neededS } of listNeeds(program, groups)) {
+    for (const k of phases.toSorted((a, b) => (filedS[b] ?? 0) - (filedS[a] ?? 0))) {
+      const minS = minimumsS[k] ?? 0;
+      const missingS = neededS - sumOf(phases.map((phase) => minimumsS[phase] ?? 0));
+      minimumsS[k] = Math.max(minS, Math.min(filedS[k] ?? 0, roundToMs(minS + missingS)));
+    }
+  }
   const safeS = input.keepsRules(minimumsS) ? minimumsS : shortenInTurn(filedS, minimumsS, input);
   const wholeS = safeS.map((s, k) =>
     roles[k] === 'fixed' ? s : Math.ceil(Math.max(s, roles[k] === 'start' ? minGreenS : 0)),
@@ -58,63 +69,98 @@ export const findPhaseLimits = (input: LimitsInput): PhaseLimits => {
   };
 };
 
-/** A phase either starts a vehicle green, continues greens after others have ended, or is fixed. */
-type Role = 'start' | 'continuation' | 'fixed';
+interface PhaseClass {
+  /** A phase starts a vehicle green, continues greens after others have ended, or is fixed. */
+  readonly role: 'start' | 'continuation' | 'fixed';
+  readonly minS: number;
+}
 
-const classifyPhase = (phases: readonly SumoPhase[], k: number, groups: readonly Group[]): Role => {
-  const at = (index: number) => phases.at(index % phases.length) as SumoPhase;
-  const phase = at(k);
-  const isPedestrian = ({ kind }: Group) => kind === 'pedestrian';
+const isTransition = ({ state }: SumoPhase): boolean => /[yu]/i.test(state);
+
+export const classifyPhases = (program: SumoProgram, groups: readonly Group[]): PhaseClass[] => {
+  const phases = program.phases.map((phase) => ({ ...phase, state: withOffAsGreen(phase.state) }));
+  const at = (k: number) => phases.at(k % phases.length) as SumoPhase;
+  const listGreens = (links: readonly number[], signal = /g/i) =>
+    links.flatMap((link) => listRuns(phases, ({ state }) => signal.test(state[link] ?? '')));
+  const walks = listGreens(groups.filter(({ kind }) => kind === 'pedestrian').flatMap(linksOf));
   // A signal that is always green says nothing about a phase.
-  const vehicleLinks = groups
-    .filter((group) => !isPedestrian(group))
+  const links = groups
+    .filter(({ kind }) => kind !== 'pedestrian')
     .flatMap(linksOf)
-    .filter((link) => phases.some((other) => !isGreen(other.state, link)));
-  const state = withOffAsGreen(phase.state);
-  if (/[yu]/i.test(state) || !vehicleLinks.some((link) => isGreen(state, link))) return 'fixed';
-  // Consecutive phases with one state often time a crossing that the network does not show.
-  let [first, last] = [k, k];
-  while (last - first < phases.length - 1 && at(first - 1).state === phase.state) first -= 1;
-  while (last - first < phases.length - 1 && at(last + 1).state === phase.state) last += 1;
-  const before = withOffAsGreen(at(first - 1).state);
-  const startsGreen = vehicleLinks.some(
-    (link) =>
-      (isGreen(state, link) && !isGreen(before, link)) ||
-      (state[link] === 'G' && before[link] === 'g'),
-  );
-  const crossingLinks = groups.filter(isPedestrian).flatMap(linksOf);
-  if (crossingLinks.some((link) => isGreen(before, link) && !isGreen(state, link)) && !startsGreen)
-    return 'fixed';
-  const startsWalk = crossingLinks.some((link) => isGreen(state, link) && !isGreen(before, link));
-  const role = startsGreen || startsWalk ? 'start' : 'continuation';
-  const { minS, maxS, durationS } = phase;
-  if (minS !== undefined && maxS !== undefined) return minS < maxS ? role : 'fixed';
-  const run = Array.from({ length: last - first + 1 }, (_, n) => at(first + n));
-  if (run.reduce((a, b) => (b.durationS > a.durationS ? b : a)) !== phase) return 'fixed';
-  const isBrief = role === 'start' ? durationS < MIN_GREEN_S : durationS <= CLEARANCE_S_MAX;
-  return isBrief ? 'fixed' : role;
+    .filter((link) => phases.some(({ state }) => !isGreen(state, link)));
+  const greens = listGreens(links);
+  const runs = [...greens, ...listGreens(links, /G/)];
+  // Groups often start a little apart, so a stage begins with the first long phase of a green.
+  const isLong = (k: number) => !isTransition(at(k)) && at(k).durationS >= MIN_GREEN_S;
+  const starts = new Set([...runs, ...walks].flatMap((run) => [run[0], run.find(isLong)]));
+  const followsWalk = (k: number) => walks.some((walk) => at((walk.at(-1) ?? 0) + 1) === at(k));
+  const isLocked = (k: number) => {
+    const { minS = 0, maxS = Number.POSITIVE_INFINITY } = at(k);
+    const isPedestrianClearance = followsWalk(k) && !runs.some(([first]) => first === k);
+    return (
+      isTransition(at(k)) ||
+      minS >= maxS ||
+      isPedestrianClearance ||
+      !greens.some((run) => run.includes(k))
+    );
+  };
+  // Consecutive phases with one state often time a crossing that the network does not show. In an
+  // exported program, which states its crossings, the start of the cycle may divide a phase.
+  const repeatsState = (k: number) =>
+    at(k).state === at(k - 1).state && !(program.stated && k % phases.length === 0);
+
+  const classes = phases.map(({ durationS, minS, maxS, name = '' }, k): PhaseClass => {
+    const fixed = { role: 'fixed', minS: durationS } as const;
+    if (isLocked(k)) return fixed;
+    const role = starts.has(k) || repeatsState(k) ? 'start' : 'continuation';
+    const isBrief = role === 'start' ? durationS < MIN_GREEN_S : durationS <= CLEARANCE_S_MAX;
+    if (isBrief && (minS === undefined || maxS === undefined)) return fixed;
+    if (minS !== undefined) return { role, minS: Math.max(minS, Math.min(durationS, MIN_GREEN_S)) };
+    if (repeatsState(k)) return fixed;
+    const isWalk = repeatsState(k + 1);
+    if (SAFETY_NAME.test(name) || (isWalk && durationS <= at(k + 1).durationS))
+      return { role, minS: durationS };
+    const startS = isWalk ? WALK_S : MIN_GREEN_S;
+    return { role, minS: Math.min(durationS, role === 'start' ? startS : CLEARANCE_S_MAX) };
+  });
+  // A green that consists only of brief phases can still become longer.
+  for (const run of greens.toSorted((a, b) => a.length - b.length)) {
+    if (run.some((k) => classes[k]?.role !== 'fixed')) continue;
+    const [k] = run
+      .filter((one) => !isLocked(one) && !repeatsState(one))
+      .sort((a, b) => at(b).durationS - at(a).durationS);
+    if (k !== undefined) classes[k] = { role: 'start', minS: at(k).durationS };
+  }
+  return classes;
 };
 
-/**
- * Raises the minimums until every walk of a crossing lasts the standard walk interval, plus the
- * crossing time that its clearance lacks. A walk that is shorter in the filed program is kept.
- */
-const reserveWalks = (crossing: Group, phases: readonly SumoPhase[], minimumsS: number[]): void => {
-  const { crossingLengthM = 0, amberS, redClearanceS, minGreenS } = crossing;
-  const lackingS = Math.max(0, crossingLengthM / WALK_MPS + BUFFER_S - amberS - redClearanceS);
-  const requiredS = Math.max(WALK_S, minGreenS) + lackingS;
-  const [link = 0] = linksOf(crossing);
-  const isWalk = (k: number) => isGreen(phases.at(k % phases.length)?.state ?? '', link);
-  for (const start of phases.keys()) {
-    if (!isWalk(start) || isWalk(start - 1)) continue;
-    const walk: number[] = [];
-    for (let k = start; isWalk(k); k += 1) walk.push(k % phases.length);
-    for (const k of walk) {
-      const [minS = 0, filedS = 0] = [minimumsS[k], phases[k]?.durationS];
-      const missingS = requiredS - sumOf(walk.map((phase) => minimumsS[phase] ?? 0));
-      minimumsS[k] = Math.max(minS, Math.min(filedS, minS + missingS));
-    }
-  }
+/** Returns the standard walk interval, plus the crossing time that `changeS` after it lacks. */
+export const computeWalkS = ({ crossingLengthM = 0, minGreenS }: Group, changeS: number): number =>
+  Math.max(WALK_S, minGreenS) + Math.max(0, crossingLengthM / WALK_MPS + BUFFER_S - changeS);
+
+/** Lists the time that consecutive phases need for walks and stated minimums, fewest phases first. */
+const listNeeds = ({ phases, stated }: SumoProgram, groups: readonly Group[]) => {
+  const listForLink = (link: number, signal: RegExp, neededS: number) =>
+    listRuns(phases, ({ state }) => signal.test(state[link] ?? '')).map((run) => ({
+      phases: run,
+      neededS,
+    }));
+  return [
+    ...groups
+      .filter(({ kind }) => kind === 'pedestrian')
+      .flatMap((one) =>
+        listForLink(
+          linksOf(one)[0] ?? 0,
+          /[go]/i,
+          computeWalkS(one, one.amberS + one.redClearanceS),
+        ),
+      ),
+    // The protected part of a green is a phase of the controller, and has the minimum by itself.
+    ...(stated?.minGreensS ?? []).flatMap((minS, link) =>
+      [/G/, /g/i].flatMap((signal) => listForLink(link, signal, minS)),
+    ),
+    ...(stated?.crossings ?? []),
+  ].sort((a, b) => a.phases.length - b.phases.length);
 };
 
 /** Shortens one filed phase after another towards its minimum, as far as the rules allow. */

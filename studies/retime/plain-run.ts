@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { SumoError } from '../../integrations/sumo/error.ts';
 import { findSumo } from '../../integrations/sumo/executables.ts';
+import { findOutput } from '../../integrations/sumo/output-files.ts';
 import { Results } from '../../integrations/sumo/results.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
@@ -21,6 +22,8 @@ export interface PlainRunOptions {
   readonly seed: number;
   readonly teleportS: number;
   readonly byIntersection?: boolean | undefined;
+  /** The end of the warm-up. */
+  readonly measuredFromS?: number | undefined;
   /** The text of an additional file that SUMO loads last. */
   readonly programs?: string | undefined;
   /** Kills SUMO. The run then rejects with the signal's reason, once SUMO has exited. */
@@ -43,7 +46,7 @@ export const runWithTrips = (
     const file = join(folder, ROUTES_FILE);
     const args = buildRouteOutputArguments(file);
     const results = await measure(scenario, { ...options, folder, args });
-    return { results, trips: await readMeasuredTrips(file) };
+    return { results, trips: await readRoutes(folder) };
   });
 
 /**
@@ -61,8 +64,11 @@ export const measureDemand = (
       ...['--mesosim', 'true', '--meso-junction-control', 'false', '--max-depart-delay', '-1'],
     ];
     await runSumo(scenario, { ...options, folder, args });
-    return readMeasuredTrips(file);
+    return readRoutes(folder);
   });
+
+const readRoutes = async (folder: string) =>
+  readMeasuredTrips((await findOutput(folder, ROUTES_FILE)).file);
 
 const inTemporaryFolder = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {
   const folder = await realpath(await mkdtemp(join(tmpdir(), 'greenwave-retime-')));
@@ -88,8 +94,12 @@ const killAll = () => {
 };
 
 const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results> => {
-  const { folder, args, seed, teleportS, programs, byIntersection, signal } = launch;
-  const results = await Results.in(folder, scenario, { byIntersection, discardsOutputs: true });
+  const { folder, args, seed, teleportS, programs, byIntersection, measuredFromS, signal } = launch;
+  const results = await Results.in(folder, scenario, {
+    byIntersection,
+    measuredFromS,
+    discardsOutputs: true,
+  });
   const { file, additional, beginS, endS } = results.scenario;
   const programFile = join(folder, 'programs.add.xml');
   if (programs !== undefined) await writeFile(programFile, programs);

@@ -10,7 +10,7 @@
  * stops and no pedestrians; `calibration.ts` compensates for them.
  */
 import type { Exit, Leg, QueueNetwork } from './queue-network.ts';
-import { SignalTable } from './signal-table.ts';
+import { type ModelLight, SignalTable } from './signal-table.ts';
 import type { Timing } from './timing.ts';
 
 export interface ModelDelay {
@@ -115,13 +115,12 @@ export class QueueModel {
   #bucket = 0;
   #delay = { totalS: 0.5, ...createSums(0, 0) };
 
-  /** `states` lists the state string of each phase of each light. */
-  constructor(network: QueueNetwork, states: readonly (readonly string[])[], period: ModelPeriod) {
+  constructor(network: QueueNetwork, lights: readonly ModelLight[], period: ModelPeriod) {
     this.network = network;
     this.headwayFactors = new Float64Array(network.movements.length).fill(1);
     this.delayWeights = new Float64Array(network.movements.length).fill(1);
     this.period = period;
-    this.#signals = new SignalTable(states);
+    this.#signals = new SignalTable(lights);
     const pockets = new Set(network.exits.map(({ pocket }) => pocket));
     this.#lanes = network.queues.map((queue) => new Lane(queue, pockets.has(queue)));
     this.#vehicles = network.trips.map((trip) => new Vehicle(trip));

@@ -8,12 +8,14 @@ import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { computeWarmUpS, isShort, listPeriodWarnings } from '../comparison/short-period.ts';
 import { listFiledLights } from './filed-lights.ts';
+import { findDemandPeriod } from './measured-trips.ts';
 import { runPlain, runWithTrips } from './plain-run.ts';
 import { buildRetimedDistrict, importFiledDistrict } from './retimed-district.ts';
 import { formatRetimedPrograms, isRetimed } from './retimed-programs.ts';
 import { BudgetExhausted, RunBudget } from './run-budget.ts';
-import { searchTiming } from './search.ts';
+import { type SearchResult, searchTiming } from './search.ts';
 import { type CycleRange, type LightTiming, minCycleOf, type Timing } from './timing.ts';
 import type { RetimedLight } from './timing-sheet.ts';
 import { findObjection } from './verdict.ts';
@@ -53,6 +55,10 @@ export interface Retiming {
   readonly outcome: 'improved' | 'nothing-better' | 'out-of-time';
   /** Why the filed programs are kept. */
   readonly reason: string | undefined;
+  /** The time at the start of the demand that the figures leave out. */
+  readonly warmUpS: number;
+  /** Warnings about the whole study. */
+  readonly warnings: readonly string[];
   readonly searchSeeds: readonly number[];
   readonly searchRuns: number;
   /** The results on the judging seeds. A list is empty if those runs were not completed. */
@@ -85,7 +91,7 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
   });
   let progress: Omit<RetimeProgress, 'searchRuns'> = { step: 'measuring', judgingRuns: 0 };
   options.watch?.(() => ({ ...progress, searchRuns: budget.searchRuns }));
-  const judge = (programs?: string) =>
+  const judge = (measuredFromS?: number, programs?: string) =>
     seeds.map((seed) =>
       budget.run(async (signal) => {
         const results = await runPlain(scenario, {
@@ -93,6 +99,7 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
           teleportS,
           programs,
           byIntersection,
+          measuredFromS,
           signal,
         });
         progress = { ...progress, judgingRuns: progress.judgingRuns + 1 };
@@ -100,7 +107,6 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       }),
     );
   try {
-    const filedDistrict = importFiledDistrict(scenario);
     const lights = listFiledLights(scenario.roads, options.minGreenS).map((light) =>
       light.keptBecause === undefined && minCycleOf(light) > cycles.maxS
         ? {
@@ -110,12 +116,21 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
           }
         : light,
     );
+    const filedDistrict = importFiledDistrict(scenario, lights);
+    let period: Pick<Retiming, 'warmUpS' | 'warnings'> = { warmUpS: 0, warnings: [] };
+    let searched: SearchResult | undefined;
     let filedRuns: RunFigures[] = [];
     let candidateRuns: RunFigures[] = [];
     const conclude = (outcome: Retiming['outcome'], reason?: string, found?: Timing): Retiming => {
-      const timing = found ?? lights.map(({ filed }) => filed);
-      const district = buildRetimedDistrict(filedDistrict, lights, timing);
+      const existing = lights.map(({ filed }) => filed);
+      const timing = found ?? existing;
+      const base = lights.some(({ rings }) => rings)
+        ? importFiledDistrict(scenario, lights, timing)
+        : filedDistrict;
+      const district = buildRetimedDistrict(base, lights, timing);
+      const [before, after] = [existing, timing].map((one) => searched?.guard.listLinkLoads(one));
       return {
+        ...period,
         outcome,
         reason,
         searchSeeds,
@@ -128,37 +143,58 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
         lights: lights.map((light, k) => ({
           light,
           timing: timing[k] as LightTiming,
+          loads: { before: before?.[k], after: after?.[k] },
+          studyWarnings: period.warnings,
           before: filedDistrict.intersections[k] as Intersection,
           after: district.intersections[k] as Intersection,
         })),
       };
     };
     try {
-      const measuring = budget.run((signal) =>
-        runWithTrips(scenario, { seed: first, teleportS, signal }),
-      );
+      const measure = (measuredFromS?: number) =>
+        budget.run((signal) =>
+          runWithTrips(scenario, { seed: first, teleportS, measuredFromS, signal }),
+        );
+      const measuring = measure();
       // The filed programs are judged while the model, which needs only one processor, is searched.
-      const judging = judge();
-      const filedRun = await measuring;
+      let judging = isShort(scenario) ? [] : judge();
+      let filedRun = await measuring;
       if (filedRun.results.vehicles === 0)
         throw new OperatorError(
           `${scenario.file} has no vehicles in its period; retiming needs demand`,
         );
+      const demand = findDemandPeriod(scenario, filedRun);
+      const warmUpS = computeWarmUpS(demand);
+      const measuredFromS = warmUpS > 0 ? demand.beginS + warmUpS : undefined;
+      period = { warmUpS, warnings: listPeriodWarnings(demand, warmUpS) };
+      // Only a run shows when the demand begins and ends, so a short one is repeated.
+      if (isShort(demand)) {
+        await Promise.all(judging);
+        progress = { ...progress, judgingRuns: 0 };
+        filedRun = await measure(measuredFromS);
+        judging = judge(measuredFromS);
+      }
       progress = { ...progress, step: 'searching', filedDelayS: filedRun.results.meanDelayS };
       const onLeader = (bestDelayS: number) => {
         progress = { ...progress, bestDelayS };
       };
       const isRetimable = lights.some(({ keptBecause }) => keptBecause === undefined);
       const search = { scenario, lights, cycles, teleportS, budget, filedRun, onLeader };
-      const best = isRetimable ? await searchTiming({ ...search, seeds: searchSeeds }) : undefined;
+      searched = await searchTiming({ ...search, demand, measuredFromS, seeds: searchSeeds });
+      const best = searched?.best;
       progress = { ...progress, step: 'judging' };
       filedRuns = await Promise.all(judging);
       if (!isRetimable) return conclude('nothing-better', 'no program may be changed');
       if (budget.searchRuns === 0 && budget.hasSearchEnded) throw new BudgetExhausted();
+      if (!best && searched?.hasRejectedGain)
+        return conclude(
+          'nothing-better',
+          'every candidate with less delay overloads a movement that the existing timing serves',
+        );
       if (!best || !lights.some((light, k) => isRetimed(light, best[k])))
         return conclude('nothing-better', 'no candidate of the search had less delay');
       const improved = conclude('improved', undefined, best);
-      candidateRuns = await Promise.all(judge(improved.programs));
+      candidateRuns = await Promise.all(judge(measuredFromS, improved.programs));
       const objection = findObjection(filedRuns, candidateRuns);
       return objection ? conclude('nothing-better', objection) : { ...improved, candidateRuns };
     } catch (error) {

@@ -21,17 +21,28 @@ import type { FiledLight } from './filed-lights.ts';
 import { isRetimed, RETIMED_ID } from './retimed-programs.ts';
 import { sumOf, type Timing } from './timing.ts';
 
-/** Imports the district of the filed programs, whose intersections are in the order of the lights. */
-export const importFiledDistrict = ({
-  file,
-  roads,
-}: Pick<SumoScenario, 'file' | 'roads'>): DistrictFile => {
-  const imported = importNetwork(roads, {
-    name: defaultDistrictName(file),
-    isNumbered: true,
-    asFiled: true,
-    lightsMax: CITY_INTERSECTIONS_MAX,
-  });
+/**
+ * Imports the district of the existing programs, whose intersections are in the order of the
+ * lights. The stages of a dual-ring controller depend on its splits, which `timing` may replace.
+ */
+export const importFiledDistrict = (
+  { file, roads }: Pick<SumoScenario, 'file' | 'roads'>,
+  lights: readonly FiledLight[] = [],
+  timing: Timing = [],
+): DistrictFile => {
+  const replacements = new Map(
+    lights.map((light, k) => [light.rings?.program, light.toFixedTime(timing[k] ?? light.filed)]),
+  );
+  const programs = roads.programs.map((program) => replacements.get(program) ?? program);
+  const imported = importNetwork(
+    { ...roads, programs },
+    {
+      name: defaultDistrictName(file),
+      isNumbered: true,
+      asFiled: true,
+      lightsMax: CITY_INTERSECTIONS_MAX,
+    },
+  );
   return validateImport(file, imported).district;
 };
 
@@ -60,6 +71,7 @@ export const buildRetimedDistrict = (
     }
     return {
       ...intersection,
+      ...(!light.rings && { intergreensS: light.rules.intergreensS ?? {} }),
       control: 'fixed',
       programs: [{ ...converted.program, id: RETIMED_ID }],
     };

@@ -2,7 +2,7 @@
 import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
 import type { SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
 import type { FiledLight } from './filed-lights.ts';
-import { applyTiming, isSameTiming, type LightTiming, type Timing } from './timing.ts';
+import { isSameTiming, type LightTiming, type Timing } from './timing.ts';
 
 export const RETIMED_ID = 'retimed';
 
@@ -23,7 +23,7 @@ export const formatRetimedPrograms = (
   return formatProgramFile(
     lights.flatMap((light, k) => {
       const one = timing[k];
-      return isRetimed(light, one) ? [{ ...applyTiming(light.program, one), id }] : [];
+      return isRetimed(light, one) ? [{ ...light.toSumo(one), id }] : [];
     }),
   );
 };

@@ -8,11 +8,13 @@ import { SumoError } from '../../integrations/sumo/error.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import { createRandom } from '../../simulation/district/random.ts';
+import type { Period } from '../comparison/short-period.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { calibrate, measureMovementDelays, type Observation } from './calibration.ts';
 import type { FiledLight } from './filed-lights.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 import { ModelSearch } from './model-search.ts';
+import { OverloadGuard } from './overload-guard.ts';
 import { measureDemand, runPlain, runWithTrips } from './plain-run.ts';
 import { QueueModel } from './queue-model.ts';
 import { buildQueueNetwork } from './queue-network.ts';
@@ -29,10 +31,21 @@ export interface SearchOptions {
   readonly seeds: readonly [number, ...number[]];
   readonly teleportS: number;
   readonly budget: RunBudget;
+  readonly demand: Period;
+  /** The end of the warm-up. */
+  readonly measuredFromS: number | undefined;
   /** The run of the filed programs on the first seed. */
   readonly filedRun: { readonly results: RunFigures; readonly trips: readonly MeasuredTrip[] };
   /** Called with the mean delay on the first seed whenever a candidate takes the lead. */
   readonly onLeader: (meanDelayS: number) => void;
+}
+
+export interface SearchResult {
+  /** The best timing that overloads nothing, unless the existing timing is clearly better. */
+  readonly best: Timing | undefined;
+  /** True if a candidate with less delay than the existing timing overloaded a movement. */
+  readonly hasRejectedGain: boolean;
+  readonly guard: OverloadGuard;
 }
 
 interface Proposal {
@@ -43,6 +56,7 @@ interface Proposal {
 
 interface Candidate extends Proposal, Observation {
   readonly meanDelayS: number;
+  readonly isOverloaded: boolean;
   /** The delay of every movement, including those that the calibration ignores. */
   readonly measuredS: Observation['delaysS'];
   /** The scores on the search seeds, in their order. */
@@ -62,8 +76,8 @@ const CALIBRATION_RUNS = 3;
 /** Time for the last vehicles to arrive, in a scenario without an end. */
 const RUN_OUT_S = 300;
 
-/** Returns the best timing that the search found, unless the filed timing is clearly better. */
-export const searchTiming = async (options: SearchOptions): Promise<Timing | undefined> => {
+/** Returns undefined if the budget ended before the search began. */
+export const searchTiming = async (options: SearchOptions): Promise<SearchResult | undefined> => {
   let search: Search | undefined;
   try {
     await options.budget.checkpoint();
@@ -72,7 +86,7 @@ export const searchTiming = async (options: SearchOptions): Promise<Timing | und
   } catch (error) {
     if (!(error instanceof BudgetExhausted)) throw error;
   }
-  return search?.best;
+  return search;
 };
 
 const buildModel = async (options: SearchOptions): Promise<QueueModel> => {
@@ -100,11 +114,11 @@ const buildModel = async (options: SearchOptions): Promise<QueueModel> => {
   );
   const lastS = trips.reduce((s, trip) => Math.max(s, trip.exitsS.at(-1) ?? trip.departS), 0);
   const beginS = Math.max(scenario.beginS, trips[0]?.departS ?? 0);
-  const states = lights.map(({ program }) => program.phases.map(({ state }) => state));
-  return new QueueModel(network, states, { beginS, endS: scenario.endS ?? lastS + RUN_OUT_S });
+  return new QueueModel(network, lights, { beginS, endS: scenario.endS ?? lastS + RUN_OUT_S });
 };
 
-class Search {
+class Search implements SearchResult {
+  readonly guard: OverloadGuard;
   readonly #options: SearchOptions;
   readonly #model: QueueModel;
   readonly #random = createRandom(1, 'retime');
@@ -118,7 +132,9 @@ class Search {
     const { checkpoint } = budget;
     this.#options = options;
     this.#model = model;
+    this.guard = new OverloadGuard(model, lights, options.demand, filedRun.trips);
     this.#proposer = new ModelSearch({
+      guard: this.guard,
       model,
       lights,
       cycles,
@@ -132,9 +148,13 @@ class Search {
 
   get best(): Timing | undefined {
     const leader = this.#leader;
-    return leader && compareScores(leader, this.#filed) < CLEAR_LOSS
+    return leader && !leader.isOverloaded && compareScores(leader, this.#filed) < CLEAR_LOSS
       ? this.#resolve(leader)
       : undefined;
+  }
+
+  get hasRejectedGain(): boolean {
+    return this.#tried.some((one) => one.isOverloaded && compareScores(one, this.#filed) < 0);
   }
 
   async run(): Promise<void> {
@@ -204,17 +224,21 @@ class Search {
     const fresh = [...new Map(proposals.map((one) => [this.#format(one), one])).values()].filter(
       (proposal) => !this.#wasTried(proposal),
     );
-    const candidates = await budget.runBatch(
+    const runs = await budget.runBatch(
       fresh.map((proposal) => async (signal: AbortSignal) => {
         const run = await runWithTrips(scenario, this.#configure(proposal, seeds[0], signal));
-        return this.#observe(proposal, run);
+        return { proposal, run };
       }),
     );
+    const candidates = runs.map(({ proposal, run }) => this.#observe(proposal, run));
     this.#tried.push(...candidates);
-    const [challenger] = candidates.toSorted((a, b) => compareScores(a, b));
+    const [challenger] = candidates.toSorted(
+      (a, b) => Number(a.isOverloaded) - Number(b.isOverloaded) || compareScores(a, b),
+    );
     if (!challenger) return;
     const leader = this.#leader;
-    if (leader) {
+    if (challenger.isOverloaded && leader?.isOverloaded === false) return;
+    if (leader?.isOverloaded === challenger.isOverloaded) {
       const change = compareScores(challenger, leader);
       const isClearGain = change < -CLEAR_GAIN && this.#tried.length <= EARLY_CANDIDATES;
       if (!isClearGain && change < CLEAR_LOSS) await this.#runOtherSeeds(challenger, leader);
@@ -250,11 +274,20 @@ class Search {
       return isActuated || proposal.actuated.includes(light) ? undefined : measuredS[index];
     });
     const scores = [scoreRun(results, this.#options.filedRun.results)];
-    return { ...proposal, measuredS, delaysS, scores, meanDelayS: results.meanDelayS };
+    const isOverloaded = this.guard.checkRun(this.#resolve(proposal), trips);
+    return {
+      ...proposal,
+      isOverloaded,
+      measuredS,
+      delaysS,
+      scores,
+      meanDelayS: results.meanDelayS,
+    };
   }
 
   #configure(proposal: Proposal, seed: number, signal: AbortSignal) {
-    return { seed, signal, teleportS: this.#options.teleportS, programs: this.#format(proposal) };
+    const { teleportS, measuredFromS } = this.#options;
+    return { seed, signal, teleportS, measuredFromS, programs: this.#format(proposal) };
   }
 
   #wasTried(proposal: Proposal): boolean {

@@ -1,4 +1,5 @@
 /** Answers the queue model's questions about the signals from tables with one entry a second. */
+import type { FiledLight } from './filed-lights.ts';
 import { cycleOf, type LightTiming, type Timing } from './timing.ts';
 
 interface Signal {
@@ -26,20 +27,21 @@ interface LightTable {
   readonly waitsS: Float32Array;
 }
 
+export type ModelLight = Pick<FiledLight, 'toFixedTime'>;
+
 export class SignalTable {
-  readonly #states: readonly (readonly string[])[];
+  readonly #lights: readonly ModelLight[];
   #tables: readonly LightTable[] = [];
 
-  /** `states` lists the state string of each phase of each light. */
-  constructor(states: readonly (readonly string[])[]) {
-    this.#states = states;
+  constructor(lights: readonly ModelLight[]) {
+    this.#lights = lights;
   }
 
   load(timing: Timing): void {
     this.#tables = timing.map((one, light) => {
       const table = this.#tables[light];
       if (table?.timing.durationsS === one.durationsS) return { ...table, timing: one };
-      return buildTable(this.#states[light] ?? [], one);
+      return buildTable(this.#lights[light] as ModelLight, one);
     });
   }
 
@@ -65,17 +67,18 @@ const findPositionS = ({ timing, cycleS }: LightTable, atS: number): number => {
   return sinceS - Math.floor(sinceS / cycleS) * cycleS;
 };
 
-const buildTable = (states: readonly string[], timing: LightTiming): LightTable => {
+const buildTable = (light: ModelLight, timing: LightTiming): LightTable => {
+  const { phases } = light.toFixedTime(timing);
   const cycleS = Math.max(1, cycleOf(timing));
   const seconds = Math.ceil(cycleS);
-  const links = states[0]?.length ?? 0;
+  const links = phases[0]?.state.length ?? 0;
   const codes = new Uint8Array(links * seconds);
   const waitsS = new Float32Array(links * seconds);
   for (let link = 0; link < links; link += 1) {
     const row = link * seconds;
     let startS = 0;
-    for (const [phase, state] of states.entries()) {
-      const endS = startS + (timing.durationsS[phase] ?? 0);
+    for (const { state, durationS } of phases) {
+      const endS = startS + durationS;
       const code = CODES.get(state[link] ?? '') ?? 0;
       codes.fill(code, row + Math.ceil(startS), row + Math.min(seconds, Math.ceil(endS)));
       startS = endS;

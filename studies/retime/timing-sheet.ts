@@ -1,15 +1,23 @@
 /**
  * Lists what an engineer types into a controller, before and after a retiming: one setting a row.
  * Controllers are programmed by interval, by stage or by signal group, so the sheet has all three.
+ * A dual-ring controller is programmed by phase.
  */
 
+import { joinStreets, withStreet } from '../../integrations/sumo/approach-names.ts';
+import { linkMinimumOf } from '../../integrations/sumo/import/phase-minimums.ts';
 import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { measureRunS } from '../../integrations/sumo/phase-runs.ts';
+import type { SumoPhase } from '../../integrations/sumo/signal-programs.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
+import { streetOf } from '../../protocol/district/queries.ts';
 import { computeGreenRuns } from '../../protocol/district/timetable.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
+import { measureRedClearanceS } from './clearances.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { isGreen, linksOf, WALK_MPS } from './phase-limits.ts';
 import { isRetimed } from './retimed-programs.ts';
+import { greenOf, splitOf } from './ring-timing.ts';
 import { cycleOf, type LightTiming } from './timing.ts';
 
 export interface SheetRow {
@@ -27,6 +35,9 @@ export interface RetimedLight {
   readonly timing: LightTiming;
   readonly before: Intersection;
   readonly after: Intersection;
+  /** The volume-to-capacity ratio of each link index, if the search had time to estimate it. */
+  readonly loads?: Readonly<Record<'before' | 'after', ReadonlyMap<number, number> | undefined>>;
+  readonly studyWarnings?: readonly string[];
 }
 
 type Row = [
@@ -41,26 +52,51 @@ const NO_PEDESTRIAN_TIMES =
   'the network has no pedestrian times here; if people cross, check walk and clearance ' +
   'against the new greens before use';
 
+export const nameStreets = ({ approaches }: FiledLight): string =>
+  joinStreets(approaches.map(({ street }) => street));
+
+const findStreets = ({ approaches }: FiledLight, { movements = [] }: Group): string =>
+  joinStreets(
+    movements.map(({ from }) => approaches.find(({ edge }) => edge === streetOf(from))?.street),
+  );
+
+export const nameGroup = (light: FiledLight, group: Group): string =>
+  withStreet(group.id, findStreets(light, group));
+
 /** Returns what an engineer must check before using the timing of a light. */
-export const listSheetWarnings = ({ light, timing, after }: RetimedLight): Warning[] => {
+export const listSheetWarnings = (retimed: RetimedLight): Warning[] => {
+  const { light, timing, after } = retimed;
   const crossings = after.groups.filter(({ kind }) => kind === 'pedestrian');
   const short = crossings.filter(
     ({ amberS, crossingLengthM = 0 }) => amberS < crossingLengthM / WALK_MPS,
   );
-  const hasClearance =
-    after.intergreensS ||
-    after.groups.some((group) => group.kind !== 'pedestrian' && group.redClearanceS > 0);
+  const stated = listStatedCrossings(retimed);
+  const tight = new Set(
+    stated.filter(({ afterS, neededS }) => afterS < neededS).map(({ id }) => id),
+  );
+  const vehicles = light.rules.groups.filter(({ kind }) => kind !== 'pedestrian');
+  const redsS =
+    light.rings?.program.phases.map(({ nema }) => nema?.redS) ??
+    vehicles.map((group) => measureRedClearanceS(light.imported, group));
   const messages = [
     light.keptBecause === undefined &&
       light.faults.length > 0 &&
       'the filed program has faults that new times do not correct; the timing sheet lists them',
-    crossings.length === 0 && NO_PEDESTRIAN_TIMES,
+    crossings.length + stated.length === 0 && NO_PEDESTRIAN_TIMES,
     short.length > 0 &&
       `the filed pedestrian clearance of ${short.map(({ id }) => id).join(', ')} is too short to cross at ${WALK_MPS} m/s`,
-    !hasClearance &&
-      after.conflicts.length > 0 &&
-      'the filed program has no red clearance; if the controller has one, add it to the scenario and retime again',
+    tight.size > 0 &&
+      `the existing green is too short for walk and pedestrian clearance of ${[...tight].join(', ')}; it is not shortened`,
+    redsS.includes(0) &&
+      `the existing program has no red clearance${redsS.some(Boolean) ? ' after some greens' : ''}; if the controller has one, add it to the scenario and retime again`,
     isRetimed(light, timing) &&
+      vehicles.some((group) => !hasStatedMinimum(light, group)) &&
+      'the scenario does not state every minimum green; check the new greens against the controller’s minimums',
+    !light.rings &&
+      listIntergreens(retimed).some(([, , beforeS, afterS]) => beforeS !== afterS) &&
+      'intergreens that were inferred across another stage’s green may shrink to the time needed to clear the distance; the timing sheet lists them',
+    isRetimed(light, timing) &&
+      !light.rings &&
       light.program.type !== 'static' &&
       'a fixed-time program replaces the actuated one',
   ];
@@ -76,20 +112,36 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
       ...listSheetWarnings(retimed).map(
         ({ message }): Row => ['program', 'WARNING', undefined, undefined, message],
       ),
+      ...(retimed.studyWarnings ?? []).map(
+        (message): Row => ['program', 'WARNING', undefined, undefined, message],
+      ),
       ...light.faults.map((fault): Row => ['program', 'fault', undefined, undefined, fault]),
       ['program', 'cycle', cycleOf(light.filed), cycleOf(timing)],
       [
         'program',
         'offset',
-        light.filed.offsetS,
-        timing.offsetS,
-        'start of interval 1; cycles count from time 0',
+        light.toSumo(light.filed).offsetS,
+        light.toSumo(timing).offsetS,
+        describeOffset(light),
       ],
-      ...listIntervals(retimed),
-      ...listSplits(retimed),
-      ...retimed.after.groups.flatMap((group) => listGroupTimes(group, retimed)),
-      ...listIntergreens(retimed),
+      ...(light.rings
+        ? listRingPhases(retimed)
+        : [
+            ...listIntervals(retimed),
+            ...listSplits(retimed),
+            ...retimed.after.groups.flatMap((group) => listGroupTimes(group, retimed)),
+            ...listIntergreens(retimed),
+          ]),
+      ...listStatedCrossings(retimed).flatMap(
+        ({ id, walkS, clearanceS, beforeS, afterS, neededS }): Row[] => [
+          [`crossing ${id}`, 'walk', walkS, walkS],
+          [`crossing ${id}`, 'pedestrian clearance', clearanceS, clearanceS],
+          [`crossing ${id}`, 'available time', beforeS, afterS, `needs ${neededS} s`],
+        ],
+      ),
     ];
+    const streets = nameStreets(light);
+    if (streets) rows.splice(1, 0, ['program', 'streets', undefined, undefined, streets]);
     return rows.map(([item, setting, beforeS, afterS, note = '']) => ({
       intersection: light.id,
       item,
@@ -100,8 +152,77 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
     }));
   });
 
+const describeOffset = ({ rings }: FiledLight): string => {
+  if (!rings) return 'start of interval 1; cycles count from time 0';
+  if (!rings.isCoordinated)
+    return 'not used: the controller runs free, and its splits are maximums';
+  const names = (rings.barriers[0] ?? []).map(
+    (ring) => rings.program.phases[ring.at(-1) ?? 0]?.nema?.name,
+  );
+  const point = rings.reference === 'green' ? 'first start of green' : 'end of the red clearance';
+  return `${point} of phase ${names.join(' or ')}; cycles count from time 0`;
+};
+
+const NOT_STATED = 'assumed; the scenario does not state it';
+
+const hasStatedMinimum = ({ rings, program: own }: FiledLight, group: Group): boolean => {
+  const program = rings?.program ?? own;
+  return linksOf(group).some((link) => {
+    const greens = program.phases.filter(({ state }) => isGreen(state, link));
+    const isTimed = greens.length > 0 && greens.length < program.phases.length;
+    return (
+      !isTimed ||
+      program.stated?.minGreensS?.[link] ||
+      linkMinimumOf(program, link) ||
+      greens.some(({ minS }) => minS)
+    );
+  });
+};
+
+const listStatedCrossings = ({ light, timing }: RetimedLight) => {
+  const [before = [], after = []] = [light.filed, timing].map((one) =>
+    light.toSumo(one).phases.map((phase) => (light.rings ? { durationS: greenOf(phase) } : phase)),
+  );
+  return (light.toSumo(timing).stated?.crossings ?? []).map((crossing) => ({
+    ...crossing,
+    beforeS: measureRunS(before, crossing.phases),
+    afterS: measureRunS(after, crossing.phases),
+  }));
+};
+
+const listRingPhases = ({ light, timing, after }: RetimedLight): Row[] => {
+  const { barriers = [], minSplitsS = [], program } = light.rings ?? {};
+  const retimed = light.toSumo(timing).phases;
+  return barriers.flatMap((rings, barrier) =>
+    rings.flat().flatMap((k): Row[] => {
+      const [old, phase] = [program?.phases[k], retimed[k]] as [SumoPhase, SumoPhase];
+      const { name = '', yellowS, redS } = old.nema ?? {};
+      const item = `phase ${name}`;
+      const ring = [1, 2]
+        .filter((n) => program?.params?.get(`ring${n}`)?.includes(name))
+        .join(' and ');
+      const green = after.groups
+        .filter((group) => linksOf(group).some((link) => isGreen(old.state, link)))
+        .map((group) => nameGroup(light, group));
+      return [
+        [
+          item,
+          'split',
+          splitOf(old),
+          splitOf(phase),
+          `ring ${ring}; barrier ${barrier + 1}; green: ${green.join(' ')}; at least ${minSplitsS[k]} s`,
+        ],
+        [item, 'maximum green', greenOf(old), greenOf(phase)],
+        [item, 'minimum green', old.minS, phase.minS, old.minS === undefined ? NOT_STATED : ''],
+        [item, 'amber', yellowS, phase.nema?.yellowS],
+        [item, 'red clearance', redS, phase.nema?.redS],
+      ];
+    }),
+  );
+};
+
 const listIntervals = ({ light, timing, after }: RetimedLight): Row[] =>
-  light.program.phases.map(({ state, durationS }, k): Row => {
+  light.program.phases.map(({ state, durationS, name: label }, k): Row => {
     const list = (name: string, shows: (link: number) => boolean) => {
       const ids = after.groups.filter((group) => linksOf(group).some(shows)).map(({ id }) => id);
       return ids.length > 0 ? [`${name}: ${ids.join(' ')}`] : [];
@@ -112,7 +233,11 @@ const listIntervals = ({ light, timing, after }: RetimedLight): Row[] =>
       ...list('red-amber', (link) => /u/i.test(state[link] ?? '')),
     ];
     const limit = light.adjustable.includes(k) ? `at least ${light.minimumsS[k]} s` : 'fixed';
-    const note = [...(signals.length > 0 ? signals : ['all red']), limit].join('; ');
+    const note = [
+      ...(label ? [label] : []),
+      ...(signals.length > 0 ? signals : ['all red']),
+      limit,
+    ].join('; ');
     return [`interval ${k + 1}`, 'duration', durationS, timing.durationsS[k], note];
   });
 
@@ -132,16 +257,21 @@ const listGroupTimes = (group: Group, { light, timing, before, after }: RetimedL
   const isCrossing = group.kind === 'pedestrian';
   const green = isCrossing ? 'walk' : 'green';
   const filed = listGreens(group, before, light.filed);
-  const kept = (setting: string, valueS: number | undefined): Row[] =>
-    valueS === undefined ? [] : [[item, setting, valueS, valueS]];
+  const kept = (setting: string, valueS: number | undefined, note = ''): Row[] =>
+    valueS === undefined ? [] : [[item, setting, valueS, valueS, note]];
+  const [redBeforeS, redAfterS] = [before, after].map(
+    (description) =>
+      (isCrossing ? undefined : measureRedClearanceS({ ...light.imported, description }, group)) ??
+      group.redClearanceS,
+  );
   return [
     ...listGreens(group, after, timing).flatMap(({ startS, lengthS }, k): Row[] => [
       [item, `${green} start`, filed[k]?.startS, startS, 'after the start of interval 1'],
-      [item, green, filed[k]?.lengthS, lengthS],
+      [item, green, filed[k]?.lengthS, lengthS, findStreets(light, group)],
     ]),
-    ...kept(`minimum ${green}`, group.minGreenS),
+    ...kept(`minimum ${green}`, group.minGreenS, hasStatedMinimum(light, group) ? '' : NOT_STATED),
     ...kept(isCrossing ? 'pedestrian clearance' : 'amber', group.amberS),
-    ...kept(isCrossing ? 'buffer' : 'red clearance', group.redClearanceS),
+    [item, isCrossing ? 'buffer' : 'red clearance', redBeforeS, redAfterS],
     ...kept('red-amber', group.redAmberS),
     ...kept('leading interval', group.leadingIntervalS),
   ];
@@ -159,14 +289,19 @@ const listGreens = (group: Group, { programs }: Intersection, { offsetS }: Light
     .sort((a, b) => a.startS - b.startS);
 };
 
-const listIntergreens = ({ after: { intergreensS = {} } }: RetimedLight): Row[] =>
+const INFERRED =
+  'inferred across another stage’s green; shortened to the time needed to clear the distance';
+
+const listIntergreens = ({ before, after: { intergreensS = {} } }: RetimedLight): Row[] =>
   Object.entries(intergreensS).flatMap(([ending, row]) =>
-    Object.entries(row).map(
-      ([starting, valueS]): Row => [
+    Object.entries(row).map(([starting, afterS]): Row => {
+      const beforeS = before.intergreensS?.[ending]?.[starting];
+      return [
         `signal group ${ending}`,
         `intergreen to ${starting}`,
-        valueS,
-        valueS,
-      ],
-    ),
+        beforeS,
+        afterS,
+        beforeS === afterS ? '' : INFERRED,
+      ];
+    }),
   );

@@ -48,11 +48,13 @@ export const applyTiming = (program: SumoProgram, timing: LightTiming): SumoProg
   id: program.id,
   type: 'static',
   offsetS: timing.offsetS,
-  phases: program.phases.map(({ state, minS, maxS }, k) => {
+  ...(program.stated && { stated: program.stated }),
+  phases: program.phases.map(({ state, name, minS, maxS }, k) => {
     const durationS = timing.durationsS[k] ?? 0;
     return {
       durationS,
       state,
+      ...(name !== undefined && { name }),
       ...(minS !== undefined && { minS }),
       ...(maxS !== undefined && { maxS: Math.max(maxS, durationS) }),
     };

@@ -8,11 +8,12 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { findReference, type StudyRow } from '../comparison/means.ts';
+import { listPeriodWarnings } from '../comparison/short-period.ts';
 import { selectReportView, type ViewOptions } from '../diagrams/report-view.ts';
 import { describeControl, listCaveats, nameConfiguration } from '../report/control-text.ts';
 import { writeReport } from '../report/report.ts';
 import type { Study, Variant } from '../report/study.ts';
-import { describeScenario } from '../report/study-inputs.ts';
+import { describeScenario, describeSimulator } from '../report/study-inputs.ts';
 import {
   type Configuration,
   type RecordedRow,
@@ -92,12 +93,16 @@ const prepare = async (
     file,
     configurations,
     view: selectReportView(setup.district, scenario, view),
-    describe: (sumo: string | undefined) => describeScenario(scenario, { teleportS, sumo }),
+    conditions: describeScenario(scenario, {
+      teleportS,
+      sumo: await asOperatorError(describeSimulator),
+    }),
+    notes: listPeriodWarnings(scenario),
   };
 };
 
 const toStudy = (
-  { configurations, describe }: PreparedScenario,
+  { configurations, conditions, notes }: PreparedScenario,
   rows: readonly RecordedRow[],
   seeds: readonly number[],
 ): Study => {
@@ -120,7 +125,8 @@ const toStudy = (
   return {
     name: rows[0]?.scenario ?? '',
     seeds,
-    conditions: describe(rows.find(({ sumo }) => sumo !== undefined)?.sumo),
+    conditions,
+    notes,
     before,
     after: variants,
   };

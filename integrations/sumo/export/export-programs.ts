@@ -13,6 +13,7 @@ import { type FittedLight, fitDistrict } from './fit-district.ts';
 import { computeLampSpans } from './lamp-spans.ts';
 import { buildNemaProgram } from './nema-program.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
+import { listSafetyTimes, type PhaseSpan } from './safety-times.ts';
 import { buildTimetableFromSteps } from './steps-timetable.ts';
 
 export interface ExportedPrograms {
@@ -70,7 +71,7 @@ export const exportPrograms = (
       warnings.push({ place: intersection.id, message });
     }
     if (!timetable) return [];
-    const { phases, parted } = buildPhases(fitted, timetable);
+    const { phases, spans, parted } = buildPhases(fitted, timetable);
     for (const link of parted) {
       const [{ from = '?', to = '?' } = {}] =
         light.signals.find((signal) => signal.link === link)?.movements ?? [];
@@ -80,7 +81,8 @@ export const exportPrograms = (
       warnings.push({ place: light.id, message });
     }
     const { offsetS } = program;
-    return [{ light: light.id, id: PROGRAM_ID, type: 'static', offsetS, phases }];
+    const stated = listSafetyTimes(fitted, phases, spans);
+    return [{ light: light.id, id: PROGRAM_ID, type: 'static', offsetS, phases, stated }];
   });
   return { programs, warnings };
 };
@@ -89,8 +91,10 @@ export const exportPrograms = (
 export const withPlanPrograms = ({
   intersections,
   plans,
-}: Pick<District, 'intersections' | 'plans'>): Intersection[] =>
-  intersections.map((intersection) => {
+  numbered,
+}: Pick<District, 'intersections' | 'plans' | 'numbered'>): Intersection[] =>
+  // The numbers say with which vehicle phase a crossing runs.
+  (numbered?.intersections ?? intersections).map((intersection) => {
     if (intersection.programs?.length) return intersection;
     const programs = plans.flatMap(({ id, intersections: parts }) =>
       parts
@@ -109,6 +113,7 @@ const buildPhases = ({ intersection, light, heads }: FittedLight, timetable: Tim
   const stateLength = Math.max(links, light.programs.at(-1)?.phases[0]?.state.length ?? 0);
   const headsByLink = Array.from({ length: stateLength }, (_, link) => heads.get(link));
   const phases: SumoPhase[] = [];
+  const spans: PhaseSpan[] = [];
   const parted = new Set<number>();
   for (const { durationS, lamps } of computeLampSpans(intersection.groups, timetable)) {
     const shown = [...toStateString(headsByLink, lamps)].map((linkState, link) =>
@@ -121,6 +126,7 @@ const buildPhases = ({ intersection, light, heads }: FittedLight, timetable: Tim
       const totalS = Math.round((last.durationS + durationS) * 1000) / 1000;
       phases[phases.length - 1] = { ...last, durationS: totalS };
     } else phases.push({ durationS, state: resolved.state });
+    spans.push({ durationS, lamps, phase: phases.length - 1 });
   }
-  return { phases, parted };
+  return { phases, spans, parted };
 };

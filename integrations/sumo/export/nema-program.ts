@@ -6,6 +6,7 @@
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
 import { buildSignalGroups } from '../../synchro/signal-groups.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
+import type { StatedCrossing } from '../stated-times.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import type { FittedLight } from './fit-district.ts';
 import {
@@ -62,6 +63,7 @@ export const buildNemaProgram = (
       ...buildRecallParams(controller, unseen),
       ...buildDetectorParams(fitted, controller, network),
     ]),
+    stated: { crossings: phases.flatMap(describeCrossing) },
     phases: phases.map((phase): SumoPhase => {
       const { number, gapS = 0, amberS: yellowS, minGreenS } = phase;
       const [state, maxS] = [states.get(number) ?? '', greenS(phase)];
@@ -76,6 +78,12 @@ export const buildNemaProgram = (
     }),
   };
   return { program, remarks: describeDifferences(phases, redS) };
+};
+
+const describeCrossing = (phase: ActuatedPhase, index: number): StatedCrossing[] => {
+  const { number, walkS, flashingDontWalkS: clearanceS } = phase;
+  const neededS = roundToMs(walkS + clearanceS);
+  return walkS > 0 ? [{ id: `ped${number}`, walkS, clearanceS, neededS, phases: [index] }] : [];
 };
 
 const describeDifferences = (

@@ -9,14 +9,15 @@ import { computeIntergreens } from './intergreens.ts';
 import type { Light } from './lights.ts';
 import { isMetering } from './metering.ts';
 import { filterStagePhases, selectSafePhases } from './phases.ts';
-import { extractGreens } from './program-greens.ts';
+import { extractGreens, type ProgramGreens } from './program-greens.ts';
 import { computeGroupRelations, groupSignals, type SignalGroup } from './signal-groups.ts';
 import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
 import { buildStages } from './stages.ts';
 import { findFiledTraps, findMaxWait, findOpposingPairs, withStatedRules } from './stated-rules.ts';
 import { buildSchedule } from './timetable.ts';
 
-interface ConvertedLight {
+export interface ConvertedLight {
+  readonly course: ProgramGreens;
   readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
   readonly groups: readonly SignalGroup[];
   readonly warnings: readonly Warning[];
@@ -64,7 +65,11 @@ export const convertLight = (
     }),
   );
   const { conflicts, yields, merges } = pairs;
-  const rules = { conflicts, yields, ...computeIntergreens(course, timedGroups, overrides) };
+  const rules = {
+    conflicts,
+    yields,
+    ...computeIntergreens(course, timedGroups, overrides, programs[0]?.stated),
+  };
   const schedule = buildSchedule(
     { course, programs, program: stepped },
     { ...rules, groups: timedGroups },
@@ -116,6 +121,7 @@ export const convertLight = (
   const place = `${light.id} program ${stepped?.id}`;
   return {
     description,
+    course,
     groups: signalGroups,
     warnings: [
       ...checked.warnings,

@@ -9,6 +9,7 @@
  */
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS } from '../../../protocol/district/signal-rules.ts';
+import type { StatedTimes } from '../stated-times.ts';
 import { type Gap, type ProgramGreens, roundToMs } from './program-greens.ts';
 import type { TimingOverrides } from './signal-times.ts';
 
@@ -20,6 +21,19 @@ interface Change extends Gap {
   readonly redS: number;
 }
 
+/** Returns the intergreen that a program's parameters state for two signal groups, or 0. */
+export const findStatedIntergreenS = (
+  stated: StatedTimes | undefined,
+  ending: Group,
+  starting: Group,
+): number =>
+  Math.max(
+    0,
+    ...(ending.movements ?? []).flatMap(({ link: from = -1 }) =>
+      (starting.movements ?? []).map(({ link = -1 }) => stated?.intergreensS?.[from]?.[link] ?? 0),
+    ),
+  );
+
 /**
  * Returns the entries that differ from the default of their pair. A red clearance that the operator
  * sets replaces all entries except those of assumed conflicts.
@@ -28,6 +42,7 @@ export const computeIntergreens = (
   { shown }: ProgramGreens,
   groups: readonly Group[],
   overrides: TimingOverrides,
+  stated?: StatedTimes,
 ): Pick<Intersection, 'intergreensS'> => {
   const groupsById = new Map(groups.map((group) => [group.id, group]));
   const changes = groups.flatMap(({ id, kind, amberS }) =>
@@ -63,7 +78,8 @@ export const computeIntergreens = (
       shortestRedS(({ from }) => from === ending.id),
       shortestRedS(({ from, to }) => to === starting.id && isVehicle(from)),
     );
-    return Math.max(defaultS, Math.min(filedS, ending.amberS + redS + redAmberS));
+    const statedS = findStatedIntergreenS(stated, ending, starting);
+    return Math.max(defaultS, statedS, Math.min(filedS, ending.amberS + redS + redAmberS));
   };
   const rows = groups.flatMap((ending) => {
     const entries = groups.flatMap((starting) => {

@@ -86,6 +86,11 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
     }
   }
   for (const [id, { programs }] of drafts) {
+    if (programs.at(-1)?.stated?.crossings?.length) {
+      const message =
+        'has pedestrian times for crossings that the network lacks; only fixed control and retime keep them';
+      warnings.push({ place: id, message });
+    }
     const { waut, atS } = programs.at(-1)?.switched ?? {};
     if (waut === undefined) continue;
     const message = `WAUT ${waut} switches the program at ${atS} s; this switch is ignored`;

@@ -79,6 +79,7 @@ export const computeGroupTimes = (
   const minGreenS = Math.max(
     overrides.minGreenS ?? defaultMinGreenS,
     findActuatedMinGreenS(programs, link),
+    findStatedMinGreenS(programs, group.signals),
     ...programs.flatMap((program) => group.signals.map((one) => linkMinimumOf(program, one.link))),
   );
   const longestS = Math.max(
@@ -180,8 +181,22 @@ export const lowerMinGreen = (
 ): Group => {
   if (overrides.minGreenS !== undefined || shortestS >= group.minGreenS) return group;
   const statedS = findActuatedMinGreenS(programs, group.movements?.[0]?.link ?? 0);
-  return { ...group, minGreenS: Math.max(shortestS, statedS) };
+  return {
+    ...group,
+    minGreenS: Math.max(shortestS, statedS, findStatedMinGreenS(programs, group.movements)),
+  };
 };
+
+const findStatedMinGreenS = (
+  programs: readonly SumoProgram[],
+  links: readonly { readonly link?: number }[] = [],
+): number =>
+  Math.max(
+    0,
+    ...programs.flatMap(({ stated }) =>
+      links.map(({ link = -1 }) => stated?.minGreensS?.[link] ?? 0),
+    ),
+  );
 
 /**
  * Returns a link's minimum green (`minDur`) in actuated programs. Engineers chose this value, so it

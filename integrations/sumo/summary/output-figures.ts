@@ -56,6 +56,12 @@ export interface TripDetails {
   rides: number;
   rideDelayS: number;
   hasOccupancy: boolean;
+  /** The total departure delay of the vehicles that entered on each edge. */
+  readonly entryDelaysS: Map<string, number>;
+  /** The wait of each vehicle that never entered, by its id. */
+  readonly undepartedS: Map<string, number>;
+  /** Vehicles that were due during the warm-up, and are not measured. */
+  warmUpVehicles: number;
 }
 
 export interface Discards {
@@ -72,11 +78,13 @@ export interface Discards {
 export interface ApproachDelay {
   /** The compass direction that the traffic comes from, such as `N` or `SW`. */
   readonly name: string;
+  /** The name of the street, if the network has one. */
+  readonly street?: string;
   /** The SUMO edge that ends at the stop line. */
   readonly edge: string;
-  /** Vehicles that crossed the stop line, or were still on the approach at the end. */
+  /** Vehicles that crossed the stop line, or were still on the approach or waiting to enter it. */
   readonly vehicles: number;
-  /** Time loss on the approach and inside the junction, per vehicle. */
+  /** Time loss on the approach and inside the junction, plus the wait to enter, per vehicle. */
   readonly meanDelayS: number;
   /** The number of stopped vehicles on all lanes of the approach, averaged over the run. */
   readonly meanQueueVehicles: number;

@@ -53,7 +53,7 @@ interface Outputs {
   readonly details: TripDetails;
   readonly counts: VehicleCounts;
   readonly discards: Discards;
-  /** Vehicles that left before a saved state, which `counts` includes. */
+  /** Vehicles that left before a saved state or belong to the warm-up, which `counts` includes. */
   readonly endedBefore: number;
 }
 

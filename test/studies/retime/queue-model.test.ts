@@ -6,6 +6,7 @@ import { alignOffsets, findLightPairs } from '../../../studies/retime/band-offse
 import { calibrate } from '../../../studies/retime/calibration.ts';
 import { listFiledLights } from '../../../studies/retime/filed-lights.ts';
 import { ModelSearch } from '../../../studies/retime/model-search.ts';
+import { OverloadGuard } from '../../../studies/retime/overload-guard.ts';
 import { estimatePedestrianDelays } from '../../../studies/retime/pedestrian-delay.ts';
 import { QueueModel } from '../../../studies/retime/queue-model.ts';
 import { buildQueueNetwork } from '../../../studies/retime/queue-network.ts';
@@ -35,8 +36,7 @@ const build = async (xml: string, flows: Record<string, number>) => {
     lights.map(({ id }) => id),
     trips,
   );
-  const states = lights.map(({ program }) => program.phases.map(({ state }) => state));
-  const model = new QueueModel(network, states, { beginS: 0, endS: END_S });
+  const model = new QueueModel(network, lights, { beginS: 0, endS: END_S });
   const delayOf = (timing: Timing) => model.estimate(timing).totalS / trips.length;
   return { model, lights, delayOf, filed: lights.map(({ filed }) => filed) };
 };
@@ -74,6 +74,7 @@ test('the search favours the busy street, within the limits of the cycle', async
   const [best = filed] = await new ModelSearch({
     model,
     lights,
+    guard: new OverloadGuard(model, lights, model.period, []),
     people: 0,
     ...options,
   }).findStarts();

@@ -1,0 +1,89 @@
+/** Lists the safety times of an intersection that the phases of its exported program do not show. */
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import { intergreenS, statedIntergreenS } from '../../../protocol/district/signal-rules.ts';
+import { roundToMs } from '../import/program-greens.ts';
+import { findShortestGreenS, listRuns, measureRunS } from '../phase-runs.ts';
+import type { SumoPhase } from '../signal-programs.ts';
+import type { StatedCrossing, StatedTimes } from '../stated-times.ts';
+import type { FittedLight } from './fit-district.ts';
+import type { LampSpan } from './lamp-spans.ts';
+
+/** A lamp span, and the index of the exported phase that contains it. */
+export type PhaseSpan = LampSpan & { readonly phase: number };
+
+export const listSafetyTimes = (
+  { intersection, heads }: FittedLight,
+  phases: readonly SumoPhase[],
+  spans: readonly PhaseSpan[],
+): StatedTimes => {
+  const byLink = [...(phases[0]?.state ?? '')].map((_, link) =>
+    intersection.groups.find(({ id }) => id === heads.get(link)?.group),
+  );
+  const rows = byLink.map((ending) =>
+    byLink.map(
+      (starting) =>
+        (ending && starting && statedIntergreenS(intersection, ending.id, starting.id)) ?? 0,
+    ),
+  );
+  return {
+    // A link has less green than its signal group if the export had to resolve a conflict.
+    minGreensS: byLink.map((group, link) =>
+      Math.min(group?.minGreenS ?? 0, findShortestGreenS(phases, link)),
+    ),
+    intergreensS: Object.fromEntries([...rows.entries()].filter(([, row]) => row.some(Boolean))),
+    crossings: intersection.groups
+      .filter((group) => group.kind === 'pedestrian' && !byLink.includes(group))
+      .flatMap((crossing) => locateCrossing(crossing, intersection, phases, spans)),
+  };
+};
+
+/**
+ * A crossing runs while no conflicting group is lit, and during the green of the vehicle group with
+ * its number, if there is one. Its own greens are no guide, because it may run on call.
+ */
+const locateCrossing = (
+  crossing: Group,
+  intersection: Intersection,
+  phases: readonly SumoPhase[],
+  spans: readonly PhaseSpan[],
+): StatedCrossing[] => {
+  const { id, minGreenS: walkS, amberS: clearanceS } = crossing;
+  const table = conflictsOf(intersection);
+  const vehicles = intersection.groups.filter(({ kind }) => kind !== 'pedestrian');
+  const listFoes = (lamps: Lamps = {}) =>
+    vehicles.filter(
+      (group) => lamps[group.id] && !table.allows(id, false, group.id, lamps[group.id] !== 'green'),
+    );
+  const isFree = ({ lamps }: LampSpan) => listFoes(lamps).length === 0;
+  const parallel = vehicles.find(
+    (group) => numberOf(group) && numberOf(group) === numberOf(crossing),
+  );
+  const beside = parallel
+    ? listRuns(spans, (span) => isFree(span) && /^green/.test(span.lamps[parallel.id] ?? ''))
+    : [];
+  return (beside.length > 0 ? beside : listRuns(spans, isFree)).map((run) => {
+    const ending = listFoes(spans.at((run[0] ?? 0) - 1)?.lamps);
+    const starting = listFoes(spans[((run.at(-1) ?? 0) + 1) % spans.length]?.lamps);
+    const beforeS = Math.max(
+      0,
+      ...ending.map((foe) => intergreenS(intersection, foe, crossing) - foe.amberS),
+    );
+    const afterS = Math.max(
+      clearanceS,
+      ...starting.map((foe) => intergreenS(intersection, crossing, foe)),
+    );
+    const own = [...new Set(run.flatMap((k) => spans[k]?.phase ?? []))];
+    const outsideS = measureRunS(phases, own) - measureRunS(spans, run);
+    return {
+      id,
+      walkS,
+      clearanceS,
+      phases: own,
+      neededS: roundToMs(beforeS + walkS + afterS + outsideS),
+    };
+  });
+};
+
+const numberOf = ({ number }: Group & { readonly number?: number }) => number;

@@ -1,0 +1,60 @@
+/**
+ * Safety times for which a SUMO program has no attribute. The export writes them as `<param>`
+ * elements, which SUMO ignores, so that the import and a retiming need not guess them.
+ */
+
+/** A pedestrian crossing that the controller serves, but that the network does not have. */
+export interface StatedCrossing {
+  readonly id: string;
+  readonly walkS: number;
+  readonly clearanceS: number;
+  /** The indices of the phases in which it runs, and the time that they need together. */
+  readonly phases: readonly number[];
+  readonly neededS: number;
+}
+
+export interface StatedTimes {
+  /** The minimum green or walk of each link index. 0 means not stated. */
+  readonly minGreensS?: readonly number[];
+  /** For each ending link index, the intergreen to each starting one. */
+  readonly intergreensS?: Readonly<Record<number, readonly number[]>>;
+  readonly crossings?: readonly StatedCrossing[];
+}
+
+export const STATED_PREFIX = 'greenwave.';
+
+export const formatStatedTimes = (stated: StatedTimes = {}): [key: string, value: string][] => {
+  const { minGreensS, intergreensS = {}, crossings = [] } = stated;
+  return [
+    ...(minGreensS ? [['minGreens', minGreensS.join(' ')]] : []),
+    ...Object.entries(intergreensS).map(([link, row]) => [`intergreens:${link}`, row.join(' ')]),
+    ...crossings.map(({ id, walkS, clearanceS, neededS, phases }) => [
+      `crossing:${phases.join(',')}:${id}`,
+      `${walkS} ${clearanceS} ${neededS}`,
+    ]),
+  ].map(([key, value = '']) => [`${STATED_PREFIX}${key}`, value]);
+};
+
+const SECONDS_MAX = 660;
+
+/** Adds one parameter to the stated times. Calls `fail` if it is malformed. */
+export const addStatedTime = (
+  stated: StatedTimes | undefined,
+  { key, value }: { readonly key: string; readonly value: string },
+  fail: (message: string) => never,
+): StatedTimes => {
+  const timesS = value.trim().split(/\s+/).map(Number);
+  if (value.trim() === '' || !timesS.every((s) => s >= 0 && s <= SECONDS_MAX))
+    fail(`${key} must list times of 0 to ${SECONDS_MAX} s, separated by spaces`);
+  const name = key.slice(STATED_PREFIX.length);
+  if (name === 'minGreens') return { ...stated, minGreensS: timesS };
+  const [, link] = /^intergreens:(\d+)$/.exec(name) ?? [];
+  if (link) return { ...stated, intergreensS: { ...stated?.intergreensS, [Number(link)]: timesS } };
+  const [, phases, id] = /^crossing:(\d+(?:,\d+)*):(.+)$/.exec(name) ?? [];
+  if (!phases || !id)
+    return fail(`${key} is unknown; use minGreens, intergreens:LINK or crossing:PHASES:NAME`);
+  if (timesS.length < 2) fail(`${key} must list the walk and the pedestrian clearance`);
+  const [walkS = 0, clearanceS = 0, neededS = walkS + clearanceS] = timesS;
+  const crossing = { id, walkS, clearanceS, neededS, phases: phases.split(',').map(Number) };
+  return { ...stated, crossings: [...(stated?.crossings ?? []), crossing] };
+};
