@@ -30,7 +30,7 @@ const listGaps = ({ course, description }: ConvertedLight, ending: Group) =>
  * Across another stage, the intergreen counts. Returns undefined if no conflicting green follows.
  */
 export const measureRedClearanceS = (light: ConvertedLight, ending: Group): number | undefined => {
-  const gaps = listGaps(light, ending);
+  const gaps = listGaps(light, ending).filter((gap) => !(gap.isAssumed && gap.hasStage));
   const direct = gaps.filter(({ hasStage }) => !hasStage);
   const proven = direct.filter(({ isAssumed }) => !isAssumed);
   const redsS = ([proven, direct].find(({ length }) => length > 0) ?? gaps).map(

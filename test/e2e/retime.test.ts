@@ -54,7 +54,8 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
   const read = (file: string) => readFileSync(sandbox.path(file), 'utf8');
 
   test('a better timing is found, written, repeatable, and runs under drive', async () => {
-    writeStreet();
+    // A shorter period would get a warm-up, which `drive` does not have.
+    writeStreet({ endS: 1800 });
     const summary = await runJson('retime town.sumocfg --runs 3 --jobs 2 --report report.html');
     const { mean = 0, margin = 0 } = summary.comparison['meanDelayS']?.changePercent ?? {};
     expect(summary).toMatchObject({ outcome: 'improved', seeds: [1, 2, 3, 4, 5], searchRuns: 3 });

@@ -54,6 +54,7 @@ export const buildNemaProgram = (
   if (shortPhase)
     return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
   const { states, unseen } = computePhaseStates(fitted, phases, lamps);
+  const crossings = phases.flatMap(describeCrossing);
   const program = {
     light: fitted.light.id,
     type: 'NEMA',
@@ -63,7 +64,7 @@ export const buildNemaProgram = (
       ...buildRecallParams(controller, unseen),
       ...buildDetectorParams(fitted, controller, network),
     ]),
-    stated: { crossings: phases.flatMap(describeCrossing) },
+    ...(crossings.length > 0 && { stated: { crossings } }),
     phases: phases.map((phase): SumoPhase => {
       const { number, gapS = 0, amberS: yellowS, minGreenS } = phase;
       const [state, maxS] = [states.get(number) ?? '', greenS(phase)];

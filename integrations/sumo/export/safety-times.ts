@@ -27,15 +27,17 @@ export const listSafetyTimes = (
         (ending && starting && statedIntergreenS(intersection, ending.id, starting.id)) ?? 0,
     ),
   );
+  const stated = [...rows.entries()].filter(([, row]) => row.some(Boolean));
+  const crossings = intersection.groups
+    .filter((group) => group.kind === 'pedestrian' && !byLink.includes(group))
+    .flatMap((crossing) => locateCrossing(crossing, intersection, phases, spans));
   return {
     // A link has less green than its signal group if the export had to resolve a conflict.
     minGreensS: byLink.map((group, link) =>
       Math.min(group?.minGreenS ?? 0, findShortestGreenS(phases, link)),
     ),
-    intergreensS: Object.fromEntries([...rows.entries()].filter(([, row]) => row.some(Boolean))),
-    crossings: intersection.groups
-      .filter((group) => group.kind === 'pedestrian' && !byLink.includes(group))
-      .flatMap((crossing) => locateCrossing(crossing, intersection, phases, spans)),
+    ...(stated.length > 0 && { intergreensS: Object.fromEntries(stated) }),
+    ...(crossings.length > 0 && { crossings }),
   };
 };
 

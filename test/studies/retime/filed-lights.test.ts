@@ -35,9 +35,29 @@ describe('limits', () => {
       '[5] 3 6 3 [5] 3',
     ],
     [
-      'of two phases with one state, the shorter is fixed',
+      'of two phases with one state, the first keeps a walk and the second is fixed',
       '30 GrG, 8 GrG, 3 yry, 20 rGr, 3 ryr',
-      '[5] 8 3 [5] 3',
+      '[7] 8 3 [5] 3',
+    ],
+    [
+      'a walk and a longer clearance are both kept',
+      '10 GrG, 22 GrG, 3 yry, 20 rGr, 3 ryr',
+      '[10] 22 3 [5] 3',
+    ],
+    [
+      'groups may start and end a little apart',
+      '2 Grr, 30 GrG, 1 Gry, 2 yry, 1 yrr, 20 rGr, 3 ryr',
+      '2 [5] 1 2 1 [5] 3',
+    ],
+    [
+      'a green that starts during an amber is a stage',
+      '30 Grr, 3 yrG, 9 rrG, 3 rry, 20 rGr, 3 ryr',
+      '[5] 3 [5] 3 [5] 3',
+    ],
+    [
+      'a green of brief phases can grow',
+      '2 Grr, 4 GrG, 1 Gry, 2 yry, 1 yrr, 20 rGr, 3 ryr',
+      '2 [4] 1 2 1 [5] 3',
     ],
     ['the cycle stays whole', '30 GrG, 3.5 yry, 20 rGr, 3.2 ryr', '[5.3] 3.5 [5] 3.2'],
   ])('%s', async (_, program, limits) => {
