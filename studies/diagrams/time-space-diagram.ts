@@ -245,7 +245,7 @@ const renderLegend = ({ ways, planLabels }: TimeSpaceDiagram, plot: Plot & Layou
   const entries = [
     ...ways.map(({ way }, index) => ({
       mark: (x: number) => line([x, y], [x + 26, y - 8], directionClassOf(index)),
-      text: `${way.name}${planLabels ? '' : ' vehicle'} (speed limit ${Math.round(way.speedMps * 3.6)} km/h)`,
+      text: `${way.name}${planLabels ? '' : ' vehicle'} (mean limit ${Math.round(way.speedMps * 3.6)} km/h)`,
     })),
     ...lamps.map(([lamp, text]) => ({
       mark: (x: number) => {

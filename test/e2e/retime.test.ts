@@ -66,6 +66,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     const sheet = read('town-retimed/timing-sheet.csv');
     expect(sheet).toContain(`A0,program,cycle,90,${summary.intersections[0]?.after.cycleS},`);
     expect(sheet).toMatch(/^B0,program,WARNING,,,"the network has no pedestrian times/m);
+    expect(read('report.html')).toMatch(/SUMO \d+\.\d+.*split of stage.*v\/c after/s);
     expect(read('report.html')).toContain('on green</text>');
     expect(read('report.html').replaceAll(/<.*?>/g, '')).toContain(summary.command);
     expect(existsSync(sandbox.path('loop.xml'))).toBe(false);
@@ -90,6 +91,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
       for (const k of [1, 2, 3, 5, 6, 7]) expect(after.durationsS[k]).toBe(before.durationsS[k]);
       for (const k of [0, 4]) expect(after.durationsS[k]).toBeGreaterThanOrEqual(7);
     }
+    expect(JSON.stringify(warnings)).toContain('the first 133 s are a warm-up');
     expect(JSON.stringify(warnings)).not.toContain('no pedestrian times');
   }, 300_000);
 

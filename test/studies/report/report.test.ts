@@ -117,3 +117,15 @@ test('a shell splits the printed command into the original arguments', { tags: '
   const output = execFileSync('sh', ['-c', `greenwave() { printf '%s|' "$@"; }; ${line}`]);
   expect(`${output}`).toBe(`${command.join('|')}|`);
 });
+
+test.each([
+  [{ sideS: 90 }, 'falls at: A0, from N, from A to F'],
+  [{ waitingOutside: 30, discarded: 4 }, 'could not enter, per run: 0 before, 34 after'],
+  [{ controller: { fallbackPercent: 100 } }, 'never gave a valid answer'],
+  [{ controller: { fallbackPercent: 40 } }, 'no valid answer for 40.0 %'],
+])('the finding of a gain with %j says “%s”', (rest, caveat) => {
+  const findingOf = (after: ReportRun[]) =>
+    renderText(createRuns([50, 52]), after).split('Conditions')[0];
+  expect(findingOf(createRuns([20, 21], rest))).toContain(caveat);
+  expect(findingOf(createRuns([20, 21]))).not.toContain(caveat);
+});

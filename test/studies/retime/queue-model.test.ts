@@ -104,3 +104,31 @@ test('the bandwidth search gives a one-way platoon the best offset', async () =>
   const [bestS, worstS] = [Math.min(...delaysS), Math.max(...delaysS)];
   expect(delayOf(aligned) - bestS).toBeLessThan((worstS - bestS) / 4);
 });
+
+test('a timing is penalised if it overloads a movement that the existing timing serves', async () => {
+  const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6, [SIDE]: 12 });
+  const guard = new OverloadGuard(model, lights, model.period, []);
+  expect(guard.listLoads(filed)[0]).toBeCloseTo(600 / ((1900 * 30) / 66), 1);
+  const penaltyOf = (sideS: number) =>
+    guard.computePenaltiesS([{ durationsS: [60 - sideS, 3, sideS, 3], offsetS: 0 }])[0];
+  expect(penaltyOf(14)).toBe(0);
+  expect(penaltyOf(10)).toBeGreaterThan(0);
+});
+
+test('a run is rejected if a queue no longer clears, unless it did not clear before', async () => {
+  const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6 });
+  const serveEvery = (headwayS: number) =>
+    Array.from({ length: END_S / 6 }, (_, k) => ({
+      departS: 6 * k,
+      exitsS: [10 + headwayS * k],
+      edges: MAIN.split(' '),
+      type: '',
+      departLane: undefined,
+    }));
+  const isRejected = (beforeS: number, afterS: number) =>
+    new OverloadGuard(model, lights, model.period, serveEvery(beforeS)).checkRun(
+      filed,
+      serveEvery(afterS),
+    );
+  expect([isRejected(6, 6), isRejected(6, 7), isRejected(7, 8)]).toEqual([false, true, false]);
+});

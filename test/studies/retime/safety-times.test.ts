@@ -1,0 +1,196 @@
+/** Safety times survive export and retiming, and the timing sheet states them. */
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { exportPrograms } from '../../../integrations/sumo/export/export-programs.ts';
+import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
+import { formatProgramFile } from '../../../integrations/sumo/program-file.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { readActuatedControllers } from '../../../integrations/synchro/actuation.ts';
+import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { type FiledLight, listFiledLights } from '../../../studies/retime/filed-lights.ts';
+import {
+  buildRetimedDistrict,
+  importFiledDistrict,
+} from '../../../studies/retime/retimed-district.ts';
+import { splitOf } from '../../../studies/retime/ring-timing.ts';
+import { cycleOf, type LightTiming, sumOf } from '../../../studies/retime/timing.ts';
+import { buildTimingSheet } from '../../../studies/retime/timing-sheet.ts';
+import { buildNetwork } from '../../integrations/sumo/import/network-sketch.ts';
+
+/** Gives every light its shortest cycle, and returns the first with its sheet. */
+const shorten = async (xml: string) => {
+  const scenario = { file: 'town.sumocfg', roads: await readSumoNetwork([xml]) };
+  const lights = listFiledLights(scenario.roads);
+  const timings = lights.map(({ minimumsS }) => ({ durationsS: minimumsS, offsetS: 0 }));
+  const district = buildRetimedDistrict(
+    importFiledDistrict(scenario, lights, timings),
+    lights,
+    timings,
+  );
+  const retimed = {
+    light: lights[0] as FiledLight,
+    timing: timings[0] as LightTiming,
+    before: importFiledDistrict(scenario, lights).intersections[0] as Intersection,
+    after: district.intersections[0] as Intersection,
+  };
+  return {
+    ...retimed,
+    sheet: buildTimingSheet([retimed])
+      .map((row) => Object.values(row).join())
+      .join('\n'),
+  };
+};
+
+const withParam = (xml: string, key: string, value: string) =>
+  xml.replace('</tlLogic>', `<param key="greenwave.${key}" value="${value}"/>$&`);
+
+describe('an exported Synchro controller', () => {
+  const read = (path: string) =>
+    readFileSync(new URL(`../../integrations/${path}`, import.meta.url), 'utf8');
+  const [streets, utdf] = [
+    read('sumo/export/main-street.net.xml'),
+    read('synchro/main-street.csv'),
+  ];
+  const controllers = readActuatedControllers(utdf);
+  const phases = controllers.get('1')?.phases ?? [];
+  const exportAs = async (type: 'static' | 'NEMA') => {
+    const { intersections } = importUtdf(utdf, { name: 'main' }).district;
+    const { programs } = exportPrograms(
+      intersections,
+      await readSumoNetwork([streets]),
+      type === 'NEMA' ? controllers : undefined,
+    );
+    return shorten(streets.replace('</net>', `${formatProgramFile(programs)}</net>`));
+  };
+
+  test('keeps its minimum greens, walks and pedestrian clearances on fixed times', async () => {
+    const [
+      { light, timing },
+      {
+        light: { rings },
+      },
+    ] = [await exportAs('static'), await exportAs('NEMA')];
+    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.filed));
+    expect(phases.some(({ walkS }) => walkS > 0)).toBe(true);
+    for (const [k, { minGreenS, walkS, flashingDontWalkS }] of phases.entries()) {
+      const link = rings?.program.phases[k]?.state.indexOf('G') ?? -1;
+      const greenS = (one: LightTiming) => findShortestGreenS(light.toSumo(one).phases, link);
+      expect(greenS(timing)).toBeGreaterThanOrEqual(
+        Math.min(greenS(light.filed), Math.max(minGreenS, walkS + flashingDontWalkS)),
+      );
+    }
+  });
+
+  test('keeps them as a dual-ring program, whose rings add up under any timing', async () => {
+    const { light, sheet } = await exportAs('NEMA');
+    expect(sheet).toMatch(/^1,phase 2,split,.*ring 1/m);
+    expect(light.toSumo({ ...light.filed })).toEqual(light.rings?.program);
+    const property = fc.property(fc.infiniteStream(fc.nat(15)), (extraS) => {
+      const durationsS = light.minimumsS.map((s, k) =>
+        light.adjustable.includes(k) ? s + extraS.next().value : s,
+      );
+      const program = light.toSumo({ durationsS, offsetS: 0 });
+      const splitsS = program.phases.map(splitOf);
+      for (const [k, phase] of phases.entries()) {
+        const neededS =
+          Math.max(phase.minGreenS, phase.walkS + phase.flashingDontWalkS) +
+          phase.amberS +
+          phase.redClearanceS;
+        expect(splitsS[k]).toBeGreaterThanOrEqual(Math.min(phase.splitS, neededS));
+      }
+      const sumS = (ring: number, barrier: number) =>
+        sumOf(splitsS.filter((_, k) => phases[k]?.ring === ring && phases[k].barrier === barrier));
+      for (const barrier of [1, 2]) expect(sumS(1, barrier)).toBeCloseTo(sumS(2, barrier));
+      expect(sumS(1, 1) + sumS(1, 2)).toBeCloseTo(
+        Number(program.params?.get('total-cycle-length')),
+      );
+      expect(light.convert({ durationsS, offsetS: 0 })).toHaveProperty('program');
+    });
+    fc.assert(property, { seed: 1, numRuns: 10 });
+  });
+});
+
+describe('an intergreen across another stage', () => {
+  const buildDividedRoad = (distanceM: number) =>
+    buildNetwork({
+      links: ['W>E s A', 'N>S s A', 'E>W s B'],
+      foes: ['0-1'],
+      program: '30 Grr, 3 yrr, 2 rrr, 30 rGr, 3 ryr, 2 rrr, 30 rrG, 3 rry, 2 rrr',
+    })
+      .replaceAll(/<edge id=".-in-(.)"/g, '$& from="x" to="$1"')
+      .replace(/(id="B" \S+) x="0"/, `$1 x="${distanceM}"`);
+
+  test.each([
+    [20, 5],
+    [114, 13],
+    [400, 30],
+  ])('over %d m leaves that stage %d s', async (distanceM, greenS) => {
+    const { timing, sheet } = await shorten(buildDividedRoad(distanceM));
+    expect(timing.durationsS.slice(3, 6)).toEqual([greenS, 3, 2]);
+    expect(/intergreen to E-s,40,\d+,inferred/.test(sheet)).toBe(greenS < 30);
+  });
+
+  test('covers the length of a winding road', async () => {
+    const xml = buildDividedRoad(20).replace(
+      /(<edge id="E-out-0")(.*?)length="100"/,
+      '$1 from="A" to="B"$2length="400"',
+    );
+    expect((await shorten(xml)).timing.durationsS[3]).toBe(30);
+  });
+
+  test('does not shrink if it is stated', async () => {
+    const { timing } = await shorten(withParam(buildDividedRoad(20), 'intergreens:0', '0 0 40'));
+    expect(timing.durationsS[3]).toBe(30);
+  });
+});
+
+describe('the sheet', () => {
+  const build = (program: string) =>
+    buildNetwork({ links: ['W>E s', 'N>S s', 'E>N r'], foes: ['0-1'], program });
+  const OVERLAP = build('30 GrG, 3 yrG, 2 rrG, 20 rGG, 3 ryG, 2 rrG');
+
+  test('states a red clearance during which another signal is green', async () => {
+    const { sheet } = await shorten(OVERLAP);
+    expect(sheet).toContain('W-s,red clearance,2,2');
+    expect(sheet).not.toContain('no red clearance');
+  });
+
+  test('warns of a missing red clearance', async () => {
+    expect((await shorten(build('30 GrG, 3 yrG, 20 rGG, 3 ryG'))).sheet).toContain(
+      'no red clearance',
+    );
+  });
+
+  test('tells a stated minimum green from an assumed one', async () => {
+    const { sheet } = await shorten(withParam(OVERLAP, 'minGreens', '12 0 0'));
+    expect(sheet).toContain('W-s,minimum green,12,12,\n');
+    expect(sheet).toContain('N-s,minimum green,5,5,assumed');
+  });
+
+  test('flags a green that is already too short for its crossing, and keeps it', async () => {
+    const { sheet } = await shorten(withParam(OVERLAP, 'crossing:3:west', '7 18'));
+    expect(sheet).toContain('crossing west,available time,20,20,needs 25 s');
+    expect(sheet).toMatch(/WARNING.*too short for walk/);
+  });
+
+  test('has the names of streets and phases', async () => {
+    const { sheet } = await shorten(
+      OVERLAP.replace('id="W-in-C"', '$& name="Oak Street"').replace(
+        'duration="30"',
+        '$& name="main"',
+      ),
+    );
+    expect(sheet).toContain('program,streets,,,Oak Street');
+    expect(sheet).toContain('interval 1,duration,30,5,main;');
+  });
+
+  test.each([
+    ['minGreens', '12,5'],
+    ['minGreen', '12'],
+    ['crossing:0:west', '7'],
+  ])('is not written if the parameter %s is “%s”', async (key, value) => {
+    await expect(shorten(withParam(OVERLAP, key, value))).rejects.toThrow(/^line \d+: greenwave\./);
+  });
+});
