@@ -1,3 +1,4 @@
+/** The choice of signals in a Synchro file, and the peak hour of a volume file. */
 import { expect, test } from 'vitest';
 import { readLaneColumns } from '../../../integrations/synchro/lanes.ts';
 import { applyPeakHour, type DayPeriod } from '../../../integrations/synchro/peak-hour.ts';

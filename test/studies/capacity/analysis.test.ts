@@ -1,3 +1,4 @@
+/** The capacity analysis of an existing timing, against closed formulas. */
 import { expect, test } from 'vitest';
 import { analyse, street } from './street-fixture.ts';
 

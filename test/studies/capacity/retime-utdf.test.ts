@@ -1,3 +1,4 @@
+/** Retiming a Synchro file: what may change, what must not, and what is written. */
 import { describe, expect, test } from 'vitest';
 import { formatSheet } from '../../../cli/output/retime-utdf-text.ts';
 import { readControllers } from '../../../integrations/synchro/controllers.ts';
