@@ -9,7 +9,7 @@ const equivalent = {
   'Equivalent: the guard for holding the current green is checked first and already excludes this case.':
     ['canStillSwitch: without isServing(context, preemption)'],
   'Equivalent: the action itself checks whether a transit vehicle has priority.': [
-    'green undecided always: guard removed',
+    'green undecided always: guard removed (3)',
     'green undecided always: target undecided removed',
   ],
   'Equivalent: the `clearing` state immediately detects the operator override, with the same result.':
@@ -67,7 +67,7 @@ export const phases = {
         'canStillHold: is always false',
         'canStillHold: without isReplaceable(context, event.at)',
         'green switching always: target held removed',
-        'green sensing always: guard removed (4)',
+        'green switching always: guard removed (2)',
         'green switching always: target decided removed',
         'green decided always: target held removed',
         'green decided always: target decided removed',
