@@ -59,8 +59,8 @@ const decideSystem = (
   for (const [{ signal }, { retimed }] of decisions)
     if (retimed) timings.set(signal, serveTiming(signal, retimed));
   const counted = members.filter((one) => one.hasUsableCounts).map(({ signal }) => signal);
-  const gainPercent =
-    100 * (1 - computeDelayS(counted, timings) / computeDelayS(counted, system.existing));
+  const existingS = computeDelayS(counted, system.existing);
+  const gainPercent = existingS > 0 ? 100 * (1 - computeDelayS(counted, timings) / existingS) : 0;
   const computeCost = (some: Timings) => new HillClimb(system, some).settle().cost;
   const hasGain = gainPercent >= GAIN_MIN_PERCENT;
   if (hasGain && computeCost(timings) < computeCost(system.existing)) return decisions;

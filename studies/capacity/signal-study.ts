@@ -11,8 +11,8 @@ import { buildSignalGroups } from '../../integrations/synchro/signal-groups.ts';
 import type { Tables } from '../../integrations/synchro/tables.ts';
 import { buildTimeline, findRuns } from '../../integrations/synchro/timeline.ts';
 import type { CycleRange } from '../retime/timing.ts';
-import { createServiceModel, type Timing } from './analysis/capacity-profiles.ts';
-import { runsFree, type Signal } from './analysis/network.ts';
+import { createServiceModel, isUnsignalised, type Timing } from './analysis/capacity-profiles.ts';
+import { groupsOf, runsFree, type Signal } from './analysis/network.ts';
 import type { ServedTiming } from './analysis/platoons.ts';
 import { hasImpossibleVolume } from './analysis/volume-checks.ts';
 import { followsRings, measureCycleS, readRings } from './search/rings.ts';
@@ -25,6 +25,7 @@ export interface KeptReason {
   readonly code:
     | 'no-counts'
     | 'impossible-volume'
+    | 'incomplete-lanes'
     | 'locked'
     | 'uncoordinated'
     | 'irregular-rings'
@@ -76,6 +77,7 @@ export const prepareSignal = (
       'impossible-volume',
       hasImpossibleVolume(signal) && 'a volume exceeds what its lanes can carry',
     ],
+    ['incomplete-lanes', describeUnservedTraffic(signal)],
     ['locked', isSet('Lock Timings') && 'its timing is locked (Lock Timings)'],
     [
       'uncoordinated',
@@ -104,6 +106,20 @@ export const prepareSignal = (
     hasUsableCounts: !signal.missingCounts && !hasImpossibleVolume(signal),
     kept: obstacles.flatMap(([code, message]) => (message ? { code, message } : []))[0],
   };
+};
+
+/** The search would give no green to such traffic. A right turn may well have no signal. */
+const describeUnservedTraffic = (signal: Signal): string | undefined => {
+  const served = groupsOf(signal)
+    .filter((group) => group.column.isFree || !isUnsignalised(group, signal.controller))
+    .flatMap(({ streams }) => streams.map(({ column }) => column));
+  const unserved = signal.columns.find(
+    (column) => column.volumeVph && column.turn !== 'r' && !served.includes(column),
+  );
+  return (
+    unserved &&
+    `${unserved.key.toUpperCase()} of node ${unserved.node} has traffic but no lane or no phase; complete [Lanes]`
+  );
 };
 
 /** Synchro allows splits that cut a minimum green. They are analysed as the import lengthens them. */

@@ -70,6 +70,7 @@ test.each([
   ['no-counts', 'Volume,1,0,0,0,0,0,0,0,0,0,0,0,0'],
   ['no-counts', 'Volume,1,60,,50,70,140,60,80,900,40,60,600,60'],
   ['impossible-volume', 'Volume,1,60,140,50,70,140,60,80,9000,40,60,600,60'],
+  ['incomplete-lanes', 'Phase1,1,3,8,,7,4,,5,,,1,6,'],
   ['locked', 'Lock Timings,1,1'],
   ['uncoordinated', 'Control Type,1,2'],
   ['irregular-rings', 'BRP,1,112,111,211,212,121,122,221,222'],
