@@ -88,6 +88,8 @@ const answerStartingPeers = (wiring: NodeWiring, district: string): void =>
     const replica = wiring.stateOf('replica');
     if (!replica || replica.value === 'alone') return;
     const state = tentativeState(replica.context as Replica);
+    // A node that has joined but has no log yet would report every intersection as unknown.
+    if (state.voters.length === 0) return;
     // The log of a node that has always been alone only repeats its file.
     const agreed =
       state.members.length > 1 &&

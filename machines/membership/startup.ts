@@ -8,7 +8,8 @@
  * - Any other node may be a replacement board with a wrong file, so it first listens for a cluster.
  *   One that it has bootstrapped itself does not count. If it finds one, it waits for the log. If
  *   the log does not arrive, because there is no leader or the clusters cannot merge, it asks its
- *   peers for the digest of the agreed description.
+ *   peers for the digest of the agreed description. The cluster still counts if the peer that
+ *   announced it is replaced meanwhile.
  * - A node that reaches nobody follows its file, unless it must wait, and asks at first contact.
  * - A node at a shared intersection never waits, because it needs the log for every green. It
  *   asks at first contact too, in case its file only makes the intersection look shared.
@@ -25,9 +26,10 @@ import {
   VIEW_MAX,
 } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
+import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { type Pairs, withPair } from '../collections/immutable-map.ts';
+import { type Pairs, valueAt, withPair } from '../collections/immutable-map.ts';
 import { isTimed, keyOf } from '../orders/countdowns.ts';
 import { isVerifiedBy } from './description-choice.ts';
 
@@ -68,6 +70,8 @@ export interface Context extends StartupInput {
   readonly isFounder: boolean;
   /** The cluster that each peer last announced, which is empty if it has none. */
   readonly announced: Pairs<string>;
+  /** Every cluster that was announced, until the log shows that it has merged. */
+  readonly sighted: readonly string[];
   readonly applied: LogPosition;
   /** The leader's term and commit index. */
   readonly target: LogPosition | null;
@@ -85,8 +89,11 @@ export type Events =
 const isCurrent = ({ applied, target }: Context): boolean =>
   target !== null && applied.term === target.term && applied.index >= target.index;
 
-const hasContact = ({ announced, cluster, isFounder }: Context): boolean =>
-  announced.some(([, other]) => other !== '' && !(isFounder && other === cluster));
+const hasFounded = ({ cluster, isFounder }: Context, other: string | undefined): boolean =>
+  isFounder && other === cluster;
+
+const hasContact = (context: Context): boolean =>
+  context.sighted.some((other) => !hasFounded(context, other));
 
 /** Emits `orders.checked` once, when the node may send its first lamp command. */
 export const startupMachine = setup({
@@ -106,8 +113,7 @@ export const startupMachine = setup({
     hasLastingOrder: ({ context }) => context.hasLastingOrder,
     expectsLog: ({ context }) => context.hasStoredLog || hasContact(context),
     isCurrentInOnlyCluster: ({ context }) =>
-      isCurrent(context) &&
-      context.announced.every(([, other]) => other === '' || other === context.cluster),
+      isCurrent(context) && context.sighted.every((other) => other === context.cluster),
     /** Checked after `canBeVerified`, so none of the announced peers has an older cluster. */
     isNewDistrict: ({ context: { peers, announced, hasStoredLog, districtWaitMs, mustWait } }) => {
       if (mustWait || hasStoredLog) return false;
@@ -133,6 +139,19 @@ export const startupMachine = setup({
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
+    isFromFoundedCluster: ({ context, event }) => {
+      assertEvent(event, 'startup.answer');
+      return hasContact(context) && hasFounded(context, valueAt(context.announced, event.from));
+    },
+    /** `description.ts` ignores a contradiction once the node shares its log with other nodes. */
+    contradictsFoundedCluster: ({
+      context: { id, isFounder, isVerified, intersection },
+      event,
+    }) => {
+      assertEvent(event, 'startup.answer');
+      if (event.node !== id || event.digest === undefined) return false;
+      return isFounder && isVerified && event.digest !== digestOf(intersection);
+    },
     isAgreedDigest: ({ context, event }) => {
       assertEvent(event, 'startup.answer');
       return event.node === context.id && event.digest !== undefined;
@@ -148,7 +167,9 @@ export const startupMachine = setup({
     recordAnnouncement: assign(({ context, event }) => {
       assertEvent(event, 'membership.announce');
       const announced = withPair(context.announced, event.from, event.group).slice(-VIEW_MAX);
-      return { announced, silentRequests: 0 };
+      if (event.group === '' || hasFounded(context, event.group)) return { announced };
+      const sighted = [...new Set([...context.sighted, event.group])].slice(-VIEW_MAX);
+      return { announced, sighted, silentRequests: 0 };
     }),
     recordCluster: assign(({ context, event }) => {
       assertEvent(event, 'genesis.formed');
@@ -168,7 +189,10 @@ export const startupMachine = setup({
       const { index, term, state } = event;
       const isVerified =
         context.isVerified || (state !== undefined && isVerifiedBy(state, context.id));
-      return { applied: { index, term }, isVerified };
+      const sighted = context.sighted.filter(
+        (other) => !state?.merges?.receipts.some(({ group }) => group === other),
+      );
+      return { applied: { index, term }, isVerified, sighted };
     }),
     recordOrders: assign(({ context: { countdowns }, event }) => {
       assertEvent(event, 'orders.changed');
@@ -177,6 +201,7 @@ export const startupMachine = setup({
       );
       return { hasLastingOrder: orderedLamps(lasting) !== undefined };
     }),
+    distrustFile: assign({ mustWait: true }),
     countRequest: assign({ silentRequests: ({ context }) => context.silentRequests + 1 }),
     askPeers: emit(({ context: { district, intersection } }) => ({
       type: 'wire.send' as const,
@@ -197,6 +222,7 @@ export const startupMachine = setup({
     cluster: '',
     isFounder: false,
     announced: [],
+    sighted: [],
     applied: { index: 0, term: 0 },
     target: null,
     hasLastingOrder: false,
@@ -359,6 +385,15 @@ export const startupMachine = setup({
               },
               on: {
                 'startup.answer': [
+                  {
+                    description: 'Ignores the cluster that this node bootstrapped from its file.',
+                    guard: 'isFromFoundedCluster',
+                  },
+                  {
+                    description: 'The district has another description: waits for the merge.',
+                    guard: 'contradictsFoundedCluster',
+                    actions: 'distrustFile',
+                  },
                   {
                     description: 'A peer reports the digest of the agreed description.',
                     guard: 'isAgreedDigest',

@@ -102,6 +102,7 @@ const events = {
   'membership.announce, group , phase joining': {
     ...usual['membership.announce'], phase: 'joining', group: '',
   },
+  'membership.announce, group own': { ...usual['membership.announce'], group: 'own' },
   'startup.answer, no digest': {
     type: 'startup.answer', node: 'b', from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
@@ -118,13 +119,13 @@ const given = (moves: string, table: string) =>
 
 given('an empty board', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; applied = {index: 0, term: 0}; target = null;
-      hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
+      target = null; hasLastingOrder = false; silentRequests = 0
   election.elected → stays
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
   membership.settled → holding.listening; districtWait of holding.listening in 5000 ms
-  membership.announce → stays; announced = [[a, g]]
+  membership.announce → stays; announced = [[a, g]]; sighted = [g]
   membership.announce, group → stays; announced = [[a, ""]]
   membership.announce, group , phase joining → stays
   startup.answer → stays
@@ -141,35 +142,35 @@ given('an empty board', `
 
 given('a board that must wait', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; applied = {index: 0, term: 0}; target = null;
-      hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
+      target = null; hasLastingOrder = false; silentRequests = 0
 `);
 
 given('a restarted node', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; applied = {index: 0, term: 0}; target = null;
-      hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
+      target = null; hasLastingOrder = false; silentRequests = 0
   membership.settled → holding.syncing; logWait of holding.syncing in 10000 ms
   replica.restored → stays
 `);
 
 given('the only node of its district', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; applied = {index: 0, term: 0}; target = null;
-      hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
+      target = null; hasLastingOrder = false; silentRequests = 0
 `);
 
 given('a node at a shared intersection', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; applied = {index: 0, term: 0}; target = null;
-      hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
+      target = null; hasLastingOrder = false; silentRequests = 0
   membership.settled → released.unchecked.alone; says orders.checked {isCurrent: false}
 `);
 
 given('a node without lamps', `
   starts in idle
-    cluster = ""; isFounder = false; announced = []; applied = {index: 0, term: 0}; target = null;
-      hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
+      target = null; hasLastingOrder = false; silentRequests = 0
 `);
 
 given('an empty board; election.elected, leader b', `
@@ -182,7 +183,7 @@ given('an empty board; membership.settled', `
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
   membership.announce → holding.contacted.fetching
-    announced = [[a, g]]
+    announced = [[a, g]]; sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
   membership.announce, group → released.checked
     says orders.checked {isCurrent: false}
@@ -246,7 +247,7 @@ given('a restarted node; membership.settled', `
   in holding.syncing
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
-  membership.announce → stays; announced = [[a, g]]
+  membership.announce → stays; announced = [[a, g]]; sighted = [g]
   membership.announce, group → stays; announced = [[a, ""]]
   membership.announce, group , phase joining → stays
   startup.answer → stays
@@ -326,7 +327,7 @@ given('an empty board; membership.settled; replica.restored', `
   in holding.listening
   membership.announce → released.checked
     says orders.checked {isCurrent: false}
-    announced = [[a, g]]
+    announced = [[a, g]]; sighted = [g]
     no districtWait of holding.listening
   wait → released.checked
     says orders.checked {isCurrent: false}
@@ -340,7 +341,7 @@ given('an empty board; membership.settled; orders.changed', `
 
 given('a board that must wait; membership.settled; replica.restored', `
   in holding.listening
-  membership.announce → stays; announced = [[a, g]]
+  membership.announce → stays; announced = [[a, g]]; sighted = [g]
 `);
 
 given('a restarted node; election.elected, leader b; membership.settled', `
@@ -366,7 +367,7 @@ given('a restarted node; membership.settled; replica.committed', `
 given('the only node of its district; membership.settled; wait', `
   in holding.syncing
   membership.announce → holding.contacted.fetching
-    announced = [[a, g]]
+    announced = [[a, g]]; sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no logWait of holding.syncing
   orders.changed → released.unchecked.alone
     says orders.checked {isCurrent: false}
@@ -396,7 +397,6 @@ given('a node at a shared intersection; membership.settled; replica.committed', 
 given('an empty board; membership.settled; membership.announce; wait', `
   in holding.contacted.asking
   membership.announce → stays; silentRequests = 0
-  membership.announce, group → stays; announced = [[a, ""]]; silentRequests = 0
   startup.answer → released.checked
     says orders.checked {isCurrent: false}
     no ask of holding.contacted.asking
@@ -441,6 +441,11 @@ given('the only node of its district; membership.settled; replica.committed; wai
     no logWait of holding.syncing
 `);
 
+given('an empty board; membership.settled; membership.announce; membership.announce, group; wait', `
+  in holding.contacted.asking
+  membership.announce → stays; announced = [[a, g]]; silentRequests = 0
+`);
+
 given('an empty board; membership.settled; membership.announce; replica.restored; wait', `
   in holding.contacted.asking
   startup.answer, no digest → released.checked
@@ -450,14 +455,38 @@ given('an empty board; membership.settled; membership.announce; replica.restored
 
 given('an empty board; membership.settled; membership.announce; detector.beat; replica.committed', `
   in holding.contacted.fetching
-  membership.announce, group → released.unchecked.alone
-    says orders.checked {isCurrent: true}
-    announced = [[a, ""]]
-    no logWait of holding.contacted.fetching
   genesis.formed → released.unchecked.alone
     says orders.checked {isCurrent: true}
     cluster = g
     no logWait of holding.contacted.fetching
+`);
+
+given('an empty board; membership.settled; membership.announce; genesis.formed, group own, voters a b c; membership.announce, group own', `
+  in holding.contacted.fetching
+  wait → holding.contacted.asking
+    says wire.send {to: *, message: startup.ask {district: d, intersection: x}}
+    silentRequests = 1
+    ask of holding.contacted.asking in 2000 ms; no logWait of holding.contacted.fetching
+`);
+
+given('an empty board; membership.settled; membership.announce; genesis.formed, group own, voters a b c; replica.restored', `
+  in holding.contacted.fetching
+  wait → holding.contacted.asking
+    says wire.send {to: *, message: startup.ask {district: d, intersection: x}}
+    silentRequests = 1
+    ask of holding.contacted.asking in 2000 ms; no logWait of holding.contacted.fetching
+`);
+
+given('an empty board; membership.settled; membership.announce; genesis.formed, group own, voters a b c; membership.announce, group own; wait', `
+  in holding.contacted.asking
+  startup.answer → stays
+  startup.answer, no digest → stays
+  startup.answer, no digest, node c → stays
+`);
+
+given('an empty board; membership.settled; membership.announce; genesis.formed, group own, voters a b c; replica.restored; wait', `
+  in holding.contacted.asking
+  startup.answer → stays; mustWait = true
 `);
 
 given('an empty board; membership.settled; membership.announce; wait × 14', `

@@ -36,6 +36,8 @@ const beat = (leader: string) =>
 const settled = receive({ type: 'membership.settled' });
 const contacted = [settled, receive(announcement('g'))];
 const opened = committedEvent({ kind: 'term.open', leader: 'a' });
+const founded = { type: 'genesis.formed', group: 'own', voters };
+const verified = restoredEvent({ members: [member('a'), member('b', soleIntersection)] });
 const events = [
   announcement('g'),
   announcement(''),
@@ -46,9 +48,9 @@ const events = [
   beat('a'),
   beat('c'),
   opened,
-  restoredEvent({ members: [member('a'), member('b', soleIntersection)] }),
+  verified,
   { type: 'genesis.formed', group: 'g' },
-  { type: 'genesis.formed', group: 'own', voters },
+  founded,
   { type: 'orders.changed', orders: [{ intersection: 'x', order: 'dark' }] },
 ];
 
@@ -66,6 +68,8 @@ export const startup: EventDomain = {
   events,
   openings: [
     [...contacted, receive(beat('a')), receive(opened)],
+    [...contacted, receive(founded), receive(announcement('own')), wait],
+    [...contacted, receive(founded), receive(verified), wait],
     [...contacted, ...Array.from({ length: 15 }, () => wait)],
   ],
 };

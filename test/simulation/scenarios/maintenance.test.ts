@@ -22,8 +22,11 @@ test.each(runs)('maintenance of $nodes nodes violates no invariant', async (opti
   expect((await simulate(options)).violations).toEqual([]);
 });
 
-test('a retired voter keeps its vote while another voter has lost its store unnoticed', async () => {
-  const options = { seed: 410_057, nodes: 4, durationMs: 60_000, faults: 'heavy' } as const;
+test.each([
+  ['a retired voter keeps its vote while another has lost its store unnoticed', 410_057, 4],
+  ['a new board keeps waiting for a district whose only reachable node is wiped', 420_163, 5],
+])('%s', async (_, seed, nodes) => {
+  const options = { seed, nodes, durationMs: 60_000, faults: 'heavy' } as const;
   expect((await simulate({ ...options, maintenance: true })).violations).toEqual([]);
 });
 
