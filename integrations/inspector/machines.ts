@@ -1,6 +1,7 @@
 /** Every production machine by name: those of a node, and those of the gateways. */
 import type { AnyStateMachine } from 'xstate';
 import { concerns, nodeMachine } from '../../machines/node.ts';
+import { departureMachine } from '../../runtime/ad-hoc/departure.ts';
 import { corridorMachine } from '../nats/corridor/corridor.ts';
 import { outboxMachine } from '../nats/outbox.ts';
 import { steeringMachine } from '../ntcip/steering/steering.ts';
@@ -11,6 +12,7 @@ export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
   [
     ...Object.values(concerns),
     nodeMachine,
+    departureMachine,
     corridorMachine,
     outboxMachine,
     steeringMachine,

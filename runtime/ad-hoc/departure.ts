@@ -13,7 +13,7 @@ const POLL_INTERVAL_MS = 200;
 /** `last`: no other node runs. `unconfirmed`: the others may still count on this node's vote. */
 export type Departure = 'retired' | 'last' | 'unconfirmed';
 
-const departureMachine = setup({
+export const departureMachine = setup({
   types: {} as {
     events: { type: 'cluster.polled'; id: string; view: ClusterView };
     emitted: { type: 'retirement.due' } | { type: 'departed'; how: Departure };
@@ -35,37 +35,72 @@ const departureMachine = setup({
   },
 }).createMachine({
   id: 'departure',
+  description: 'Retires an ad hoc node before its process stops.',
   initial: 'requesting',
-  after: { timeout: '.unconfirmed' },
+  after: {
+    timeout: {
+      description: 'Overall timeout: stops without confirmation.',
+      target: '.unconfirmed',
+    },
+  },
   states: {
     requesting: {
       description: 'The node asks to be retired. The last member waits until the others have left.',
       on: {
         'cluster.polled': [
-          { guard: 'isRemoved', target: 'retired' },
-          { guard: 'isAlone', target: 'last' },
-          { guard: 'isLeaderless', target: 'leaderless' },
+          { description: 'The removal is committed.', guard: 'isRemoved', target: 'retired' },
+          { description: 'No other node is running.', guard: 'isAlone', target: 'last' },
+          { description: 'No leader is known.', guard: 'isLeaderless', target: 'leaderless' },
         ],
       },
       initial: 'ready',
       states: {
-        ready: { on: { 'cluster.polled': { guard: 'canRequest', target: 'sent' } } },
-        sent: { entry: 'requestRetirement', after: { retry: 'ready' } },
+        ready: {
+          description: 'Waits until a request can be committed.',
+          on: {
+            'cluster.polled': {
+              description: 'There is a leader, and another live member.',
+              guard: 'canRequest',
+              target: 'sent',
+            },
+          },
+        },
+        sent: {
+          description: 'Has proposed the retirement.',
+          entry: 'requestRetirement',
+          after: {
+            retry: { description: 'Retry interval: allows another request.', target: 'ready' },
+          },
+        },
       },
     },
     leaderless: {
       description: 'Nothing can be committed, so the node waits for one election.',
-      after: { election: 'unconfirmed' },
+      after: {
+        election: { description: 'Timeout: no leader was elected.', target: 'unconfirmed' },
+      },
       on: {
         'cluster.polled': [
-          { guard: 'hasLeader', target: 'requesting' },
-          { guard: 'isAlone', target: 'requesting' },
+          { description: 'A leader was elected.', guard: 'hasLeader', target: 'requesting' },
+          { description: 'All other nodes have left.', guard: 'isAlone', target: 'requesting' },
         ],
       },
     },
-    retired: { type: 'final', entry: { type: 'report', params: 'retired' } },
-    last: { type: 'final', entry: { type: 'report', params: 'last' } },
-    unconfirmed: { type: 'final', entry: { type: 'report', params: 'unconfirmed' } },
+    retired: {
+      description: 'The cluster no longer needs this node.',
+      type: 'final',
+      entry: { type: 'report', params: 'retired' },
+    },
+    last: {
+      description: 'The last node stops without retiring.',
+      type: 'final',
+      entry: { type: 'report', params: 'last' },
+    },
+    unconfirmed: {
+      description: 'The other nodes may still count this node as a voter.',
+      type: 'final',
+      entry: { type: 'report', params: 'unconfirmed' },
+    },
   },
 });
 
