@@ -213,6 +213,11 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       import: async () => (await import('./commands/export.ts')).exportCommand,
     },
     {
+      name: 'scenario',
+      description: 'Build a SUMO scenario from the streets, volumes and timing of a Synchro file',
+      import: async () => (await import('./commands/scenario.ts')).scenarioCommand,
+    },
+    {
       name: 'split',
       description: 'Split a city into districts that each fit in one network segment',
       import: async () => (await import('./commands/split.ts')).splitCommand,

@@ -46,7 +46,7 @@ export const readActuatedControllers = (
   return new Map(readControllers(tables).map((one) => [one.id, readActuation(tables, one)]));
 };
 
-const readActuation = (tables: Tables, controller: Controller): ActuatedController => {
+export const readActuation = (tables: Tables, controller: Controller): ActuatedController => {
   const { id, phases, control } = controller;
   const cellsOf = ({ number }: Phase) => readPhaseCells(tables, { id, number }, ignoreWarning);
   return {

@@ -96,7 +96,11 @@ export const traceUpstream = (
 };
 
 /** Returns the approach of `node` whose through movement continues to `next`. */
-const findUpstreamApproach = (tables: Tables, node: string, next: string): Approach | undefined => {
+export const findUpstreamApproach = (
+  tables: Tables,
+  node: string,
+  next: string,
+): Approach | undefined => {
   const upstream = tables.links.get(node)?.get('upid');
   const approaches = ALL_HEADINGS.filter((heading) => (upstream?.get(heading) ?? next) !== next);
   const targets = tables.lanes.get(node)?.get('destnode');

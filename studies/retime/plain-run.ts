@@ -70,7 +70,7 @@ export const measureDemand = (
 const readRoutes = async (folder: string) =>
   readMeasuredTrips((await findOutput(folder, ROUTES_FILE)).file);
 
-const inTemporaryFolder = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {
+export const inTemporaryFolder = async <T>(use: (folder: string) => Promise<T>): Promise<T> => {
   const folder = await realpath(await mkdtemp(join(tmpdir(), 'greenwave-retime-')));
   try {
     return await use(folder);

@@ -1,0 +1,74 @@
+/** `greenwave scenario UTDF.csv`: builds a SUMO scenario from the signals of a Synchro file. */
+import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import {
+  readSynchroInput,
+  type SynchroInputOptions,
+} from '../../integrations/synchro/synchro-input.ts';
+import { SynchroError } from '../../integrations/synchro/tables.ts';
+import { withWriteErrors } from '../../runtime/files/district-writer.ts';
+import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import {
+  defaultDistrictName,
+  toImportWarning,
+  withImportErrors,
+} from '../../runtime/import/import-result.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
+import { buildScenario, writeScenario } from '../../studies/corridor/scenario.ts';
+import { DocumentedCommand } from '../options/documented-command.ts';
+import { synchroOptions } from '../options/synchro-options.ts';
+
+interface Options extends SynchroInputOptions {
+  readonly output?: string;
+  readonly nema?: true;
+  readonly json?: true;
+}
+
+export const scenarioCommand: DocumentedCommand = synchroOptions()
+  .reduce((command, option) => command.addOption(option), new DocumentedCommand('scenario'))
+  .argument('<utdf>', 'Synchro file (UTDF.csv) with lanes, volumes and timing')
+  .option('--nema', 'run actuated controllers as SUMO’s NEMA programs instead of on fixed times')
+  .option('-o, --output <folder>', 'directory for the scenario (default: UTDF-sumo)')
+  .option('--json', 'print the summary as JSON')
+  .document({
+    notes: [
+      'The directory gets corridor.sumocfg with its network, one hour of demand and the signal ' +
+        'programs. The command needs SUMO’s netconvert.',
+    ],
+    examples: [
+      {
+        does: 'Measure what adaptive control would gain on one street',
+        run: `greenwave scenario examples/corridor/UTDF.csv --street "Main Street" -o main-street
+greenwave drive main-street/corridor.sumocfg --seeds 1..5`,
+        needs: 'SUMO',
+      },
+    ],
+    exits: { 0: 'the scenario was written' },
+  })
+  .action(async (file: string, options: Options) => {
+    const { nema, output = `${defaultDistrictName(file)}-sumo` } = options;
+    const input = await readSynchroInput(file, options);
+    const { tables, ids, controllers, peakHour } = input;
+    const scenario = await withImportErrors(file, [SynchroError], () =>
+      asOperatorError(() => buildScenario(tables, { ids, nema })),
+    );
+    withWriteErrors(output, () => makeWritableFolder(output));
+    const files = writeScenario(output, scenario);
+    const all = [...input.warnings, ...scenario.warnings];
+    if (!nema && controllers.some(({ id, control }) => ids.includes(id) && control !== 'fixed')) {
+      const message = 'actuated controllers run their full splits; --nema simulates actuation';
+      all.push({ place: file, message });
+    }
+    // A cell may be read several times, but is reported once.
+    const warnings = new Map(all.map((one) => [`warning: ${one.place}: ${one.message}\n`, one]));
+    const signals = scenario.programs.map(({ light }) => light);
+    const vehiclesPerHour = scenario.routes.reduce((sum, { volumeVph }) => sum + volumeVph, 0);
+    if (options.json) {
+      const listed = [...warnings.values()].map(toImportWarning);
+      const summary = { signals, vehiclesPerHour, peakHour, files, warnings: listed };
+      process.stdout.write(`${JSON.stringify(summary)}\n`);
+      return;
+    }
+    process.stderr.write([...warnings.keys()].join(''));
+    const counts = `${pluralise(signals.length, 'signal')}, ${vehiclesPerHour} vehicles per hour`;
+    process.stdout.write(`${counts}, written to ${files.scenario}\n`);
+  });

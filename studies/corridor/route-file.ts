@@ -1,0 +1,49 @@
+/** Formats routes as SUMO flows with random arrivals, so that each seed has its own traffic. */
+import type { Route } from './demand.ts';
+import type { EdgesOf } from './road-edges.ts';
+import { formatDocument, formatElement } from './xml-elements.ts';
+
+export const HOUR_S = 3600;
+/**
+ * A flow departs with a probability in each second, which is close to a Poisson process only if the
+ * flow is small. SUMO's own Poisson flows cannot be used: version 1.15 hangs at one vehicle per hour.
+ */
+const FLOW_VPH_MAX = 360;
+
+/**
+ * Lengths with gaps are Synchro's 25 and 45 feet. `tau` and `sigma` make a queue of cars discharge
+ * at about 1,900 vehicles per hour and lane. Drivers on city streets do not keep right.
+ */
+const DRIVER = { minGap: 2.5, tau: 1.25, sigma: 0.2, speedDev: 0.05, lcKeepRight: 0 };
+const VEHICLE_TYPES = [
+  { id: 'car', vClass: 'passenger', length: 5.1, ...DRIVER },
+  { id: 'heavy', vClass: 'truck', length: 11.2, ...DRIVER },
+];
+
+export const formatRouteFile = (routes: readonly Route[], edgesOf: EdgesOf): string => {
+  const flows = routes.flatMap(({ turns, isHeavy, volumeVph }, k) => {
+    const { node, key } = turns[0].column;
+    const id = `${node}-${key.toUpperCase()}-${k}`;
+    const { to } = turns.at(-1) ?? turns[0];
+    const exit = edgesOf(to).first;
+    const edges = [...turns.flatMap(({ from }) => edgesOf(from).all), exit];
+    const parts = Math.ceil(volumeVph / FLOW_VPH_MAX);
+    return [
+      formatElement('route', { id, edges: edges.map((edge) => edge.id).join(' ') }),
+      ...Array.from({ length: parts }, (_, part) => formatElement('flow', {
+ id: `${id}-${part}`,
+        route: id,
+        type: isHeavy ? 'heavy' : 'car',
+        begin: 0,
+        end: HOUR_S,
+        probability: (volumeVph / parts / HOUR_S).toPrecision(5),
+        departLane: 'best',
+        departSpeed: 'max',
+        // A vehicle that leaves between two signals must not wait at the second.
+        arrivalPos: to.lanes.length > 0 ? exit.lengthM / 2 : undefined,
+      })),
+    ];
+  });
+  const types = VEHICLE_TYPES.map((type) => formatElement('vType', type));
+  return formatDocument('routes', [...types, ...flows]);
+};

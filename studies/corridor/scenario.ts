@@ -1,0 +1,87 @@
+/** Builds a SUMO scenario from a Synchro file: the network, one hour of demand and the programs. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
+import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import { readSumoNetwork, type SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+import type { Warn } from '../../integrations/synchro/cells.ts';
+import { readControllers } from '../../integrations/synchro/controllers.ts';
+import { isUsable } from '../../integrations/synchro/import-utdf.ts';
+import { SynchroError, type Tables } from '../../integrations/synchro/tables.ts';
+import { withWriteErrors } from '../../runtime/files/district-writer.ts';
+import type { Warning } from '../../runtime/import/imported-district.ts';
+import { buildRoutes, type Route } from './demand.ts';
+import { buildLayout, type Layout } from './layout.ts';
+import { buildNetwork } from './network.ts';
+import { buildPrograms } from './programs.ts';
+import { divideRoads, type EdgesOf } from './road-edges.ts';
+import { formatRouteFile, HOUR_S } from './route-file.ts';
+import { formatDocument, formatElement } from './xml-elements.ts';
+
+export interface CorridorScenario {
+  readonly layout: Layout;
+  readonly edgesOf: EdgesOf;
+  readonly networkText: string;
+  readonly network: SumoNetwork;
+  readonly routes: readonly Route[];
+  readonly programs: readonly SumoProgram[];
+  readonly warnings: readonly Warning[];
+}
+
+interface ScenarioOptions {
+  /** The controllers to include. */
+  readonly ids: readonly string[];
+  /** Runs actuated controllers as SUMO's NEMA programs instead of on fixed times. */
+  readonly nema?: boolean | undefined;
+}
+
+/** Rejects with `SynchroError` if the file lacks data, and with `SumoError` if netconvert fails. */
+export const buildScenario = async (
+  tables: Tables,
+  { ids, nema }: ScenarioOptions,
+): Promise<CorridorScenario> => {
+  const warnings: Warning[] = [];
+  const warn: Warn = (warning) => warnings.push(warning);
+  const all = readControllers(tables);
+  const selected = all.filter((one) => ids.includes(one.id) && isUsable(one, warn));
+  if (selected.length === 0) {
+    const [first] = warnings;
+    throw new SynchroError(`no signal can be simulated (${first?.place}: ${first?.message})`);
+  }
+  const layout = buildLayout(tables, { selected, all }, warn);
+  const routes = buildRoutes(layout, warn);
+  const edgesOf = divideRoads(layout);
+  const networkText = await buildNetwork(layout, edgesOf);
+  const network = await readSumoNetwork([networkText]);
+  const programs = buildPrograms(tables, { layout, network, actuated: nema ? ids : [] }, warn);
+  return { layout, edgesOf, networkText, network, routes, programs, warnings };
+};
+
+const FILES = {
+  scenario: 'corridor.sumocfg',
+  network: 'corridor.net.xml',
+  routes: 'corridor.rou.xml',
+  programs: 'corridor.add.xml',
+};
+
+/** Writes a scenario into an existing folder, and returns the paths of its files. */
+export const writeScenario = (folder: string, scenario: CorridorScenario): typeof FILES => {
+  const write = (name: string, text: string) => {
+    const path = join(folder, name);
+    withWriteErrors(path, () => writeFileSync(path, text));
+    return path;
+  };
+  const options = Object.entries({
+    'net-file': FILES.network,
+    'route-files': FILES.routes,
+    'additional-files': FILES.programs,
+    begin: 0,
+    end: HOUR_S,
+  }).map(([name, value]) => formatElement(name, { value }));
+  return {
+    network: write(FILES.network, scenario.networkText),
+    routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf)),
+    programs: write(FILES.programs, formatProgramFile(scenario.programs)),
+    scenario: write(FILES.scenario, formatDocument('configuration', options)),
+  };
+};

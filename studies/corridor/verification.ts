@@ -1,0 +1,125 @@
+/**
+ * Compares two timings of one Synchro file in SUMO, without Greenwave's control. Both get the same
+ * network, the same arrivals for each seed, and the same kind of controller at each signal.
+ */
+import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
+import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
+import { readScenario } from '../../integrations/sumo/scenario.ts';
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import type { Tables } from '../../integrations/synchro/tables.ts';
+import { runInParallel } from '../comparison/parallel-runs.ts';
+import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
+import { inTemporaryFolder, runPlain, runWithTrips } from '../retime/plain-run.ts';
+import { buildPrograms } from './programs.ts';
+import { buildScenario, type CorridorScenario, writeScenario } from './scenario.ts';
+import { compareTurningFlows, GEH_LIMIT, type TurningFlow } from './turning-flows.ts';
+
+export interface Timings {
+  /** The existing timing. It also supplies the streets and the volumes. */
+  readonly before: Tables;
+  readonly after: Tables;
+  readonly ids: readonly string[];
+}
+
+export interface VerificationOptions {
+  readonly seeds: readonly number[];
+  readonly jobs: number;
+  readonly nema?: boolean | undefined;
+  readonly signal?: AbortSignal | undefined;
+  readonly onRunEnd?: () => void;
+}
+
+/** The results of one timing. Numbers are means over the seeds. */
+export interface SimulatedTiming {
+  /** The delay of a whole trip, including any wait to enter the network. */
+  readonly meanDelayS: number;
+  readonly delaysBySeedS: readonly number[];
+  readonly vehicles: number;
+  readonly waitingOutside: number;
+  readonly teleports: number;
+  /** The number of counted movements, and those that miss their count with the first seed. */
+  readonly movements: number;
+  readonly mismatches: readonly TurningFlow[];
+}
+
+export interface Verification {
+  readonly seeds: readonly number[];
+  /** The controllers that ran as NEMA programs. All others ran on fixed times. */
+  readonly actuated: readonly string[];
+  readonly before: SimulatedTiming;
+  readonly after: SimulatedTiming;
+  readonly delayChangePercent: Estimate;
+  /** `unclear` if the 95 % confidence interval of the change includes zero. */
+  readonly verdict: 'better' | 'worse' | 'unclear';
+}
+
+/** Rejects with `SynchroError` if the file lacks data, and with `SumoError` if SUMO fails. */
+export const verifyInSumo = async (
+  timings: Timings,
+  options: VerificationOptions,
+): Promise<Verification> => {
+  const corridor = await buildScenario(timings.before, timings);
+  const actuated = options.nema ? findActuated(corridor, timings) : [];
+  const [existing = '', retimed = ''] = [timings.before, timings.after].map((tables) =>
+    formatProgramFile(buildPrograms(tables, { ...corridor, actuated }, () => {})),
+  );
+  const runs = await simulate(corridor, new Set([existing, retimed]), options);
+  const before = summarise(runs.filter(({ programs }) => programs === existing));
+  const after = summarise(runs.filter(({ programs }) => programs === retimed));
+  const delayChangePercent = estimateChangePercent(before.delaysBySeedS, after.delaysBySeedS);
+  const { mean, margin = Number.POSITIVE_INFINITY } = delayChangePercent;
+  const direction = mean < 0 ? 'better' : 'worse';
+  const verdict = Math.abs(mean) > margin ? direction : 'unclear';
+  return { seeds: options.seeds, actuated, before, after, delayChangePercent, verdict };
+};
+
+/** Returns the controllers that SUMO can run as NEMA programs with both timings. */
+const findActuated = (corridor: CorridorScenario, { before, after, ids }: Timings) =>
+  [before, after].reduce(
+    (actuated, tables) =>
+      buildPrograms(tables, { ...corridor, actuated }, () => {})
+        .filter(({ type }) => type === 'NEMA')
+        .map(({ light }) => light),
+    ids,
+  );
+
+interface Run {
+  readonly programs: string;
+  readonly results: RunFigures;
+  readonly flows?: readonly TurningFlow[];
+}
+
+const simulate = (
+  corridor: CorridorScenario,
+  programFiles: ReadonlySet<string>,
+  { seeds, jobs, signal, onRunEnd }: VerificationOptions,
+): Promise<Run[]> =>
+  inTemporaryFolder(async (folder) => {
+    const files = writeScenario(folder, { ...corridor, programs: [] });
+    const scenario = await readScenario(files.scenario);
+    const run = async ({ seed, programs }: { seed: number; programs: string }): Promise<Run> => {
+      const options = { seed, programs, signal, teleportS: DRIVE_DEFAULTS.teleportAfterS };
+      if (seed !== seeds[0]) return { programs, results: await runPlain(scenario, options) };
+      const { results, trips } = await runWithTrips(scenario, options);
+      return { programs, results, flows: compareTurningFlows(corridor, trips) };
+    };
+    const items = seeds.flatMap((seed) =>
+      [...programFiles].map((programs) => ({ seed, programs })),
+    );
+    return runInParallel(items, jobs, (item) => run(item).finally(onRunEnd));
+  });
+
+const summarise = (runs: readonly Run[]): SimulatedTiming => {
+  const average = (key: keyof SimulatedTiming & keyof RunFigures) =>
+    computeMean(runs.map(({ results }) => results[key]));
+  const flows = runs[0]?.flows ?? [];
+  return {
+    meanDelayS: average('meanDelayS'),
+    delaysBySeedS: runs.map(({ results }) => results.meanDelayS),
+    vehicles: average('vehicles'),
+    waitingOutside: average('waitingOutside'),
+    teleports: average('teleports'),
+    movements: flows.length,
+    mismatches: flows.filter(({ geh }) => geh >= GEH_LIMIT),
+  };
+};
