@@ -1,6 +1,7 @@
 /** The part of `greenwave retime` that starts from a Synchro file. */
 import { statSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { findSumo } from '../../integrations/sumo/executables.ts';
 import { formatMinute } from '../../integrations/synchro/peak-hour.ts';
 import {
   readSynchroInput,
@@ -24,7 +25,14 @@ import { renderUtdfReport } from '../../studies/capacity/output/report.ts';
 import { buildAnalysisSheet, buildControllerSheet } from '../../studies/capacity/output/sheets.ts';
 import { summariseUtdfRetiming } from '../../studies/capacity/output/summary.ts';
 import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import {
+  type Timings,
+  type VerificationOptions,
+  verifyInSumo,
+} from '../../studies/corridor/verification.ts';
+import { describeVerification } from '../../studies/corridor/verification-text.ts';
 import type { CycleRange } from '../../studies/retime/timing.ts';
+import { startProgressBar } from '../output/progress-bar.ts';
 import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
 
 export interface UtdfRetimeOptions extends SynchroInputOptions {
@@ -32,10 +40,19 @@ export interface UtdfRetimeOptions extends SynchroInputOptions {
   readonly cycle: CycleRange;
   readonly minGreen?: number;
   readonly report?: string;
+  readonly verify?: true;
+  readonly nema?: true;
+  readonly seeds: readonly number[];
+  readonly jobs: number;
   readonly json?: true;
 }
 
-export const runUtdfRetiming = async (file: string, options: UtdfRetimeOptions): Promise<void> => {
+export const runUtdfRetiming = async (
+  file: string,
+  options: UtdfRetimeOptions,
+  signal?: AbortSignal,
+): Promise<void> => {
+  if (options.verify) findSumo('sumo', process.env);
   const name = defaultDistrictName(file);
   const input = await readSynchroInput(file, options);
   const files = prepareFiles(file, options);
@@ -43,21 +60,39 @@ export const runUtdfRetiming = async (file: string, options: UtdfRetimeOptions):
     retimeUtdf(input, { name, cycles: options.cycle, minGreenS: options.minGreen }),
   );
   const summary = summariseUtdfRetiming(retiming);
+  const timings = { before: input.tables, after: retiming.tables, ids: input.ids };
+  const verification = options.verify && (await verify(file, timings, { ...options, signal }));
+  const findings = verification ? describeVerification(verification) : [];
   const title = `Retiming of ${options.street?.join(', ') ?? basename(file)}`;
   const contents = [
     [files.sheet, formatSheet(buildControllerSheet(summary))],
     [files.analysis, formatSheet(buildAnalysisSheet(summary))],
     [files.utdf, await encodeLike(file, retiming.text)],
-    [files.report, renderUtdfReport(retiming, { title, command: listArguments(file, options) })],
+    [
+      files.report,
+      renderUtdfReport(retiming, { title, findings, command: listArguments(file, options) }),
+    ],
   ] as const;
   for (const [path, content] of contents) withWriteErrors(path, () => writeFileSync(path, content));
   const { district } = retiming;
   const $schema = relativeSchemaPath(files.district);
   writeDistrict(files.district, isCity(district) ? district : { $schema, ...district });
   const text = options.json
-    ? JSON.stringify({ ...summary, files }, roundNumber)
-    : formatUtdfRetiming(summary, Object.values(files));
+    ? JSON.stringify({ ...summary, verification, files }, roundNumber)
+    : [formatUtdfRetiming(summary, Object.values(files)), ...findings].join('\n');
   process.stdout.write(`${text}\n`);
+  if (verification?.verdict === 'worse') process.exitCode = 1;
+};
+
+const verify = (file: string, timings: Timings, options: VerificationOptions) => {
+  let runs = 0;
+  const stopProgress = startProgressBar(() => ({
+    fraction: runs / (2 * options.seeds.length),
+    text: 'verifying in SUMO',
+  }));
+  return withImportErrors(file, [SynchroError], () =>
+    verifyInSumo(timings, { ...options, onRunEnd: () => runs++ }),
+  ).finally(stopProgress);
 };
 
 export const roundNumber = (_key: string, value: unknown): unknown =>
@@ -102,11 +137,13 @@ const listArguments = (file: string, options: UtdfRetimeOptions): string[] => {
     plan,
     cycle: `${cycle.minS}..${cycle.maxS}`,
     'min-green': minGreen,
+    seeds: options.verify && `${options.seeds[0]}..${options.seeds.at(-1)}`,
   };
   const flags = [...street.map((name) => ['street', name]), ...Object.entries(values)];
   return [
     'retime',
     file,
     ...flags.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`])),
+    ...(['verify', 'nema'] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
   ];
 };

@@ -57,10 +57,8 @@ import { roundNumber, runUtdfRetiming, type UtdfRetimeOptions } from './retime-u
 interface Options extends UtdfRetimeOptions {
   readonly budget?: number;
   readonly runs?: number;
-  readonly seeds: readonly number[];
   readonly until?: number;
   readonly teleport: number;
-  readonly jobs: number;
   readonly reach?: string;
 }
 
@@ -130,6 +128,8 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
     parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
+  .option('--verify', 'compare both timings of a Synchro file in SUMO, for one hour per seed')
+  .option('--nema', 'with --verify: simulate actuated controllers instead of fixed times')
   .addOption(reportOption())
   .addOption(jobsOption())
   .addOption(reachOption())
@@ -163,18 +163,17 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
     ],
     exits: {
       0: 'a better timing was written, or none was found',
-      1: 'the time budget was too short; the filed timing was written',
+      1: 'the time budget was too short; the filed timing was written. With --verify: SUMO finds the new timing worse',
     },
   })
   .action(async (file: string, options: Options) => {
-    if (await isSynchroFile(file)) {
-      rejectOptions(SCENARIO_OPTIONS, 'a SUMO scenario');
+    const isSynchro = await isSynchroFile(file);
+    if (isSynchro) rejectOptions(SCENARIO_OPTIONS, 'a SUMO scenario');
+    else rejectOptions(SYNCHRO_OPTIONS, 'a Synchro file');
+    if (isSynchro && !options.verify) {
+      rejectOptions(['seeds', 'jobs', 'nema'], 'runs in SUMO (--verify)');
       return runUtdfRetiming(file, options);
     }
-    rejectOptions(
-      synchroOptions().map((option) => option.name()),
-      'a Synchro file',
-    );
     const stop = new AbortController();
     const interrupt = (signal: NodeJS.Signals) => {
       process.exitCode = 128 + constants.signals[signal];
@@ -182,7 +181,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
     };
     for (const signal of STOP_SIGNALS) process.on(signal, interrupt);
     try {
-      await asOperatorError(() => run(file, options, stop.signal));
+      await asOperatorError(() => (isSynchro ? runUtdfRetiming : run)(file, options, stop.signal));
     } catch (error) {
       if (!stop.signal.aborted) throw error;
       process.stderr.write('interrupted; nothing was written\n');
@@ -190,6 +189,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
   });
 for (const option of synchroOptions()) retimeCommand.addOption(option);
 
+const SYNCHRO_OPTIONS = [...synchroOptions().map((option) => option.name()), 'verify', 'nema'];
 const SCENARIO_OPTIONS = ['budget', 'runs', 'until', 'teleport', 'reach'];
 
 const rejectOptions = (names: readonly string[], input: string): void => {

@@ -9,7 +9,8 @@ import { readActuation } from '../../integrations/synchro/actuation.ts';
 import type { Warn } from '../../integrations/synchro/cells.ts';
 import { readControllers } from '../../integrations/synchro/controllers.ts';
 import { importTables } from '../../integrations/synchro/import-utdf.ts';
-import type { Movement } from '../../integrations/synchro/movements.ts';
+import type { LaneColumn } from '../../integrations/synchro/lanes.ts';
+import { defaultExitOf, type Movement } from '../../integrations/synchro/movements.ts';
 import type { Tables } from '../../integrations/synchro/tables.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Layout } from './layout.ts';
@@ -44,23 +45,35 @@ export const buildPrograms = (
   return exported.programs;
 };
 
-/** Omits the movements that have no lane, and marks those that may turn on red. */
+/**
+ * Gives each signal group the turns of the layout that it controls. A turn without phases follows
+ * the movement whose lane it shares.
+ */
 const fitMovements = (
   intersection: Intersection,
   movements: readonly Movement[],
   { turns }: Layout,
-): Intersection => ({
-  ...intersection,
-  groups: intersection.groups.map((group) => ({
+): Intersection => {
+  const findLink = ({ node, heading, to }: LaneColumn) =>
+    movements.findIndex((one) => one.node === node && one.heading === heading && one.to === to);
+  const controlled = turns
+    .filter(({ column }) => !column.isFree && movements.some(({ node }) => node === column.node))
+    .map(({ column, from, lanes }) => {
+      const sharing = lanes.flatMap((lane) => from.lanes[lane]?.movements ?? []);
+      return { column, link: [column, ...sharing].map(findLink).find((link) => link >= 0) };
+    });
+  const groups = intersection.groups.map((group) => ({
     ...group,
-    movements: (group.movements ?? []).flatMap((movement) => {
-      const { node, heading, to } = movements[movement.link] ?? {};
-      const column = turns.find(
-        ({ column }) => column.node === node && column.heading === heading && column.to === to,
-      )?.column;
-      if (!column || column.isFree) return [];
-      const turnsOnRed = column.turn === 'r' && column.allowsTurnOnRed;
-      return turnsOnRed ? { ...movement, stopThenTurn: true } : movement;
-    }),
-  })),
-});
+    movements: (group.movements ?? []).flatMap((movement) =>
+      controlled
+        .filter(({ link }) => link === movement.link)
+        .map(({ column }) => ({
+          ...movement,
+          to: `${column.node}.${defaultExitOf(column)}-${column.to}`,
+          direction: column.turn,
+          ...(column.turn === 'r' && column.allowsTurnOnRed && { stopThenTurn: true }),
+        })),
+    ),
+  }));
+  return { ...intersection, groups };
+};

@@ -30,18 +30,20 @@ export const formatRouteFile = (routes: readonly Route[], edgesOf: EdgesOf): str
     const parts = Math.ceil(volumeVph / FLOW_VPH_MAX);
     return [
       formatElement('route', { id, edges: edges.map((edge) => edge.id).join(' ') }),
-      ...Array.from({ length: parts }, (_, part) => formatElement('flow', {
- id: `${id}-${part}`,
-        route: id,
-        type: isHeavy ? 'heavy' : 'car',
-        begin: 0,
-        end: HOUR_S,
-        probability: (volumeVph / parts / HOUR_S).toPrecision(5),
-        departLane: 'best',
-        departSpeed: 'max',
-        // A vehicle that leaves between two signals must not wait at the second.
-        arrivalPos: to.lanes.length > 0 ? exit.lengthM / 2 : undefined,
-      })),
+      ...Array.from({ length: parts }, (_, part) =>
+        formatElement('flow', {
+          id: `${id}-${part}`,
+          route: id,
+          type: isHeavy ? 'heavy' : 'car',
+          begin: 0,
+          end: HOUR_S,
+          probability: (volumeVph / parts / HOUR_S).toPrecision(5),
+          departLane: 'best',
+          departSpeed: 'max',
+          // A vehicle that leaves between two signals must not wait at the second.
+          arrivalPos: to.lanes.length > 0 ? exit.lengthM / 2 : undefined,
+        }),
+      ),
     ];
   });
   const types = VEHICLE_TYPES.map((type) => formatElement('vType', type));

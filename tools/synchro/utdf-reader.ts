@@ -44,7 +44,7 @@ export interface FiledController {
 type Row = Readonly<Record<string, string>>;
 
 /** Indexes the rows by table, node and record, as in `[Phases] 3 Yellow`. Omits empty cells. */
-const indexRows = (text: string): Map<string, Row> => {
+export const indexRows = (text: string): Map<string, Row> => {
   const rows = new Map<string, Row>();
   let [table, header] = ['', [''] as readonly string[]];
   for (const line of text.split(/\r?\n/)) {
