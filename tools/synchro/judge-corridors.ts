@@ -53,7 +53,7 @@ for (const corridor of corridors.filter(({ name }) => only?.includes(name) ?? tr
     corridor.name,
     HELD_OUT.includes(corridor) ? 'yes' : 'no',
     corridor.signals.length,
-    `${formatChange(delayS.changePercent)} %`,
+    delayS ? `${formatChange(delayS.changePercent)} %` : 'none',
     `${formatChange(mean)} ± ${margin.toFixed(1)} %`,
     `${before.meanDelayS.toFixed(1)} → ${after.meanDelayS.toFixed(1)} s`,
     `${matches.join(' → ')} of ${before.movements}`,
