@@ -219,6 +219,8 @@ export class Supervisor {
     this.#display(line);
     this.#traffic?.handleJournalLine(line);
     this.#network.handleJournalLine(line);
+    // Traffic that began during the shutdown would never end.
+    if (this.#isStopping) return;
     // Node processes load their code in parallel with the lamp driver, but start only once the
     // driver has opened every socket. Otherwise they would report a lost connection to the driver.
     if (line.kind === 'lamps') this.#lit.add(line.intersection);
@@ -227,7 +229,7 @@ export class Supervisor {
       this.#traffic?.begin();
       for (const [name, child] of this.#children) if (name !== 'lamps') releaseChild(child);
       const late = this.#district.intersections.flatMap(nodesOf).slice(EARLY_NODES_MAX);
-      if (!this.#isStopping) for (const node of late) this.#startNode(node);
+      for (const node of late) this.#startNode(node);
     }
   }
 

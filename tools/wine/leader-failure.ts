@@ -2,7 +2,7 @@
  * Runs `up` of the `greenwave.js` given as the argument, kills the leader, and checks that the
  * district continues and then stops cleanly. `check-package.ts` runs this under Wine.
  */
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -17,7 +17,8 @@ const POLL_INTERVAL_MS = 200;
 /** Under Wine, `process.stdout` cannot be opened on a Linux file descriptor. */
 const print = (text: string) => writeSync(1, `${text}\n`);
 
-const up = spawn(process.execPath, [process.argv[2] ?? '', 'up', '--json', '--no-restart'], {
+const program = process.argv[2] ?? '';
+const up = spawn(process.execPath, [program, 'up', '--json', '--no-restart'], {
   stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
 });
 const pids = new Map<string, number>();
@@ -78,3 +79,7 @@ await waitUntil('up stops with exit code 0', () => hasEnded && up.exitCode === 0
 await waitUntil('the lamp driver has ended every green', () =>
   [...lampsByIntersection.values()].every((lamps) => !Object.values(lamps).includes('green')),
 );
+const early = spawnSync(process.execPath, [program, 'up', '--for', '0.1'], {
+  timeout: STEP_TIMEOUT_MS,
+});
+await waitUntil('up also stops while its processes are still starting', () => early.status === 0);
