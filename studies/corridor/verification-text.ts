@@ -14,6 +14,7 @@ const WAITING_SHARE_USUAL = 0.005;
 export const describeVerification = (verification: Verification): string[] => {
   const { before, after, seeds, actuated, verdict, delayChangePercent } = verification;
   const { mean, margin } = delayChangePercent;
+  const fixed = verification.withoutActuation.length;
   const interval = margin === undefined ? '' : ` ± ${margin.toFixed(1)}`;
   const control =
     actuated.length > 0
@@ -25,9 +26,12 @@ export const describeVerification = (verification: Verification): string[] => {
     `${VERDICTS[verdict]}: the delay per trip is ${compare((one) => `${one.meanDelayS.toFixed(1)} s`)} ` +
       `(${mean > 0 ? '+' : ''}${mean.toFixed(1)}${interval} %; one hour, ` +
       `${pluralise(seeds.length, 'paired seed')}, ${control}).`,
+    fixed > 0 &&
+      `${pluralise(fixed, 'actuated signal')} ran on fixed times, which can overstate a gain; ` +
+        '--nema simulates actuation where SUMO supports the phasing.',
     `Of ${before.movements} turning flows, ${compare(countMatches)} are within GEH ${GEH_LIMIT} of the counts.`,
     countMatches(before) < MATCHING_SHARE_MIN * before.movements &&
-      'The simulation does not reproduce the counts, so its result is unreliable.',
+      'The existing timing does not carry the counted traffic in SUMO. Check the file before you rely on this result.',
     [before, after].some((one) => one.waitingOutside > WAITING_SHARE_USUAL * one.vehicles) &&
       `Vehicles that could not enter the network: ${compare((one) => Math.round(one.waitingOutside))}.`,
     before.teleports + after.teleports > 0 &&

@@ -6,6 +6,7 @@ import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { readControllers } from '../../integrations/synchro/controllers.ts';
 import type { Tables } from '../../integrations/synchro/tables.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
@@ -46,6 +47,8 @@ export interface Verification {
   readonly seeds: readonly number[];
   /** The controllers that ran as NEMA programs. All others ran on fixed times. */
   readonly actuated: readonly string[];
+  /** The controllers that are actuated in the file, but ran on fixed times. */
+  readonly withoutActuation: readonly string[];
   readonly before: SimulatedTiming;
   readonly after: SimulatedTiming;
   readonly delayChangePercent: Estimate;
@@ -70,7 +73,18 @@ export const verifyInSumo = async (
   const { mean, margin = Number.POSITIVE_INFINITY } = delayChangePercent;
   const direction = mean < 0 ? 'better' : 'worse';
   const verdict = Math.abs(mean) > margin ? direction : 'unclear';
-  return { seeds: options.seeds, actuated, before, after, delayChangePercent, verdict };
+  const withoutActuation = readControllers(timings.before)
+    .flatMap(({ id, control }) => (control === 'fixed' ? [] : id))
+    .filter((id) => timings.ids.includes(id) && !actuated.includes(id));
+  return {
+    seeds: options.seeds,
+    actuated,
+    withoutActuation,
+    before,
+    after,
+    delayChangePercent,
+    verdict,
+  };
 };
 
 /** Returns the controllers that SUMO can run as NEMA programs with both timings. */

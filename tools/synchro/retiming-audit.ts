@@ -62,12 +62,16 @@ type Timing = ReturnType<typeof readTiming>;
 
 /** A split that was already below its minimum may stay, but must not shrink. */
 const checkSplits = (before: Timing, after: Timing): string[] =>
-  before.phases.flatMap(({ name, minimum, split: oldSplit }) => {
+  before.phases.flatMap(({ name, minimum, split: oldSplit, splitByMaxGreen: oldByMaxGreen }) => {
     const { split = 0, splitByMaxGreen } = after.phases.find((one) => one.name === name) ?? {};
+    // Some originals contradict themselves.
+    const isUnchanged = split === oldSplit && splitByMaxGreen === oldByMaxGreen;
     const least = Math.min(minimum, oldSplit);
     return [
       ...(split >= least ? [] : [`${name} has ${split / 10} s, but needs ${least / 10} s`]),
-      ...(split === splitByMaxGreen ? [] : [`MaxGreen of ${name} does not match its split`]),
+      ...(isUnchanged || split === splitByMaxGreen
+        ? []
+        : [`MaxGreen of ${name} does not match its split`]),
     ];
   });
 

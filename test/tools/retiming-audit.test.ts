@@ -1,0 +1,50 @@
+/** An independent audit accepts what `retime` writes, and the lamps show the written timing. */
+import { existsSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
+import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';
+import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
+import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { externalData } from '../external-data.ts';
+import { corridor, editCorridor } from '../studies/corridor/corridor-fixture.ts';
+
+test.each([
+  ['Yellow,2,,3,,3.5,,4,,3.5', '[Phases] 2 Yellow was changed'],
+  ['DontWalk,2,,11,,9,,11,,17', '[Phases] 2 DontWalk was changed'],
+  ['Start,2,,10,,91,,10,,91', 'controller 2: phase 4 has 29 s, but needs 29.5 s'],
+  ['MaxGreen,2,,64.5,,6,,64.5,,34.5', 'controller 2: MaxGreen of phase 4 does not match its split'],
+  ['End,2,,80,,10,,79,,10', 'controller 2: the rings differ at barrier 1'],
+  ['End,2,,80,,9,,80,,9', 'controller 2: the splits do not add up to the cycle'],
+  ['Start,1,90,1,,50,90,0,,50', 'controller 1: phase 2 does not follow its predecessor'],
+])('the audit notices %s', (row, problem) => {
+  expect(auditRetiming(corridor, editCorridor(row)).problems).toContain(problem);
+});
+
+test('a split below its minimum may stay, but not shrink', () => {
+  const longWalk = 'Walk,2,,7,,30,,7,,30';
+  const before = editCorridor(longWalk);
+  expect(auditRetiming(before, before).problems).toEqual([]);
+  const { problems } = auditRetiming(before, editCorridor(longWalk, 'Start,2,,10,,81,,10,,81'));
+  expect(problems).toContain('controller 2: phase 4 has 39 s, but needs 40 s');
+});
+
+const tempe = externalData('field/tempe/UTDF.csv');
+
+test.runIf(existsSync(tempe))(
+  'a retimed street of Tempe passes the audit, imports again, and its lamps show the new timing',
+  { tags: ['long'], timeout: 300_000 },
+  () => {
+    const input = parseSynchroInput(readFileSync(tempe, 'utf8'), { street: ['Broadway'] });
+    const { text } = retimeUtdf(input, { name: 'tempe', cycles: { minS: 90, maxS: 110 } });
+    const { retimed, problems } = auditRetiming(input.text, text);
+    expect(retimed).toBeGreaterThan(10);
+    expect(problems).toEqual([]);
+    const { district } = importUtdf(text, { name: 'tempe', only: input.ids });
+    const deviations = readFiledControllers(text)
+      .filter(({ id }) => input.ids.includes(id))
+      .flatMap((controller) => judgeController(district, controller, 'fixed').excessive);
+    expect(deviations).toEqual([]);
+  },
+);
