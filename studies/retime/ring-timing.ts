@@ -202,7 +202,9 @@ export const withPhaseTimes = (group: Group, { program }: DualRing): Group => {
   const own = program.phases.filter(({ state }) =>
     linksOf(group).some((link) => isGreen(state, link)),
   );
-  if (own.length === 0 || group.kind === 'pedestrian') return group;
+  const isProtected = own.some(({ state }) => linksOf(group).some((link) => state[link] === 'G'));
+  // One ring may resume a permissive green during the amber of the other.
+  if (group.kind === 'pedestrian' || (own.length !== 1 && !isProtected)) return group;
   return {
     ...group,
     amberS: Math.min(...own.map(({ nema }) => nema?.yellowS || group.amberS)),
