@@ -133,9 +133,10 @@ test.each([
       import { assign, createMachine } from 'xstate';
       import { Step } from '@/step';
       const createId: () => string = randomUUID;
+      const formatNow = () => new Date().toLocaleString();
       export const note = createMachine({
         context: { step: Step.Idle, session: createId(), due: new Date(2020, 0, 1) },
-        on: { save: { actions: assign(() => ({ id: createId(), at: new Date().toLocaleString() })) } },
+        on: { save: { actions: assign({ id: () => createId(), at: formatNow }) } },
       });
       export const alphabets = { note: { fakeGlobals: true, masked: ['session'] } };`,
     });
