@@ -1,4 +1,7 @@
-/** Runs generated paths of the district model against real processes. */
+/**
+ * Runs generated paths of the district model against real processes.
+ * @module-tag posix
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, assert, expect, test } from 'vitest';
 import { DistrictDriver, intersectionOf, type System } from '../district-model/driver.ts';

@@ -18,9 +18,9 @@ let project: string;
 beforeEach(() => {
   project = mkdtempSync(join(tmpdir(), 'greenwave-generate-'));
   mkdirSync(join(project, 'node_modules'));
-  symlinkSync(ROOT, join(project, 'node_modules/greenwave'));
+  symlinkSync(ROOT, join(project, 'node_modules/greenwave'), 'junction');
   for (const name of ['xstate', 'vitest'])
-    symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name));
+    symlinkSync(join(ROOT, 'node_modules', name), join(project, 'node_modules', name), 'junction');
 });
 afterEach(() => {
   vi.unstubAllEnvs();
