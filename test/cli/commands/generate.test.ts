@@ -46,7 +46,7 @@ test('an unwritable output path is reported before generation starts', async () 
   await expect(generate('./none.js', '--chart', folder)).rejects.toMatchObject({ code: 'EISDIR' });
   const into = ['./none.js', '-o', join(file, 'within')];
   await expect(generateCommand.parseAsync(into, { from: 'user' })).rejects.toMatchObject({
-    code: 'ENOTDIR',
+    code: process.platform === 'win32' ? 'ENOENT' : 'ENOTDIR',
   });
 });
 
