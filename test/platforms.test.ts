@@ -1,4 +1,6 @@
 /** Tests the code that differs between operating systems. `npm run test:wine` runs the rest. */
+
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { replacePrivateFilesSync } from '../cabinet/durable-file.ts';
 import { toEndpoint } from '../cabinet/local-socket.ts';
+import { stopChild } from '../cli/up/child-process.ts';
 import { findSumo } from '../integrations/sumo/executables.ts';
 import { WarningCollector } from '../integrations/sumo/warnings.ts';
 import {
@@ -98,4 +101,15 @@ test('a replaced file does not inherit the mode of a leftover draft', { tags: 'p
   writeFileSync(`${file}.new`, 'leftover', { mode: 0o644 });
   replacePrivateFilesSync([{ file, text: 'secret' }]);
   expect(statSync(file).mode & 0o777).toBe(0o600);
+});
+
+test('stopping a child does not wait for a descendant that holds its output', {
+  tags: 'posix',
+  timeout: 20_000,
+}, async () => {
+  const child = spawn('sh', ['-c', 'sleep 60 & echo $!; wait']);
+  const [pid] = await once(child.stdout, 'data');
+  onTestFinished(() => void process.kill(Number(`${pid}`)));
+  await stopChild(child, 50);
+  expect(child.signalCode).not.toBeNull();
 });

@@ -121,7 +121,12 @@ export const captureStderr = ({ stderr }: ChildProcess): readonly string[] => {
 export const stopChild = (child: ChildProcess | undefined, timeoutMs: number): Promise<void> =>
   new Promise((resolve) => {
     if (!child) return resolve();
-    const timeout = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
+    const timeout = setTimeout(() => {
+      child.kill('SIGKILL');
+      // A process that the child started may keep these open, which would prevent `close`.
+      child.stdout?.destroy();
+      child.stderr?.destroy();
+    }, timeoutMs);
     child.on('close', () => {
       clearTimeout(timeout);
       resolve();

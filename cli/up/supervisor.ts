@@ -13,6 +13,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { HAS_SIGNALS } from '../../runtime/io/child-processes.ts';
 import { createLivePrinter, journalNotice } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
 import { releaseChild } from '../../runtime/io/supervision.ts';
@@ -36,8 +37,11 @@ import { formatSummaryLine, TerminalState } from './terminal-state.ts';
 import { createTerminalView } from './terminal-view.ts';
 import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 
-/** Time that a node has to shut down before it is killed. */
-const NODE_STOP_TIMEOUT_MS = 4000;
+/**
+ * Time that a node has to shut down before it is killed. Without signals, a node must finish loading
+ * before it sees the request.
+ */
+const NODE_STOP_TIMEOUT_MS = HAS_SIGNALS ? 4000 : 20_000;
 /**
  * Grace period before the lamp driver is killed at shutdown. The time that the driver needs to end
  * all greens safely is added to it.
