@@ -271,11 +271,26 @@ const listGroupTimes = (group: Group, { light, timing, before, after }: RetimedL
     ]),
     ...kept(`minimum ${green}`, group.minGreenS, hasStatedMinimum(light, group) ? '' : NOT_STATED),
     ...kept(isCrossing ? 'pedestrian clearance' : 'amber', group.amberS),
+    ...(isCrossing ? [] : listLongerAmbers(light, group)).flatMap(([setting, amberS]) =>
+      kept(setting, amberS),
+    ),
     [item, isCrossing ? 'buffer' : 'red clearance', redBeforeS, redAfterS],
     ...kept('red-amber', group.redAmberS),
     ...kept('leading interval', group.leadingIntervalS),
   ];
 };
+
+/** A group's own amber is its shortest. A permissive turn often ends with that of through traffic. */
+const listLongerAmbers = ({ imported }: FiledLight, { id, amberS }: Group) =>
+  imported.course.shown
+    .filter(({ group, yellowS }) => group === id && roundToMs(yellowS - amberS) > 0)
+    .map(
+      ({ parts, yellowS }) =>
+        [
+          `amber after ${parts.at(-1)?.permissive ? 'permissive' : 'another'} green`,
+          roundToMs(yellowS),
+        ] as const,
+    );
 
 /** A timetable counts from the first stage, which need not be the first interval. */
 const listGreens = (group: Group, { programs }: Intersection, { offsetS }: LightTiming) => {

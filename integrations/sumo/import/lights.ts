@@ -88,7 +88,7 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
   for (const [id, { programs }] of drafts) {
     if (programs.at(-1)?.stated?.crossings?.length) {
       const message =
-        'has pedestrian times for crossings that the network lacks; only fixed control and retime keep them';
+        'has pedestrian times for crossings that the network lacks; only fixed control and a retiming of this scenario keep them, and an export omits them';
       warnings.push({ place: id, message });
     }
     const { waut, atS } = programs.at(-1)?.switched ?? {};

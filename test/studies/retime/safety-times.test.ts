@@ -157,6 +157,15 @@ describe('the sheet', () => {
     expect(sheet).not.toContain('no red clearance');
   });
 
+  test('states both ambers of a protected-permissive turn', async () => {
+    const program = '10 Gr, 3 yr, 1 rr, 30 gG, 4.5 yy, 2 rr';
+    const { sheet } = await shorten(
+      buildNetwork({ links: ['W>N l', 'E>W s'], foes: ['0-1'], program }),
+    );
+    expect(sheet).toContain('W-l,amber,3,3');
+    expect(sheet).toContain('W-l,amber after permissive green,4.5,4.5');
+  });
+
   test('warns of a missing red clearance', async () => {
     expect((await shorten(build('30 GrG, 3 yrG, 20 rGG, 3 ryG'))).sheet).toContain(
       'no red clearance',
