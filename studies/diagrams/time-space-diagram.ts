@@ -89,6 +89,8 @@ const PX_PER_STOP = 60;
 /** The height of an intersection's labels, which have one line for each direction. */
 const LABEL_PX = 28;
 const BAR_PX = 6;
+/** The width of the line that leads from a displaced label to its bars. */
+const LEADER_PX = 60;
 /** Maximum length of an intersection name that fits to the left of the axis. */
 const NAME_CHARACTERS = 13;
 /**
@@ -181,6 +183,11 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
         renderSignalBars(way, { x, y, kind: directionClassOf(index) }),
       ),
     ]),
+    ...corridor.stops.flatMap(({ intersection: { id }, distanceM }) =>
+      Math.abs(labelY(id) - y(distanceM)) > BAR_PX
+        ? line([plot.left - LEADER_PX, labelY(id)], [plot.left, y(distanceM)], 'axis')
+        : [],
+    ),
     ...corridor.stops.map(({ intersection: { id } }) =>
       truncatedLabel(
         planLabels?.get(id) ?? id,

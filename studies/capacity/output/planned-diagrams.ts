@@ -27,21 +27,33 @@ export interface StreetDiagrams extends BeforeAndAfter<TimeSpaceDiagram> {
 const SPAN: TimeRange = { fromMs: 0, toMs: 360_000 };
 /** Bands that began this long before the diagram are still drawn. */
 const TRAVEL_MAX_MS = 1_200_000;
+/** With more signals, bars overlap, and a green band rarely passes them all. */
+const SECTION_SIGNALS_MAX = 8;
 
 export const buildStreetDiagrams = ({ district, traffic }: UtdfRetiming): StreetDiagrams[] =>
-  findCorridors({ intersections: district.intersections, links: district.links ?? [] }).map(
-    (corridor) => {
-      const { title, labels } = nameCorridor(corridor, traffic.before);
-      const diagrams = mapSides(traffic, (side) => ({
-        corridor,
-        span: SPAN,
-        beginS: 0,
-        planLabels: labels,
-        ways: corridor.ways.map((way) => describeDirection(way, side)),
-      }));
-      return { title, ...diagrams };
-    },
-  );
+  findSections(district).map((corridor) => {
+    const { title, labels } = nameCorridor(corridor, traffic.before);
+    const diagrams = mapSides(traffic, (side) => ({
+      corridor,
+      span: SPAN,
+      beginS: 0,
+      planLabels: labels,
+      ways: corridor.ways.map((way) => describeDirection(way, side)),
+    }));
+    return { title, ...diagrams };
+  });
+
+/** Divides each long street into sections that share their end signals. */
+const findSections = ({ intersections, links = [] }: UtdfRetiming['district']): Corridor[] =>
+  findCorridors({ intersections, links }).flatMap((corridor) => {
+    const street = corridor.stops.map(({ intersection }) => intersection);
+    const count = Math.ceil((street.length - 1) / (SECTION_SIGNALS_MAX - 1));
+    if (count === 1) return corridor;
+    const startOf = (k: number) => Math.round((k * (street.length - 1)) / count);
+    return Array.from({ length: count }, (_, k) =>
+      street.slice(startOf(k), startOf(k + 1) + 1),
+    ).flatMap((section) => findCorridors({ intersections: section, links }).slice(0, 1));
+  });
 
 const findSignal = ({ intersection }: Pick<Stop, 'intersection'>, { timings }: Traffic) => {
   const entry = [...timings].find(([{ controller }]) => controller.id === intersection.id);
