@@ -63,9 +63,10 @@ export const runUtdfRetiming = async (
   const timings = { before: input.tables, after: retiming.tables, ids: input.ids };
   const verification = options.verify && (await verify(file, timings, { ...options, signal }));
   const findings = verification ? describeVerification(verification) : [];
+  const objection = verification?.verdict === 'worse' ? findings[0] : undefined;
   const title = `Retiming of ${options.street?.join(', ') ?? basename(file)}`;
   const contents = [
-    [files.sheet, formatSheet(buildControllerSheet(summary))],
+    [files.sheet, formatSheet(buildControllerSheet(summary, objection))],
     [files.analysis, formatSheet(buildAnalysisSheet(summary))],
     [files.utdf, await encodeLike(file, retiming.text)],
     [

@@ -56,5 +56,10 @@ export const formatUtdfRetiming = (summary: UtdfSummary, files: readonly string[
   ].join('\n');
 };
 
-export const formatSheet = (rows: readonly (readonly SheetCell[])[]): string =>
-  rows.map((cells) => `${cells.map((cell) => formatCsvField(cell ?? null)).join(',')}\n`).join('');
+/** Without a byte order mark, Excel reads a name such as Peña in the local code page. */
+export const formatSheet = (rows: readonly (readonly SheetCell[])[]): string => {
+  const text = rows
+    .map((cells) => `${cells.map((cell) => formatCsvField(cell ?? null)).join(',')}\n`)
+    .join('');
+  return /\P{ASCII}/u.test(text) ? `\ufeff${text}` : text;
+};

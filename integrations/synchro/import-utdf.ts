@@ -63,6 +63,8 @@ export const importTables = (
   const warn: Warn = (warning) => warnings.set(`${warning.place} ${warning.message}`, warning);
   const controllers = readControllers(tables, warn);
   assertControllerCount(controllers.length);
+  for (const { node, problem } of tables.repeated)
+    warn({ place: node, message: `${problem}; the later line is used` });
   warnAboutOtherPlans(tables, { isPlanSelected: plan !== undefined, warn });
   const usable = controllers.filter(
     (one) => (only?.includes(one.id) ?? true) && isUsable(one, warn),

@@ -69,8 +69,15 @@ export const readOffsetReference = (
   const prefix =
     leadS === 0 ? '' : `point ${Math.abs(leadS)} s ${leadS > 0 ? 'before' : 'after'} the `;
   const suffix = numbers.length > 1 ? `, whichever is ${which}` : '';
+  const description = `${prefix}${name} of phase ${numbers.join(' or ')}${suffix}`;
+  if (controller.control !== 'actuated' && (leadS !== 0 || referencePhases.length === 0)) {
+    cells.warn(
+      'has phase times that do not fit its Referenced To and Reference Phase',
+      `check the offset, which refers to the ${description}`,
+    );
+  }
   return {
-    description: `${prefix}${name} of phase ${numbers.join(' or ')}${suffix}`,
+    description,
     align: (timed) => {
       const { cycleS, offsetS } = timed;
       const shiftS = findPointS(timed) - leadS;

@@ -44,6 +44,10 @@ export const parseSynchroInput = (
   const controllers = readControllers(tables, (warning) => all.push(warning));
   if (controllers.length === 0) throw new SynchroError('the file has no signal controllers');
   const chosen = selectControllers(tables, controllers, { streets: street, signals });
+  const repeated = tables.repeated.find(({ node }) =>
+    chosen.some(({ id, nodes }) => id === node || nodes.includes(node)),
+  );
+  if (repeated) throw new SynchroError(`${repeated.problem}; remove one of them`);
   const otherNodes = new Set(controllers.flatMap((one) => (chosen.includes(one) ? [] : one.nodes)));
   const warnings = all.filter(({ place }) => !otherNodes.has(place));
   if (plan === undefined && tables.plans.length > 1) {

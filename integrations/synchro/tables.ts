@@ -21,6 +21,12 @@ interface RowLocation {
   readonly columns: readonly string[];
 }
 
+/** A record that a node has twice in one timing plan, with different values. */
+interface RepeatedRecord {
+  readonly node: string;
+  readonly problem: string;
+}
+
 /**
  * The tables of a UTDF file. Record and column names are lower-case, without spaces or punctuation.
  */
@@ -36,6 +42,8 @@ export interface Tables {
   /** The id of the timing plan that is selected in these tables. */
   readonly plan: string | undefined;
   readonly separator: string;
+  /** The tables have the last row of each. */
+  readonly repeated: readonly RepeatedRecord[];
   /** Returns where a row of [Timeplans] or [Phases] stands in the file. */
   locate(row: Row): RowLocation | undefined;
   /** Returns the tables of the same file with another timing plan selected. */
@@ -108,6 +116,7 @@ const selectPlan = (
     timeplans: recordsOf('timeplans'),
     phases: recordsOf('phases'),
     separator,
+    repeated: REQUIRED_TABLES.flatMap((name) => tables.get(name)?.findRepeated(plan) ?? []),
     locate: (row) =>
       tables.get('timeplans')?.locations.get(row) ?? tables.get('phases')?.locations.get(row),
     withPlan: (id) => selectPlan(tables, { ...selection, plan: id }),
@@ -172,6 +181,23 @@ class Table {
       this.#records.set(plan, records);
       records.push({ node, name: normaliseName(fields[0] ?? ''), row });
     }
+  }
+
+  findRepeated(plan: string | undefined): RepeatedRecord[] {
+    const lineOf = (row: Row) => (this.locations.get(row)?.line ?? 0) + 1;
+    return [...new Set([undefined, plan])].flatMap((id) => {
+      const seen = new Map<string, Row>();
+      return (this.#records.get(id) ?? []).flatMap(({ node, name, row }) => {
+        const earlier = seen.get(`${node} ${name}`);
+        seen.set(`${node} ${name}`, row);
+        if (!earlier || [...earlier].every(([key, cell]) => row.get(key) === cell)) return [];
+        const lines = `lines ${lineOf(earlier)} and ${lineOf(row)}`;
+        return {
+          node,
+          problem: `node ${node} has different values for ${row.get('recordname')} in ${lines}`,
+        };
+      });
+    });
   }
 
   /**

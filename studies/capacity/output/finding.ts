@@ -2,7 +2,7 @@
 import { pluralise } from '../../../runtime/pluralise.ts';
 import { labelSignal, type SignalSummary, type UtdfSummary } from './summary.ts';
 
-export const describeOutcome = ({ signals, delayS }: UtdfSummary): string => {
+export const describeOutcome = ({ signals, skipped, delayS }: UtdfSummary): string => {
   const retimed = signals.filter(({ kept }) => !kept).length;
   if (!delayS)
     return 'No chosen signal has usable counts, so the existing timing is kept. Add counts with --counts.';
@@ -11,7 +11,7 @@ export const describeOutcome = ({ signals, delayS }: UtdfSummary): string => {
   );
   return retimed === 0
     ? `The existing timing is kept. Its predicted control delay is ${before} s per vehicle and signal.`
-    : `Retimed ${retimed} of ${pluralise(signals.length, 'signal')}. The predicted control delay falls by ${percent} %, from ${before} to ${after} s per vehicle and signal.`;
+    : `Retimed ${retimed} of ${pluralise(signals.length + skipped.length, 'signal')}. The predicted control delay falls by ${percent} %, from ${before} to ${after} s per vehicle and signal.`;
 };
 
 export const describeCounts = ({ peakHour }: UtdfSummary): string =>
@@ -24,8 +24,9 @@ export const listReservations = ({ signals, lostCoordination, warnings }: UtdfSu
   const collect = (list: (signal: SignalSummary) => string[]) =>
     signals.flatMap((signal) => list(signal).map((text) => `${labelSignal(signal)}: ${text}`));
   const labelPlace = (place: string) => {
-    const signal = signals.find(({ id }) => id === place);
-    return signal ? labelSignal(signal) : place;
+    const signal = signals.find(({ id, nodes }) => id === place || nodes.includes(place));
+    if (!signal) return place;
+    return signal.id === place ? labelSignal(signal) : `${labelSignal(signal)}, node ${place}`;
   };
   return [
     { topic: 'Worse than before', items: collect(listLosses) },

@@ -34,22 +34,46 @@ export const tabulatePhases = ({ phases }: SignalSummary): SheetCell[][] =>
 export const describeStatus = ({ kept }: SignalSummary): string =>
   kept ? `Unchanged: ${kept.message}` : 'Retimed';
 
-/** One block for each controller, followed by an empty row. */
-export const buildControllerSheet = ({ signals, warnings }: UtdfSummary): SheetCell[][] =>
-  signals.flatMap((signal) => [
+/**
+ * One block for each controller, followed by an empty row. A block goes to the cabinet without the
+ * report, so each retimed one repeats `objection`, which is a reason not to install the timing.
+ */
+export const buildControllerSheet = (
+  { signals, skipped, plan, lostCoordination, warnings }: UtdfSummary,
+  objection?: string,
+): SheetCell[][] => {
+  const listWarnings = (id: string, nodes: readonly string[] = []) =>
+    warnings
+      .filter(({ location }) => location === id || nodes.includes(location))
+      .map(({ location, message }) => [
+        'Warning',
+        location === id ? message : `node ${location}: ${message}`,
+      ]);
+  const analysed = signals.flatMap((signal) => [
     [labelSignal(signal)],
     ['Status', describeStatus(signal)],
+    ...(objection && !signal.kept ? [['Warning', objection]] : []),
+    ...(plan === undefined ? [] : [['Timing plan', plan]]),
     ['Setting', 'Before', 'After'],
     ['Cycle (s)', signal.cycleS.before, signal.cycleS.after],
     ['Offset (s)', signal.offsetS.before, signal.offsetS.after],
     ['Offset reference', signal.offsetReference],
     ...tabulatePhases(signal),
     ...describeFlags(signal).map((text) => ['Check', text]),
-    ...warnings
-      .filter(({ location }) => location === signal.id)
-      .map(({ message }) => ['Warning', message]),
+    ...lostCoordination
+      .filter((one) => one.with === signal.id)
+      .map((one) => ['Check', `coordination is lost with ${labelSignal(one)}: ${one.cause}`]),
+    ...listWarnings(signal.id, signal.nodes),
     [],
   ]);
+  const others = skipped.flatMap((id) => [
+    [labelSignal({ id, name: '' })],
+    ['Status', 'Unchanged: it cannot be analysed'],
+    ...listWarnings(id),
+    [],
+  ]);
+  return [...analysed, ...others];
+};
 
 /** One row for each lane group. */
 export const buildAnalysisSheet = (summary: UtdfSummary): SheetCell[][] => {

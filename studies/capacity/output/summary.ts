@@ -53,6 +53,8 @@ export const summariseUtdfRetiming = ({
     /** The mean control delay per vehicle and signal. Undefined without usable counts. */
     delayS: before > 0 ? { before, after, changePercent: 100 * (after / before - 1) } : undefined,
     signals: signals.map(summariseSignal),
+    /** The chosen controllers that cannot be analysed. A warning gives the reason. */
+    skipped: input.ids.filter((id) => !signals.some(({ signal }) => signal.controller.id === id)),
     lostCoordination,
     warnings,
   };
@@ -68,6 +70,7 @@ const summariseSignal = (result: SignalResult) => {
   const approaches = [...new Set(performance.before.map(({ approach }) => approach))];
   return {
     id: signal.controller.id,
+    nodes: signal.controller.nodes,
     name: signal.name,
     kept,
     cycleS: mapSides(timing, ({ cycleS }) => cycleS),
@@ -99,7 +102,7 @@ const summariseSignal = (result: SignalResult) => {
 };
 
 const summarisePhases = ({ limits, timing }: SignalResult) =>
-  limits.map(({ phase, minimumS }, k) => ({
+  limits.map(({ phase, minimumS, walkS, dontWalkS }, k) => ({
     number: phase.number,
     barrier: phase.barrier,
     ring: phase.ring,
@@ -110,8 +113,8 @@ const summarisePhases = ({ limits, timing }: SignalResult) =>
     minGreenS: phase.minGreenS,
     yellowS: phase.amberS,
     allRedS: phase.redClearanceS,
-    walkS: phase.walkS || undefined,
-    pedestrianClearanceS: phase.flashingDontWalkS || undefined,
+    walkS,
+    pedestrianClearanceS: dontWalkS,
   }));
 
 /** Lists the protected movements of a phase or, if it has none, the permitted ones. */
@@ -131,10 +134,21 @@ const mayServeCrossing = ({ movements }: Controller, number: number): boolean =>
         !movements.some((one) => one.node === node && one.heading === heading && one.turn === 's')),
   );
 
+/** The lower limit that the MUTCD recommends. */
+const YELLOW_MIN_S = 3;
+
 /** Lists what an engineer must check before entering the timing. */
 const listFlags = (result: SignalResult) =>
   summarisePhases(result).flatMap(
-    ({ number, splitS: { before, after }, minimumSplitS, walkS, allRedS, movements }) => {
+    ({
+      number,
+      splitS: { before, after },
+      minimumSplitS,
+      pedestrianClearanceS,
+      yellowS,
+      allRedS,
+      movements,
+    }) => {
       const outcome =
         after < minimumSplitS
           ? `it is not shortened, and at ${after} s is still below it`
@@ -147,8 +161,13 @@ const listFlags = (result: SignalResult) =>
         ],
         [
           'no-pedestrian-times',
-          after < before && !walkS && mayServeCrossing(result.timing.before, number),
+          after < before && !pedestrianClearanceS && mayServeCrossing(result.timing.before, number),
           'the split shrinks, and the file has no pedestrian times for it; if people cross, enter Walk and DontWalk and retime again',
+        ],
+        [
+          'short-yellow',
+          yellowS < YELLOW_MIN_S && movements.length > 0,
+          `the existing yellow of ${yellowS} s is shorter than ${YELLOW_MIN_S} s`,
         ],
         ['no-all-red', allRedS === 0 && movements.length > 0, 'the file has no all-red'],
       ] as const;

@@ -15,9 +15,15 @@ export interface SplitLimit {
   readonly minimumS: number;
   /** The shortest split that the search may choose. */
   readonly floorS: number;
+  /** `Walk` and `DontWalk` as the file states them. The import replaces a time of 0 s. */
+  readonly walkS: number | undefined;
+  readonly dontWalkS: number | undefined;
 }
 
 const DURATION_S = { min: 0, max: 600 };
+const MAX_GREEN_S = { min: -1200, max: 1200 };
+/** Synchro rounds `MaxGreen` and the phase times separately. */
+const ROUNDING_S = 1;
 
 /** `minGreenS` raises the minimum green of every phase that serves vehicles. */
 export const computeSplitLimits = (
@@ -29,18 +35,28 @@ export const computeSplitLimits = (
   return controller.phases.map((phase) => {
     const { number, splitS } = phase;
     const cells = readPhaseCells(tables, { id: controller.id, number }, warn);
+    const greenS = roundToMs(splitS - changeOf(phase));
+    const maxGreenS = cells.optional('MaxGreen', MAX_GREEN_S) ?? greenS;
+    if (roundToMs(Math.abs(maxGreenS - greenS)) > ROUNDING_S) {
+      cells.warn(
+        `has MaxGreen ${maxGreenS}, but ${greenS} s of green between Start and End`,
+        `its existing split is taken as ${splitS} s`,
+      );
+    }
+    const own = lamps.filter((one) => timingPhasesOf(one).includes(number));
+    const hasVehicles = own.some(({ movements }) => movements.length > 0);
+    const shortestGreenS = Math.max(phase.minGreenS, hasVehicles ? minGreenS : 0);
+    const [walkS, dontWalkS] = ['Walk', 'DontWalk'].map((name) => cells.optional(name, DURATION_S));
     // The import omits a crossing without a walk time, but its clearance still counts.
-    const crossingS = phase.walkS + (cells.optional('DontWalk', DURATION_S) ?? 0);
+    const crossingS = phase.walkS + (dontWalkS ?? 0);
     const read: typeof cells.expected = tables.phases.get(controller.id)?.has('minsplit')
       ? cells.expected
       : cells.optional;
     const statedS = read('MinSplit', DURATION_S, 'its other times set the minimum split') ?? 0;
     const minimumS = roundToMs(
-      Math.max(Math.max(phase.minGreenS, crossingS) + changeOf(phase), statedS),
+      Math.max(Math.max(shortestGreenS, crossingS) + changeOf(phase), statedS),
     );
-    const own = lamps.filter((one) => timingPhasesOf(one).includes(number));
     const crossings = own.filter(({ group }) => group.kind === 'pedestrian');
-    const hasVehicles = own.some(({ movements }) => movements.length > 0);
     // A phase that holds all traffic serves something that the file does not describe, such as a tram.
     const isHold = !hasVehicles && own.length > crossings.length;
     const neededS = Math.max(
@@ -50,8 +66,8 @@ export const computeSplitLimits = (
     const floorS = Math.max(
       isHold || uncounted.includes(number) ? splitS : Math.min(splitS, neededS),
       // No controller cuts a minimum green, so a shorter split would not run as written.
-      hasVehicles ? Math.max(phase.minGreenS, minGreenS) + changeOf(phase) : 0,
+      hasVehicles ? shortestGreenS + changeOf(phase) : 0,
     );
-    return { phase, minimumS, floorS: roundToMs(floorS) };
+    return { phase, minimumS, floorS: roundToMs(floorS), walkS, dontWalkS };
   });
 };

@@ -23,12 +23,14 @@ export const retime = (
   {
     minS = 90,
     maxS = minS,
+    minGreenS,
     ...options
-  }: SynchroInputOptions & { minS?: number; maxS?: number } = {},
+  }: SynchroInputOptions & { minS?: number; maxS?: number; minGreenS?: number } = {},
 ) => {
   const retiming = retimeUtdf(parseSynchroInput(text, options), {
     name: 'street',
     cycles: { minS, maxS },
+    minGreenS,
   });
   return { retiming, text: retiming.text, ...summariseUtdfRetiming(retiming) };
 };
