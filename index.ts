@@ -126,9 +126,9 @@ export type { ExpectedChange, GroupForecast } from './protocol/signal-forecast.t
 
 // Transports.
 
+export type { UdpTcpOptions } from './transport/sockets/udp-tcp.ts';
+export { udpTcp } from './transport/sockets/udp-tcp.ts';
 export type { Address, Handlers, Loss, Origin, Port, Transport } from './transport/transport.ts';
-export type { UdpTcpOptions } from './transport/udp-tcp.ts';
-export { udpTcp } from './transport/udp-tcp.ts';
 
 // Deprecated aliases.
 

@@ -8,7 +8,7 @@
 import { type Clock, realClock } from '../actors/bus/clock.ts';
 import { type Static, Type } from '../protocol/schema.ts';
 import { schemaCheck } from '../protocol/schema-check.ts';
-import { FaultyTransport, noFaults } from '../transport/faulty.ts';
+import { FaultyTransport, noFaults } from '../transport/simulated/faulty.ts';
 import type { Transport } from '../transport/transport.ts';
 
 const ms = Type.Number({ minimum: 0 });

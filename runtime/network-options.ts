@@ -1,5 +1,5 @@
 /** The network settings of every process that joins or listens to a district. */
-import { parseSeeds } from '../transport/seed-peers.ts';
+import { parseSeeds } from '../transport/seed-peers/seed-peers.ts';
 import { OperatorError } from './files/operator-error.ts';
 
 export interface NetworkOptions {

@@ -17,9 +17,8 @@ import { intersectionOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { validateUnicastAddress } from '../transport/host-addresses.ts';
-import type { Keyring } from '../transport/keyring.ts';
+import { udpTcp } from '../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../transport/transport.ts';
-import { udpTcp } from '../transport/udp-tcp.ts';
 import { createNode } from './create-node.ts';
 import { watchDistrictFile } from './district-watch.ts';
 import { hasWiringTable, withExpectedSensors } from './expected-sensors.ts';
@@ -33,6 +32,7 @@ import {
 } from './incarnations.ts';
 import { InspectorStream } from './inspector-client.ts';
 import { isSupervised } from './io/supervision.ts';
+import type { Keyring } from './keys/authentication/keyring.ts';
 import {
   INSECURE_WARNING,
   isInsecure,

@@ -17,7 +17,7 @@ import {
   startShellCommand,
 } from '../runtime/io/child-processes.ts';
 import { createHardware } from '../runtime/lamp-hardware.ts';
-import { Multicast } from '../transport/multicast.ts';
+import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
 import { ROOT } from './source-text.ts';
 import { ownDiscovery } from './transport/ports.ts';

@@ -116,3 +116,9 @@ export const DATAGRAM_BYTES_MAX = 1400;
  * or one chunk of a snapshot.
  */
 export const FRAME_BYTES_MAX = 262_144;
+
+/** Pre-shared keys for TLS connections, looked up by PSK identity (RFC 8446, section 2.2). */
+export interface SharedKeys {
+  readonly current: { readonly identity: string; readonly psk: Uint8Array };
+  of(identity: string): Uint8Array | undefined;
+}

@@ -13,8 +13,8 @@ import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { type KeyOptions, loadKeyring } from '../../runtime/keys/keyring.ts';
 import { runConformanceTest } from '../../simulation/conformance/conformance-run.ts';
 import type { RequirementResult } from '../../simulation/conformance/requirement-results.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Address } from '../../transport/transport.ts';
-import { udpTcp } from '../../transport/udp-tcp.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   districtArgument,

@@ -17,7 +17,7 @@ import {
   nodesPerIntersectionChoices,
 } from '../../simulation/district/shared-district.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
-import { parseSeeds } from '../../transport/seed-peers.ts';
+import { parseSeeds } from '../../transport/seed-peers/seed-peers.ts';
 import { natsOptions } from './nats-options.ts';
 
 const JOBS_MAX = 64;

@@ -2,7 +2,8 @@
  * Injects network faults and clock drift, as requested in the web UI, into a live district.
  *
  * The controller holds the active faults and sends them to each node process over the Node.js IPC
- * channel. The node applies them in a wrapper around its real transport (`transport/faulty.ts`).
+ * channel. The node applies them in a wrapper around its real transport
+ * (`transport/simulated/faulty.ts`).
  * Only traffic between the district's nodes is affected: operator commands still reach every node.
  *
  * Rejected alternatives:

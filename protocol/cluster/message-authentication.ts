@@ -1,6 +1,7 @@
 /**
  * The interface for message authentication. Keys and cryptography are implemented by the host
- * (`transport/keyring.ts`), so that code in the browser or the model checker holds no keys.
+ * (`runtime/keys/authentication/keyring.ts`), so that code in the browser or the model checker
+ * holds no keys.
  *
  * The MAC is appended to the message, which remains one JSON object: `,"mac":"KEY.TAG"}` replaces
  * the closing brace, and the tag covers every preceding byte. Verification therefore needs no

@@ -20,14 +20,19 @@ import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
-import { deriveKeyId, type KeySet, readValidGrant, SECRET_BYTES } from '../../transport/keyring.ts';
-import { createGrant, readGrant, renewGrant } from '../../transport/operator-grant.ts';
 import { problemsError, unreadableFileError } from '../files/district-file.ts';
 import { parseBytes } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { formatWriteError } from '../files/system-errors.ts';
 import type { FileReadResult } from '../io/disk.ts';
 import type { FileSnapshot } from '../io/disk-job.ts';
+import {
+  deriveKeyId,
+  type KeySet,
+  readValidGrant,
+  SECRET_BYTES,
+} from './authentication/keyring.ts';
+import { createGrant, readGrant, renewGrant } from './authentication/operator-grant.ts';
 
 /** Maximum size of a key file. Real key files are far smaller. */
 export const KEY_FILE_BYTES_MAX = 16_384;

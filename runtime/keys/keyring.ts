@@ -2,9 +2,10 @@
  * Loads the keyring for a command. Decides whether a key is required (`--key-file`, `--insecure`),
  * and reloads a changed key file so that keys can be rotated while nodes are running.
  */
-import { Keyring } from '../../transport/keyring.ts';
+
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
+import { Keyring } from './authentication/keyring.ts';
 import { KEY_FILE_BYTES_MAX, parseKeyFileSnapshot, readKeyFile, toKeySet } from './key-file.ts';
 
 /** Options for authenticating messages. */

@@ -13,9 +13,9 @@ import {
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
 import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
 
 /** Timeout for the lamp driver's response. */

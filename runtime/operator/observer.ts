@@ -28,9 +28,9 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
-import type { Keyring } from '../../transport/keyring.ts';
-import { udpTcp } from '../../transport/udp-tcp.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
 import { assertOperator, loadKeyring } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';

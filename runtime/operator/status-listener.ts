@@ -13,8 +13,8 @@ import {
   hasMacField,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
-import type { Keyring } from '../../transport/keyring.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
 import { newIncarnation } from '../store/level-store.ts';
 import { ReceivedStatuses } from './received-statuses.ts';
 

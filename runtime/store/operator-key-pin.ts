@@ -6,9 +6,9 @@
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Keyring } from '../../transport/keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { describeCause, formatWriteError } from '../files/system-errors.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 
 const pinFilePath = (data: string): string => join(data, 'OPERATORS');

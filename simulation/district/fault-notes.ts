@@ -6,7 +6,7 @@
  * These messages are protocol constants: do not reword them. They are stored in recordings, and
  * every release of `visualizer/model/fault-notes.ts` must parse them.
  */
-import type { Faults } from '../../transport/memory.ts';
+import type { Faults } from '../../transport/simulated/memory.ts';
 
 export const faultNotes = {
   kill: (id: string) => `kill ${id}`,

@@ -11,7 +11,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { MemoryNetwork } from '../../transport/memory.ts';
+import type { MemoryNetwork } from '../../transport/simulated/memory.ts';
 import type { Invariants } from '../checks/invariants.ts';
 import { createDirectForecasts } from './direct-forecasts.ts';
 import { createRandom } from './random.ts';

@@ -15,7 +15,7 @@ import type { MessageAuthenticator } from '../../protocol/cluster/message-authen
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Faults, MemoryNetwork } from '../../transport/memory.ts';
+import { type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { Invariants } from '../checks/invariants.ts';
 import { compiledNodeMachines } from '../stepper/compiled-copies.ts';
 import { faultNotes } from './fault-notes.ts';

@@ -3,7 +3,7 @@
  * latency; link cuts and arbitrary partitions; crashes with or without loss of the last writes;
  * lost disks, graceful stops, stalls, host suspensions, slow disks and clock drift.
  */
-import type { Faults as NetworkConditions } from '../../transport/memory.ts';
+import type { Faults as NetworkConditions } from '../../transport/simulated/memory.ts';
 import { createRandom, type Random } from '../district/random.ts';
 import type { BasicFault, Fault } from './faults.ts';
 

@@ -3,7 +3,7 @@
  * Every fault has a start time, and most end automatically after a duration.
  */
 
-import type { Faults as NetworkConditions } from '../../transport/memory.ts';
+import type { Faults as NetworkConditions } from '../../transport/simulated/memory.ts';
 import type { Simulation } from '../district/simulation.ts';
 import { changeIntersection, type Replacement, replaceBoard, retire } from './maintenance.ts';
 import { canLoseDisk } from './survivable-losses.ts';

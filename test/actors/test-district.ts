@@ -18,7 +18,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createNode } from '../../runtime/create-node.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { MemoryNetwork } from '../../transport/memory.ts';
+import { MemoryNetwork } from '../../transport/simulated/memory.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { seeded } from '../transport/seeded-random.ts';
 

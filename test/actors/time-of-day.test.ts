@@ -8,7 +8,7 @@ import { createNode } from '../../actors/node.ts';
 import { volatileStore } from '../../actors/storage.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { MemoryNetwork } from '../../transport/memory.ts';
+import { MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { seeded } from '../transport/seeded-random.ts';
 import { createDistrictConfig, settle } from './test-district.ts';
 

@@ -21,7 +21,7 @@ import {
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
-import { Keyring } from '../../transport/keyring.ts';
+import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { ownDiscovery } from '../transport/ports.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
 

@@ -25,7 +25,7 @@ import { Disk } from '../../simulation/district/simulated-disk.ts';
 import { EventLoop, HostClock } from '../../simulation/district/simulated-host.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.ts';
-import { MemoryNetwork } from '../../transport/memory.ts';
+import { MemoryNetwork } from '../../transport/simulated/memory.ts';
 
 const FEATURES = [...DRIVER_FEATURES, ...DRIVER_COMMANDS];
 const DISK_WRITE_MS = 20;

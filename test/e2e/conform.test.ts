@@ -16,7 +16,7 @@ import {
   runConformanceTest,
 } from '../../simulation/conformance/conformance-run.ts';
 import type { RequirementId } from '../../simulation/conformance/requirements.ts';
-import { udpTcp } from '../../transport/udp-tcp.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 

@@ -1,7 +1,7 @@
 /** Tests that a node receives all messages except the echoes of its own datagrams. */
 import { expect, test } from 'vitest';
 import { withoutEchoes } from '../../transport/echo-filter.ts';
-import { type Faults, MemoryNetwork } from '../../transport/memory.ts';
+import { type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { bytesOf } from './recording-handlers.ts';
 import { seeded } from './seeded-random.ts';

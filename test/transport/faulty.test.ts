@@ -9,8 +9,8 @@ import {
   type LinkFaults,
   noFaults,
   type PeerFaults,
-} from '../../transport/faulty.ts';
-import { MemoryNetwork } from '../../transport/memory.ts';
+} from '../../transport/simulated/faulty.ts';
+import { MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { transportContract } from './contract.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 import { seeded } from './seeded-random.ts';

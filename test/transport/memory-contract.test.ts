@@ -1,5 +1,5 @@
 /** Runs the transport contract tests against the simulated network. */
-import { MemoryNetwork } from '../../transport/memory.ts';
+import { MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { transportContract } from './contract.ts';
 import { seeded } from './seeded-random.ts';
 

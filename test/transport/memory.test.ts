@@ -3,7 +3,7 @@
  * seed.
  */
 import { expect, test } from 'vitest';
-import { type Faults, MemoryNetwork } from '../../transport/memory.ts';
+import { type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 import { seeded } from './seeded-random.ts';
 import { VirtualTime } from './virtual-time.ts';

@@ -6,8 +6,8 @@ import {
   PEERS_MAX,
   PeerExchange,
   TICK_MS,
-} from '../../transport/peer-exchange.ts';
-import { encodeHello, type Hello } from '../../transport/peer-hello.ts';
+} from '../../transport/seed-peers/peer-exchange.ts';
+import { encodeHello, type Hello } from '../../transport/seed-peers/peer-hello.ts';
 import { type Address, DATAGRAM_BYTES_MAX } from '../../transport/transport.ts';
 import { keyring } from './keys.ts';
 import { seeded } from './seeded-random.ts';

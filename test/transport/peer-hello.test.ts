@@ -1,7 +1,7 @@
 /** Tests the encoding and authentication of hellos. */
 import { expect, test } from 'vitest';
-import { Keyring } from '../../transport/keyring.ts';
-import { decodeHello, encodeHello, type Hello } from '../../transport/peer-hello.ts';
+import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { decodeHello, encodeHello, type Hello } from '../../transport/seed-peers/peer-hello.ts';
 import { keyring, keySet } from './keys.ts';
 
 const hello: Hello = {

@@ -1,6 +1,6 @@
 /** Tests how seed peers are parsed and resolved. */
 import { expect, test } from 'vitest';
-import { parseSeeds, SEEDS_MAX, SeedResolver } from '../../transport/seed-peers.ts';
+import { parseSeeds, SEEDS_MAX, SeedResolver } from '../../transport/seed-peers/seed-peers.ts';
 
 test('a seed is an address or a name, with an optional port', () => {
   expect(parseSeeds(['10.0.0.1', 'X2.example.net.:6001', 'town_node_1'])).toEqual([

@@ -1,8 +1,8 @@
 /** Runs the transport contract tests against UDP and TCP sockets on the loopback interface. */
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe } from 'vitest';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Handlers, Port } from '../../transport/transport.ts';
-import { udpTcp } from '../../transport/udp-tcp.ts';
 import { transportContract } from './contract.ts';
 import { keyring } from './keys.ts';
 import { ownDiscovery } from './ports.ts';

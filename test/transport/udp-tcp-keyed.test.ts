@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, test } from 'vitest';
-import { udpTcp } from '../../transport/udp-tcp.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { transportContract } from './contract.ts';
 import { keyring } from './keys.ts';
 import { ownDiscovery } from './ports.ts';

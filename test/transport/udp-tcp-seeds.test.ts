@@ -4,7 +4,7 @@
  * @module-tag linux
  */
 import { test } from 'vitest';
-import { type UdpTcpOptions, udpTcp } from '../../transport/udp-tcp.ts';
+import { type UdpTcpOptions, udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { keyring } from './keys.ts';
 import { ownDiscovery } from './ports.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';

@@ -8,9 +8,9 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
 import { QUEUE_BYTES_MAX } from '../../transport/limits.ts';
-import { Multicast } from '../../transport/multicast.ts';
+import { Multicast } from '../../transport/sockets/multicast.ts';
+import { type UdpTcpOptions, udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { type Address, FRAME_BYTES_MAX } from '../../transport/transport.ts';
-import { type UdpTcpOptions, udpTcp } from '../../transport/udp-tcp.ts';
 import { ownDiscovery } from './ports.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 

@@ -13,7 +13,7 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { createNode } from '../../runtime/create-node.ts';
 import { InspectorStream } from '../../runtime/inspector-client.ts';
 import { newIncarnation, newStoreId, openLevelStore } from '../../runtime/store/level-store.ts';
-import { udpTcp } from '../../transport/udp-tcp.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 
 export interface BenchNodeOptions {
   readonly id: string;

@@ -4,8 +4,8 @@
  * linear regression.
  */
 import Table from 'cli-table3';
+import { Keyring, SECRET_BYTES } from '../../runtime/keys/authentication/keyring.ts';
 import { startSoakSimulation } from '../../simulation/scenarios/soak-workload.ts';
-import { Keyring, SECRET_BYTES } from '../../transport/keyring.ts';
 
 const HOUR_MS = 3_600_000;
 const MIB = 1024 * 1024;

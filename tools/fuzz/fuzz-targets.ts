@@ -22,9 +22,9 @@ import { journalSchema } from '../../protocol/journal/journal.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { Keyring, SECRET_BYTES } from '../../runtime/keys/authentication/keyring.ts';
 import { decodeRecord } from '../../runtime/store/checksummed-record.ts';
 import { FrameReader } from '../../transport/frames.ts';
-import { Keyring, SECRET_BYTES } from '../../transport/keyring.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { parseJournal } from '../../visualizer/sources/file-source.ts';
 

@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { errors, headers, type Msg, type NatsConnection } from '@nats-io/transport-node';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import type { Keyring } from '../../../transport/keyring.ts';
+import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 
 /** Maximum chunk size: half of the NATS server's default maximum payload. */
 const CHUNK_BYTES = 500_000;

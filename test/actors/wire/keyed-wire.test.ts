@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { encode, type Sender } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import { Keyring } from '../../../transport/keyring.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { keyring, keySet, withOperator } from '../../transport/keys.ts';
 import { announce, beat, createWireInCluster, injectMessage, sender } from './wire-fixture.ts';
 

@@ -6,13 +6,13 @@ import { buildAcknowledgementRecord } from '../../../protocol/cluster/acknowledg
 import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import {
   buildLimitedKeyFile,
   newDistrictKey,
   newOperatorKey,
   toKeySet,
 } from '../../../runtime/keys/key-file.ts';
-import { Keyring } from '../../../transport/keyring.ts';
 import { announce, createWireInCluster, sender } from './wire-fixture.ts';
 
 const limits: OperatorLimits = { commands: ['plan', 'order', 'priority'], intersections: ['x1'] };

@@ -16,7 +16,7 @@ import type {
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
-import { MemoryNetwork } from '../../../transport/memory.ts';
+import { MemoryNetwork } from '../../../transport/simulated/memory.ts';
 import type { Port } from '../../../transport/transport.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { settle } from '../test-district.ts';

@@ -13,6 +13,7 @@ import {
 } from '../../../integrations/nats/order-authoriser.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import {
   buildLimitedKeyFile,
   type KeyFile,
@@ -20,7 +21,6 @@ import {
   newOperatorKey,
   toKeySet,
 } from '../../../runtime/keys/key-file.ts';
-import { Keyring } from '../../../transport/keyring.ts';
 
 const operators: KeyFile = { district: [newDistrictKey('seal')], operator: newOperatorKey() };
 const ring = (file: KeyFile, district = 'town') => new Keyring(district, toKeySet(file));

@@ -15,11 +15,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { createKeys } from '../../../runtime/keys/key-creation.ts';
 import { type KeyFile, readKeyFile, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { repairKeys, rotateKeys } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, loadKeyring, watchKeyFile } from '../../../runtime/keys/keyring.ts';
-import { Keyring } from '../../../transport/keyring.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-keys-'));

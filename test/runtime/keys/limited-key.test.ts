@@ -3,12 +3,12 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { createKeys, createLimitedKey } from '../../../runtime/keys/key-creation.ts';
 import { type KeyFile, readKeyFile, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { repairKeys, rotateKeys } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
-import { Keyring } from '../../../transport/keyring.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-limits-'));

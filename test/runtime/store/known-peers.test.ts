@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openKnownPeers } from '../../../runtime/store/known-peers.ts';
-import { SEEDS_MAX } from '../../../transport/seed-peers.ts';
+import { SEEDS_MAX } from '../../../transport/seed-peers/seed-peers.ts';
 
 const createFolder = () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-peers-'));

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { newDistrictKey, newOperatorKey, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
-import { Keyring } from '../../../transport/keyring.ts';
 
 let data: string;
 beforeEach(() => {

@@ -2,7 +2,7 @@
  * Decides whether and when each message of an in-memory network arrives. All of the network's
  * randomness is sampled here, from one seeded generator, and only for faults that are enabled.
  */
-import type { Address, Handlers, Origin } from './transport.ts';
+import type { Address, Handlers, Origin } from '../transport.ts';
 
 /** The conditions of a simulated network. All values except the ratios are in milliseconds. */
 export interface Faults {

@@ -9,8 +9,8 @@
  */
 import { createServer as createPlainServer, type Server, type Socket } from 'node:net';
 import { connect, createServer as createTlsServer, type TLSSocket } from 'node:tls';
-import type { SharedKeys } from './keyring.ts';
-import { HANDSHAKE_TIMEOUT_MS } from './limits.ts';
+import { HANDSHAKE_TIMEOUT_MS } from '../limits.ts';
+import type { SharedKeys } from '../transport.ts';
 
 const suite = {
   minVersion: 'TLSv1.3',

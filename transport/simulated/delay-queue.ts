@@ -3,8 +3,8 @@
  * they are due; on a cut link, until the link is restored or a timeout expires. Used by
  * `faulty.ts`.
  */
-import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from './limits.ts';
-import type { Loss } from './transport.ts';
+import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from '../limits.ts';
+import type { Loss } from '../transport.ts';
 
 /**
  * How long messages are held on a cut link before the peer is reported as unreachable. It matches

@@ -6,9 +6,8 @@
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { isIPv4 } from 'node:net';
-import { TAG_CHARS } from '../protocol/cluster/message-authentication.ts';
-import type { SharedKeys } from './keyring.ts';
-import { type Address, DATAGRAM_BYTES_MAX } from './transport.ts';
+import { TAG_CHARS } from '../../protocol/cluster/message-authentication.ts';
+import { type Address, DATAGRAM_BYTES_MAX, type SharedKeys } from '../transport.ts';
 
 const PREFIX = Buffer.from('greenwave-hello ');
 const NO_MAC = '-';

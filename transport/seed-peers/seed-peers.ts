@@ -5,7 +5,7 @@
  */
 import { lookup } from 'node:dns/promises';
 import { isIPv4 } from 'node:net';
-import type { Address } from './transport.ts';
+import type { Address } from '../transport.ts';
 
 /** Maximum number of seeds, and of the addresses that are used from one DNS name. */
 export const SEEDS_MAX = 64;

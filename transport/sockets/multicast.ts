@@ -8,10 +8,10 @@
  * and the last. Other systems therefore join once for each socket, and poll only the interface.
  */
 import type { Socket } from 'node:dgram';
-import { formatAddresses, hostAddresses, SenderFilter } from './host-addresses.ts';
-import { REJOIN_INTERVAL_MS } from './limits.ts';
-import type { Address } from './transport.ts';
-import { bindUdpSocket, enlargeBuffers, SendQueue } from './udp-socket.ts';
+import { formatAddresses, hostAddresses, SenderFilter } from '../host-addresses.ts';
+import { REJOIN_INTERVAL_MS } from '../limits.ts';
+import type { Address } from '../transport.ts';
+import { bindUdpSocket, enlargeBuffers, SendQueue } from '../udp-socket.ts';
 
 /** The number of multicast membership checks after which the host's IP addresses are reloaded. */
 const POLLS_PER_REFRESH = 10;

@@ -3,18 +3,17 @@
  * per peer for unicast messages. With seed peers, UDP unicast replaces multicast. It translates
  * socket events into the three callbacks of `Handlers`.
  */
-import type { Discovery } from '../protocol/district/timing.ts';
+import type { Discovery } from '../../protocol/district/timing.ts';
+import { assertDatagram, assertFrame } from '../frames.ts';
+import { CONNECTIONS_MAX, FLUSH_TIMEOUT_MS } from '../limits.ts';
+import { throttleLog } from '../log-throttle.ts';
+import { parseSeeds } from '../seed-peers/seed-peers.ts';
+import { UnicastGroup } from '../seed-peers/unicast-group.ts';
+import type { Address, Handlers, Loss, Origin, Port, SharedKeys, Transport } from '../transport.ts';
 import { Connection, canConnectTo } from './connection.ts';
-import { assertDatagram, assertFrame } from './frames.ts';
-import type { SharedKeys } from './keyring.ts';
-import { CONNECTIONS_MAX, FLUSH_TIMEOUT_MS } from './limits.ts';
 import { Listener } from './listener.ts';
-import { throttleLog } from './log-throttle.ts';
 import { Multicast } from './multicast.ts';
 import { ReconnectBackoff } from './reconnect-backoff.ts';
-import { parseSeeds } from './seed-peers.ts';
-import type { Address, Handlers, Loss, Origin, Port, Transport } from './transport.ts';
-import { UnicastGroup } from './unicast-group.ts';
 
 /** Options for {@link udpTcp}. */
 export interface UdpTcpOptions {

@@ -5,9 +5,8 @@
  * other peers.
  */
 import type { Server, Socket } from 'node:net';
-import { FrameReader } from './frames.ts';
-import { validateLocalAddress } from './host-addresses.ts';
-import type { SharedKeys } from './keyring.ts';
+import { FrameReader } from '../frames.ts';
+import { validateLocalAddress } from '../host-addresses.ts';
 import {
   ACK_QUEUE_BYTES_MAX,
   CONNECTIONS_MAX,
@@ -15,10 +14,10 @@ import {
   FIRST_FRAME_TIMEOUT_MS,
   KEEP_ALIVE_MS,
   PORT_TRIES_MAX,
-} from './limits.ts';
-import type { ThrottledLog } from './log-throttle.ts';
+} from '../limits.ts';
+import type { ThrottledLog } from '../log-throttle.ts';
+import { type Address, FRAME_BYTES_MAX, type SharedKeys } from '../transport.ts';
 import { createTcpServer } from './tls.ts';
-import { type Address, FRAME_BYTES_MAX } from './transport.ts';
 
 export interface ListenerOptions {
   /** The host to listen on, and the first port to try. */

@@ -6,8 +6,9 @@
  * message is a datagram, and a unicast message uses a connection. Both transports pass the same
  * tests. It never reads a clock, and it breaks ties by the order in which hosts were created.
  */
-import { assert } from '../protocol/assert.ts';
-import { discoveryDefault } from '../protocol/district/timing.ts';
+import { assert } from '../../protocol/assert.ts';
+import { discoveryDefault } from '../../protocol/district/timing.ts';
+import type { Handlers, Port, Transport } from '../transport.ts';
 import {
   type Faults,
   HOSTS_MAX,
@@ -17,7 +18,6 @@ import {
   type Protocol,
 } from './memory-links.ts';
 import { MemoryPort } from './memory-port.ts';
-import type { Handlers, Port, Transport } from './transport.ts';
 
 export type { Faults, MemoryOptions } from './memory-links.ts';
 

@@ -6,9 +6,9 @@
  * Ordering needs no clock: each frame has a timer, and whichever timer fires delivers the frame at
  * the head of the queue.
  */
-import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from './limits.ts';
+import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from '../limits.ts';
+import type { Address, Loss } from '../transport.ts';
 import type { Host, MemoryLinks, Receiver } from './memory-links.ts';
-import type { Address, Loss } from './transport.ts';
 
 export interface MemoryConnectionOptions {
   readonly links: MemoryLinks;

@@ -8,8 +8,7 @@
  * many minutes, and its retransmission backoff delays recovery after the cable is reconnected.
  */
 import { connect, isIP, type Socket } from 'node:net';
-import { encodeFrame } from './frames.ts';
-import type { SharedKeys } from './keyring.ts';
+import { encodeFrame } from '../frames.ts';
 import {
   ACK_TIMEOUT_MS,
   CONNECT_TIMEOUT_MS,
@@ -17,9 +16,9 @@ import {
   HANDSHAKE_TIMEOUT_MS,
   KEEP_ALIVE_MS,
   QUEUE_BYTES_MAX,
-} from './limits.ts';
+} from '../limits.ts';
+import type { Address, Loss, SharedKeys } from '../transport.ts';
 import { wrapInTls } from './tls.ts';
-import type { Address, Loss } from './transport.ts';
 
 export interface ConnectionOptions {
   readonly to: Address;

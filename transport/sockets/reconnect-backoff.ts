@@ -4,7 +4,7 @@
  * reported immediately, because the failure detector depends on them. Later failures are reported
  * with exponential backoff, and the node does not reconnect until the failure has been reported.
  */
-import { CONNECTIONS_MAX } from './limits.ts';
+import { CONNECTIONS_MAX } from '../limits.ts';
 
 /** Number of consecutive connection failures that are reported without delay. */
 const IMMEDIATE_REPORTS = 3;

@@ -21,8 +21,8 @@
  * failure.
  */
 import { createHash, createHmac, randomBytes } from 'node:crypto';
+import type { Address } from '../transport.ts';
 import { formatAddress, HELLO_PEERS_MAX, type Hello, parseAddress } from './peer-hello.ts';
-import type { Address } from './transport.ts';
 
 /** Maximum number of known addresses. When the limit is reached, inactive ones are evicted. */
 export const PEERS_MAX = 256;

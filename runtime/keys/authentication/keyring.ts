@@ -20,7 +20,7 @@ import {
   timingSafeEqual,
   verify,
 } from 'node:crypto';
-import type { Command } from '../protocol/cluster/log-commands.ts';
+import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   type AuthenticationResult,
   type Author,
@@ -31,12 +31,13 @@ import {
   MAC_SUFFIX,
   type MessageAuthenticator,
   TAG_CHARS,
-} from '../protocol/cluster/message-authentication.ts';
+} from '../../../protocol/cluster/message-authentication.ts';
 import {
   findAcknowledgeViolation,
   findLimitViolation,
   type OperatorLimits,
-} from '../protocol/cluster/operator-limits.ts';
+} from '../../../protocol/cluster/operator-limits.ts';
+import type { SharedKeys } from '../../../transport/transport.ts';
 import { extractGrant, formatGrantField, type Grant, readGrant } from './operator-grant.ts';
 
 /** Length of a district secret in bytes. */
@@ -81,12 +82,6 @@ export const readValidGrant = (
   const grant = operatorPublic && readGrant(text, operatorPublic);
   return grant && grant.generation >= generationMin ? grant : undefined;
 };
-
-/** Pre-shared keys for TLS connections, looked up by PSK identity (RFC 8446, section 2.2). */
-export interface SharedKeys {
-  readonly current: { readonly identity: string; readonly psk: Uint8Array };
-  of(identity: string): Uint8Array | undefined;
-}
 
 interface Key {
   readonly id: string;

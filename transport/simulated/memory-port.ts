@@ -2,11 +2,11 @@
  * A node's port on an in-memory network. It sends datagrams through the simulated links and frames
  * through simulated connections.
  */
-import { assertDatagram, assertFrame } from './frames.ts';
-import { CONNECTIONS_MAX } from './limits.ts';
+import { assertDatagram, assertFrame } from '../frames.ts';
+import { CONNECTIONS_MAX } from '../limits.ts';
+import type { Address, Handlers, Loss, Port } from '../transport.ts';
 import { MemoryConnection } from './memory-connection.ts';
 import type { Host, MemoryLinks } from './memory-links.ts';
-import type { Address, Handlers, Loss, Port } from './transport.ts';
 
 export interface MemoryPortOptions {
   readonly links: MemoryLinks;

@@ -2,12 +2,12 @@
  * Tests that messages are accepted only if they are authenticated with one of the district's keys.
  */
 import { describe, expect, test } from 'vitest';
-import { encode } from '../../protocol/cluster/codec.ts';
-import type { Message } from '../../protocol/cluster/event.ts';
-import { Keyring } from '../../transport/keyring.ts';
-import { keyring, keySet, withOperator } from './keys.ts';
-import { bytesOf } from './recording-handlers.ts';
-import { seeded } from './seeded-random.ts';
+import { encode } from '../../../protocol/cluster/codec.ts';
+import type { Message } from '../../../protocol/cluster/event.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
+import { keyring, keySet, withOperator } from '../../transport/keys.ts';
+import { bytesOf } from '../../transport/recording-handlers.ts';
+import { seeded } from '../../transport/seeded-random.ts';
 
 const message: Message = { type: 'detector.beat', term: 1, store: 's2', index: 0, commit: 0 };
 const bytes = encode(message, { id: 'n1', group: 'g', incarnation: 1, counter: 7, timestamp: 0 });

@@ -14,9 +14,9 @@
  * port for faults would be reachable by anyone on the network.
  */
 
+import { assertFrame } from '../frames.ts';
+import type { Address, Handlers, Loss, Origin, Port, Transport } from '../transport.ts';
 import { DelayQueue, type Timers } from './delay-queue.ts';
-import { assertFrame } from './frames.ts';
-import type { Address, Handlers, Loss, Origin, Port, Transport } from './transport.ts';
 
 /** The faults injected on the link to one peer. */
 export interface PeerFaults {

@@ -9,15 +9,14 @@
  * processes keep trying to bind it, so the host remains a seed while any of them runs.
  */
 import type { RemoteInfo, Socket } from 'node:dgram';
-import { isLoopbackAddress } from './host-addresses.ts';
-import type { SharedKeys } from './keyring.ts';
-import { PORT_TRIES_MAX } from './limits.ts';
-import { type ThrottledLog, throttleLog } from './log-throttle.ts';
+import { isLoopbackAddress } from '../host-addresses.ts';
+import { PORT_TRIES_MAX } from '../limits.ts';
+import { type ThrottledLog, throttleLog } from '../log-throttle.ts';
+import type { Address, SharedKeys } from '../transport.ts';
+import { bindUdpSocket, enlargeBuffers, SendQueue } from '../udp-socket.ts';
 import { PEERS_MAX, PeerExchange, TICK_MS } from './peer-exchange.ts';
 import { decodeHello, encodeHello, formatAddress, type HelloFault, isHello } from './peer-hello.ts';
 import { type Seed, SeedResolver } from './seed-peers.ts';
-import type { Address } from './transport.ts';
-import { bindUdpSocket, enlargeBuffers, SendQueue } from './udp-socket.ts';
 
 /**
  * Maximum time that `open` waits for a seed's peer list, and then for the listed peers. Without
