@@ -1,4 +1,21 @@
-/** Formats long durations for operators. */
+/** Parses and formats durations for operators. */
+
+const UNIT_MS = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+
+export type TimeUnit = keyof typeof UNIT_MS;
+
+const isTimeUnit = (text: string): text is TimeUnit => Object.hasOwn(UNIT_MS, text);
+
+/**
+ * Parses a duration such as `500ms`, `90s`, `2m`, `1.5h` or `3d`. The result and a bare number are
+ * in `unit`. Returns NaN for anything else, which fails the caller's range check.
+ */
+export const parseDuration = (text: string, unit: TimeUnit): number => {
+  const [, digits, suffix = ''] = /^([\d.]+) ?([a-z]+)$/.exec(text.trim()) ?? [];
+  if (!isTimeUnit(suffix)) return text.trim() === '' ? Number.NaN : Number(text);
+  // Without rounding, 1.1h would be 3960.0000000000005 s.
+  return Number(((Number(digits) * UNIT_MS[suffix]) / UNIT_MS[unit]).toPrecision(15));
+};
 
 const UNITS = [
   ['d', 86_400_000],

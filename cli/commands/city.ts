@@ -17,6 +17,7 @@ import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { wholeDurationInRange } from '../options/durations.ts';
 import { natsOptions, parseCorridorName } from '../options/nats-options.ts';
 import {
   districtArgument,
@@ -58,7 +59,7 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
   .option(
     '--clock-bound <ms>',
     'with --corridor: maximum clock error of this host (default: as reported by chronyc)',
-    integerInRange(0, BOUND_MS_MAX),
+    wholeDurationInRange(0, BOUND_MS_MAX, 'ms'),
   )
   .addOptions(networkOptions())
   .addOption(keyFileOption())

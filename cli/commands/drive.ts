@@ -16,6 +16,7 @@ import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { parseDuration } from '../../protocol/time-span.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
@@ -80,7 +81,7 @@ const REPORT_SEEDS = [1, 2, 3, 4, 5];
 const parseList = (text: string): string[] => text.split(',');
 
 const parseSpan = (text: string): TimeRange => {
-  const [from, to] = text.split('..').map(Number);
+  const [from, to] = text.split('..').map((part) => parseDuration(part || '0', 's'));
   if (from !== undefined && to !== undefined && from >= 0 && to > from) {
     return { fromMs: from * 1000, toMs: to * 1000 };
   }

@@ -17,6 +17,7 @@ import {
 } from '../../integrations/synchro/import-synchro.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { parseDuration } from '../../protocol/time-span.ts';
 import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import {
   relativeSchemaPath,
@@ -191,7 +192,7 @@ const parseTimes = ({
 });
 
 const parseSeconds = (option: string, text: string, { min, max }: NumberRange): number => {
-  const value = text.trim() === '' ? Number.NaN : Number(text);
+  const value = parseDuration(text, 's');
   if (value >= min && value <= max) return value;
   throw new OperatorError(`${option} must be between ${min} and ${max} seconds, but is “${text}”`);
 };

@@ -9,8 +9,9 @@ import { onStopSignal } from '../../runtime/io/process-io.ts';
 import type { LampsKind } from '../../runtime/lamp-hardware.ts';
 import { runLampTest } from '../../runtime/run-lamp-test.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { positiveDurationUpTo } from '../options/durations.ts';
 import { selectIntersections } from '../options/intersection-selection.ts';
-import { parseLampsKind, positiveNumberUpTo } from '../options/options.ts';
+import { parseLampsKind } from '../options/options.ts';
 
 const HOLD_S_MAX = 60;
 
@@ -54,7 +55,7 @@ export const lampTestCommand: DocumentedCommand = new DocumentedCommand('lamp-te
   .option(
     '--hold <seconds>',
     'time for which each step stays lit',
-    positiveNumberUpTo(HOLD_S_MAX),
+    positiveDurationUpTo(HOLD_S_MAX, 's'),
     2,
   )
   .option('--json', 'print the result as JSON')

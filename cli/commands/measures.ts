@@ -12,6 +12,7 @@ import {
   MEASURE_NAMES,
 } from '../../integrations/event-log/measures/compute-measures.ts';
 import type { MeasureInfo, MeasureName } from '../../integrations/event-log/measures/measure.ts';
+import { parseDuration } from '../../protocol/time-span.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -38,7 +39,7 @@ interface Options {
 const NAMES = MEASURE_NAMES.join(', ');
 
 const parseBinMinutes = (text: string): number => {
-  const minutes = BIN_MINUTES.find((bin) => `${bin}` === text);
+  const minutes = BIN_MINUTES.find((bin) => bin === parseDuration(text, 'min'));
   if (minutes !== undefined) return minutes;
   throw new InvalidArgumentError(`It must be one of ${BIN_MINUTES.join(', ')}.`);
 };

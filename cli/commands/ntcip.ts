@@ -27,6 +27,7 @@ import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import type { RunNodeOptions } from '../../runtime/run-node.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { wholeDurationInRange } from '../options/durations.ts';
 import { selectIntersections } from '../options/intersection-selection.ts';
 import {
   eventLogOption,
@@ -92,7 +93,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
   .option(
     '--max-hold <seconds>',
     'longest hold of a phase, after which the guard releases everything',
-    integerInRange(30, 600),
+    wholeDurationInRange(30, 600, 's'),
     120,
   )
   .option(

@@ -26,7 +26,8 @@ import {
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
-import { operatorOptions, positiveNumberUpTo } from '../options/options.ts';
+import { positiveDurationUpTo } from '../options/durations.ts';
+import { operatorOptions } from '../options/options.ts';
 import { parseOffsets, parseSplits } from '../options/plan-options.ts';
 import { formatPlanRelease, formatPlanResult } from '../output/plan-text.ts';
 import { printResult } from '../output/result.ts';
@@ -57,7 +58,7 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
   .option(
     '--cycle <seconds>',
     'change the common cycle length of the active plan',
-    positiveNumberUpTo(600),
+    positiveDurationUpTo(600, 's'),
   )
   .option(
     '--offset <list>',

@@ -14,6 +14,7 @@ import { readScenario, type SumoScenario } from '../../integrations/sumo/scenari
 import { isUtdfFile } from '../../integrations/synchro/import-synchro.ts';
 import { isVolumeFile } from '../../integrations/synchro/volume-file.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
+import { parseDuration } from '../../protocol/time-span.ts';
 import {
   relativeSchemaPath,
   withWriteErrors,
@@ -36,6 +37,7 @@ import {
 import type { CycleRange } from '../../studies/retime/timing.ts';
 import { buildTimingSheet } from '../../studies/retime/timing-sheet.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { wholeDurationInRange } from '../options/durations.ts';
 import {
   integerInRange,
   jobsOption,
@@ -78,9 +80,11 @@ const parseJudgingSeeds = (text: string): number[] => {
 
 /** No red lasts longer than the cycle, so the upper limit keeps the default waiting limit. */
 const parseCycles = (text: string): CycleRange => {
-  const [, first, last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
-  const [minS, maxS] = [Number(first), Number(last)];
-  if (minS >= CYCLE_S_MIN && minS <= maxS && maxS <= DEFAULT_MAX_WAIT_S) return { minS, maxS };
+  const lengthsS = text.split('..').map((part) => parseDuration(part, 's'));
+  const [minS = 0, maxS = minS] = lengthsS;
+  const isRange = lengthsS.length <= 2 && lengthsS.every(Number.isInteger);
+  if (isRange && minS >= CYCLE_S_MIN && minS <= maxS && maxS <= DEFAULT_MAX_WAIT_S)
+    return { minS, maxS };
   throw new InvalidArgumentError(
     `It must be a number of seconds or a range such as 60..120, between ${CYCLE_S_MIN} and ${DEFAULT_MAX_WAIT_S}.`,
   );
@@ -95,7 +99,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
   .option(
     '--budget <seconds>',
     `time limit, including the judging (default: ${BUDGET_S}, or none with --runs)`,
-    integerInRange(1, 86_400),
+    wholeDurationInRange(1, 86_400, 's'),
   )
   .option(
     '--runs <count>',
@@ -115,7 +119,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
   .option(
     '--min-green <seconds>',
     'raise the minimum of every adjustable green, for example for pedestrians that the network omits',
-    integerInRange(1, 120),
+    wholeDurationInRange(1, 120, 's'),
   )
   .option(
     '--until <seconds>',

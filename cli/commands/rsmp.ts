@@ -21,14 +21,10 @@ import { createLivePrinter, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { wholeDurationInRange } from '../options/durations.ts';
 import { selectIntersections } from '../options/intersection-selection.ts';
 import { commaSeparatedList } from '../options/list-option.ts';
-import {
-  districtArgument,
-  integerInRange,
-  keyFileOption,
-  networkOptions,
-} from '../options/options.ts';
+import { districtArgument, keyFileOption, networkOptions } from '../options/options.ts';
 import { collectAlarmInput, collectSupervisor } from '../options/rsmp-options.ts';
 
 interface Options extends KeyOptions, SiteOptions {
@@ -76,7 +72,7 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .option(
     '--forced-for <minutes>',
     'time after which forced inputs and detectors return to their hardware values',
-    integerInRange(1, 1440),
+    wholeDurationInRange(1, 1440, 'min'),
     60,
   )
   .addOption(
@@ -102,7 +98,12 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .option('--ca <file>', 'enable TLS and trust the CA certificates in this file')
   .option('--cert <file>', 'TLS client certificate of this gateway')
   .option('--cert-key <file>', 'private key of the TLS client certificate')
-  .option('--watchdog <seconds>', 'interval between watchdog messages', integerInRange(1, 3600), 60)
+  .option(
+    '--watchdog <seconds>',
+    'interval between watchdog messages',
+    wholeDurationInRange(1, 3600, 's'),
+    60,
+  )
   .option(
     '--sync-clock',
     'set the clock for timestamps from the primary supervisor’s watchdog messages',
@@ -110,13 +111,13 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   .option(
     '--acknowledge <seconds>',
     'timeout for the supervisor to acknowledge a message',
-    integerInRange(1, 600),
+    wholeDurationInRange(1, 600, 's'),
     30,
   )
   .option(
     '--reconnect <seconds>',
     'maximum delay between connection attempts',
-    integerInRange(1, 3600),
+    wholeDurationInRange(1, 3600, 's'),
     10,
   )
   .addOptions(networkOptions())

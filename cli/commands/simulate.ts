@@ -16,13 +16,13 @@ import { generateFaults, type Outcome, simulate } from '../../simulation/scenari
 import { sumOutcomes } from '../../simulation/scenarios/run-totals.ts';
 import { shrinkSchedule } from '../../simulation/scenarios/shrink-schedule.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { positiveDurationUpTo } from '../options/durations.ts';
 import {
   integerInRange,
   jobsOption,
   parseIndexList,
   parseSeedRange,
   parseSharerCount,
-  positiveNumberUpTo,
   referenceOption,
 } from '../options/options.ts';
 import {
@@ -64,12 +64,12 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .option(
     '--minutes <count>',
     'duration of fault injection, in virtual minutes (default: 10)',
-    positiveNumberUpTo(HOURS_MAX * 60),
+    positiveDurationUpTo(HOURS_MAX * 60, 'min'),
   )
   .option(
     '--hours <count>',
     'duration of fault injection, in virtual hours',
-    positiveNumberUpTo(HOURS_MAX),
+    positiveDurationUpTo(HOURS_MAX, 'h'),
   )
   .addOption(
     new Option('--faults <level>', 'fault intensity').choices(faultLevels).default('heavy'),

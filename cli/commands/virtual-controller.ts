@@ -26,6 +26,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { withImportErrors } from '../../runtime/import/import-result.ts';
 import { createPrinter, waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { wholeDurationInRange } from '../options/durations.ts';
 import { integerInRange, interfaceOption } from '../options/options.ts';
 import { quirkOption } from '../options/quirk-option.ts';
 
@@ -89,11 +90,16 @@ export const virtualControllerCommand: DocumentedCommand = new DocumentedCommand
       'the controller’s own program (default: as in the UTDF file, or free)',
     ).choices(['free', 'pattern']),
   )
-  .option('--backup-time <s>', 'unitBackupTime; 0 disables it', integerInRange(0, 65_535), 5)
+  .option(
+    '--backup-time <s>',
+    'unitBackupTime; 0 disables it',
+    wholeDurationInRange(0, 65_535, 's'),
+    5,
+  )
   .option(
     '--user-backup-time <s>',
     'unitUserDefinedBackupTime, which replaces --backup-time unless it is 0',
-    integerInRange(0, 16_777_216),
+    wholeDurationInRange(0, 16_777_216, 's'),
     0,
   )
   .option(

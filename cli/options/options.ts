@@ -18,6 +18,7 @@ import {
 } from '../../simulation/district/shared-district.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { parseSeeds } from '../../transport/seed-peers/seed-peers.ts';
+import { durationInRange, positiveDurationUpTo } from './durations.ts';
 import { natsOptions } from './nats-options.ts';
 
 const JOBS_MAX = 64;
@@ -34,13 +35,7 @@ export const integerInRange =
   };
 
 /** Parses a number of seconds, from 0 to one day. */
-export const parseSeconds = (text: string): number => {
-  const value = Number(text);
-  if (text.trim() === '' || !(value >= 0 && value <= 86_400)) {
-    throw new InvalidArgumentError('It must be a number of seconds between 0 and 86400 (one day).');
-  }
-  return value;
-};
+export const parseSeconds = durationInRange(0, 86_400, 's');
 
 /**
  * The red clearance time for a SUMO scenario. A number sets the time in seconds for all signals.
@@ -62,15 +57,7 @@ export const parseLampsKind = (text: string): LampsKind => {
 };
 
 /** Parses a duration in seconds that is greater than zero and at most ten minutes. */
-export const parseShortDuration = (text: string): number => {
-  const value = Number(text);
-  if (text.trim() === '' || !(value > 0 && value <= 600)) {
-    throw new InvalidArgumentError(
-      'It must be a number of seconds greater than 0 and at most 600.',
-    );
-  }
-  return value;
-};
+export const parseShortDuration = positiveDurationUpTo(600, 's');
 
 /** Parses the path of a Unix socket. */
 export const parseSocketPath = (text: string): string => {
@@ -242,17 +229,6 @@ export const eventLogOption = (): Option =>
   );
 
 const SEEDS_MAX = 100_000;
-
-/** Returns a parser for a number that is greater than 0 and at most `max`. */
-export const positiveNumberUpTo =
-  (max: number) =>
-  (text: string): number => {
-    const value = Number(text);
-    if (text.trim() === '' || !(value > 0 && value <= max)) {
-      throw new InvalidArgumentError(`It must be a number greater than 0 and at most ${max}.`);
-    }
-    return value;
-  };
 
 /** Parses an inclusive range of seeds, such as `1..200`. */
 export const parseSeedRange = (text: string): number[] => {

@@ -1,21 +1,15 @@
 /** Parsers for `--for` and `--until` of `greenwave order`. */
 
 import { InvalidArgumentError } from 'commander';
+import { parseDuration } from '../../protocol/time-span.ts';
 import { DAYS_MAX, type LocalDeadline } from '../../runtime/operator/order-expiry.ts';
 
-const MINUTE_MS = 60_000;
-const UNITS_MS: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: MINUTE_MS,
-  h: 60 * MINUTE_MS,
-  d: 1440 * MINUTE_MS,
-};
+const DAY_MS = 86_400_000;
 
 /** Parses a duration such as `90`, `90s`, `30m`, `2h` or `3d`, and returns milliseconds. */
 export const parseLongDuration = (text: string): number => {
-  const [, digits = '', unit = 's'] = /^(\d+(?:\.\d+)?)([smhd])?$/.exec(text.trim()) ?? [];
-  const ms = Number(digits) * (UNITS_MS[unit] ?? 0);
-  if (digits === '' || ms <= 0 || ms > DAYS_MAX * 1440 * MINUTE_MS) {
+  const ms = parseDuration(text, 's') * 1000;
+  if (!(ms > 0 && ms <= DAYS_MAX * DAY_MS)) {
     throw new InvalidArgumentError('It must be a duration such as 90s, 30m, 2h or 3d.');
   }
   return Math.round(ms);

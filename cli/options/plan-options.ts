@@ -2,6 +2,7 @@
 
 import { InvalidArgumentError } from 'commander';
 import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
+import { parseDuration } from '../../protocol/time-span.ts';
 
 type Offsets = PlanChanges['offsets'];
 type Splits = PlanChanges['splits'];
@@ -10,9 +11,9 @@ type Splits = PlanChanges['splits'];
 const parseNamedSeconds = (text: string, form: string) =>
   text.split(',').map((part) => {
     const at = part.lastIndexOf('=');
-    const [name, digits] = [part.slice(0, Math.max(0, at)), part.slice(at + 1)];
-    const seconds = Number(digits);
-    if (name === '' || digits.trim() === '' || !(seconds >= 0 && seconds <= 600)) {
+    const [name, duration] = [part.slice(0, Math.max(0, at)), part.slice(at + 1)];
+    const seconds = parseDuration(duration, 's');
+    if (name === '' || !(seconds >= 0 && seconds <= 600)) {
       throw new InvalidArgumentError(
         `"${part}" must have the form ${form}, with at most 600 seconds.`,
       );

@@ -1,7 +1,8 @@
 /** The options of `greenwave drive` for external controllers, priority and weighing people. */
-import { InvalidArgumentError, Option } from 'commander';
+import { Option } from 'commander';
 import { CONTROLLER_TIMEOUT_S } from '../../integrations/sumo/drive/request-options.ts';
 import { WEIGHINGS, type Weighing } from '../../protocol/district/district.ts';
+import { durationInRange } from './durations.ts';
 
 export interface RequestArguments {
   readonly controller?: string;
@@ -11,11 +12,7 @@ export interface RequestArguments {
   readonly weigh?: Weighing;
 }
 
-const parseTimeout = (text: string): number => {
-  const { min, max } = CONTROLLER_TIMEOUT_S;
-  if (Number(text) >= min && Number(text) <= max) return Number(text);
-  throw new InvalidArgumentError(`It must be a number of seconds between ${min} and ${max}.`);
-};
+const parseTimeout = durationInRange(CONTROLLER_TIMEOUT_S.min, CONTROLLER_TIMEOUT_S.max, 's');
 
 export const requestOptions = (): Option[] => [
   new Option(

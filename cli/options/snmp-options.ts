@@ -5,7 +5,7 @@ import {
   PRIVACY_PROTOCOLS,
   SNMP_VERSIONS,
 } from '../../integrations/ntcip/controller/snmp-settings.ts';
-import { integerInRange } from './options.ts';
+import { wholeDurationInRange } from './durations.ts';
 
 export const snmpOptions = (): Option[] => [
   new Option('--snmp-version <version>', 'SNMP version (default: 1, or 3 with --user)').choices(
@@ -28,6 +28,6 @@ export const snmpOptions = (): Option[] => [
     .choices(PRIVACY_PROTOCOLS)
     .default('aes'),
   new Option('--timeout <ms>', 'time to wait for each SNMP response, in milliseconds')
-    .argParser(integerInRange(100, 2_000))
+    .argParser(wholeDurationInRange(100, 2_000, 'ms'))
     .default(500),
 ];

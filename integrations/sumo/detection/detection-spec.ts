@@ -7,6 +7,7 @@ import {
   SENSOR_RANGE_M,
   type Sensing,
 } from '../../../protocol/cabinet/sensor-readings.ts';
+import { parseDuration } from '../../../protocol/time-span.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOneOf } from '../../../runtime/option-checks.ts';
 
@@ -85,7 +86,8 @@ const applyModifier = (detection: Detection, modifier: string): Detection => {
   const { field, unit, min, max, example } = quantity;
   if (field in detection) throw new OperatorError(`${name} is given twice; remove one`);
   const digits = value.slice(0, value.length - unit.length);
-  const number = value.endsWith(unit) && /^\d+(\.\d+)?$/.test(digits) ? Number(digits) : Number.NaN;
+  const plain = value.endsWith(unit) && /^\d+(\.\d+)?$/.test(digits) ? Number(digits) : Number.NaN;
+  const number = field === 'latencyS' ? parseDuration(value, 's') : plain;
   if (number >= min && number <= max) return { ...detection, [field]: number };
   throw new OperatorError(
     `“${modifier}” needs a value from ${min}${unit} to ${max}${unit}, such as ${name}=${example}${unit}`,

@@ -6,6 +6,7 @@ import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { parseDuration } from '../../../protocol/time-span.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { findLeader } from './fault-effects.ts';
@@ -64,11 +65,13 @@ type FaultParser = (
 const parseTarget = (text: string, reportProblem: ProblemReporter): TimedTarget | undefined => {
   const at = text.lastIndexOf('@');
   const [, from = '', dots, to = ''] =
-    /^([\d.]*?)(?:(\.\.)([\d.]*))?$/.exec(text.slice(at + 1)) ?? [];
-  const atS = from === '' ? Number.NaN : Number(from);
-  const untilS = dots === undefined ? undefined : to === '' ? Number.POSITIVE_INFINITY : Number(to);
+    /^([\w.]*?)(?:(\.\.)([\w.]*))?$/.exec(text.slice(at + 1)) ?? [];
+  const atS = parseDuration(from, 's');
+  const untilS =
+    dots === undefined ? undefined : to === '' ? Number.POSITIVE_INFINITY : parseDuration(to, 's');
   const isInOrder = untilS === undefined || untilS > atS;
-  if (at > 0 && atS >= 0 && isInOrder) return { text, what: text.slice(0, at), atS, untilS };
+  if (at > 0 && Number.isFinite(atS) && isInOrder)
+    return { text, what: text.slice(0, at), atS, untilS };
   reportProblem('expected a time in seconds after @, as in n3@600, or a range, as in n3@600..900');
   return undefined;
 };
