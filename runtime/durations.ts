@@ -1,10 +1,5 @@
 /** Formats durations and computes their percentiles. */
-
-/** Returns the nearest-rank quantile of `values`. A `fraction` of 1 returns the maximum. */
-export const quantile = (values: readonly number[], fraction: number): number => {
-  const sorted = [...values].sort((a, b) => a - b);
-  return sorted[Math.min(sorted.length - 1, Math.ceil(fraction * sorted.length) - 1)] ?? Number.NaN;
-};
+import { quantile } from '../protocol/quantile.ts';
 
 /** Formats a duration, for example as `4 ms` or `12.3 s`. */
 export const formatDuration = (ms: number): string =>

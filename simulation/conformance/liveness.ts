@@ -3,6 +3,7 @@
  * performs indirect probes, and sends its heartbeats on time.
  */
 import type { Message } from '../../protocol/cluster/event.ts';
+import { quantile } from '../../protocol/quantile.ts';
 import { logEndOf, requestVote } from './elections.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType } from './recorder.ts';
@@ -93,9 +94,8 @@ export const checkHeartbeatInterval = (session: Session): void => {
     isOfType(item, 'detector.beat') && item.via === 'all' ? [item.message.at] : [],
   );
   const intervals = times.slice(1).map((at, k) => at - (times[k] as number));
-  intervals.sort((x, y) => x - y);
-  const [lowerQuartile, median, upperQuartile] = [0.25, 0.5, 0.75].map(
-    (quantile) => intervals[Math.floor(intervals.length * quantile)] ?? Number.POSITIVE_INFINITY,
+  const [lowerQuartile, median, upperQuartile] = [0.25, 0.5, 0.75].map((fraction) =>
+    intervals.length > 0 ? quantile(intervals, fraction) : Number.POSITIVE_INFINITY,
   ) as [number, number, number];
   // Check the quartiles of the heartbeat intervals instead of their mean. On a busy host, some
   // heartbeats are delayed and the next ones follow in a burst.

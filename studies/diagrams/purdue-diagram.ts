@@ -3,6 +3,8 @@
  * dot, with time of day on the x-axis and time in cycle on the y-axis. A cycle starts at the end of
  * green. Two lines mark the start and the end of green, so dots between them are arrivals on green.
  */
+
+import { quantile } from '../../protocol/quantile.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import {
   box,
@@ -88,7 +90,7 @@ const renderPanel = (
   const top = TOP_PX + index * (PANEL_PX + PANEL_GAP_PX);
   const plot = { left: LEFT_PX, right: RIGHT_PX, top, bottom: top + PANEL_PX };
   const cycles = splitIntoCycles(approach.greens);
-  const highestS = Math.max(10, quantile(cycles.map(lengthS), CYCLE_QUANTILE) * 1.08);
+  const highestS = Math.max(10, (quantile(cycles.map(lengthS), CYCLE_QUANTILE) || 0) * 1.08);
   const times = [beginS + span.fromMs / 1000, beginS + span.toMs / 1000] as const;
   const x = createScale([span.fromMs, span.toMs], [plot.left, plot.right]);
   const y = createScale([0, highestS], [plot.bottom, plot.top]);
@@ -163,9 +165,6 @@ const formatStatistics = (
     `mean green ${(greenS / Math.max(1, greens.length)).toFixed(0)} s`,
   ].join(' · ');
 };
-
-const quantile = (values: readonly number[], fraction: number): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(fraction * (values.length - 1))] ?? 0;
 
 const renderLegend = (): string[] => {
   const y = 76;

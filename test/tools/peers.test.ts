@@ -68,7 +68,7 @@ describe('the result table', () => {
           .map((cell) => cell.trim()),
       ),
     ).toEqual([
-      ['commit (current)', 'ms', '100', '1.0', '51.0', '96.0', '100', ''],
+      ['commit (current)', 'ms', '100', '1.0', '50.0', '95.0', '100', ''],
       ['commit (etcd)', 'ms', '3', '2.0', '3.0', '4.0', '4.0', ''],
     ]);
   });

@@ -1,6 +1,7 @@
 /** Formats the results of `npm run bench`: one row for each measurement and system. */
 import Table from 'cli-table3';
-import { formatTwoDigits, percentile, summariseSamples } from './statistics.ts';
+import { quantile } from '../../protocol/quantile.ts';
+import { formatTwoDigits, summariseSamples } from './statistics.ts';
 
 /**
  * Benchmark samples, keyed by the name of the Greenwave revision or third-party system that was
@@ -32,7 +33,7 @@ export class FigureTable {
 
   add({ label, unit, limit = '' }: Measurement, values: readonly number[]): void {
     const { n, median, max } = summariseSamples(values);
-    const figures = [percentile(values, 0), median, percentile(values, 0.95), max];
+    const figures = [quantile(values, 0), median, quantile(values, 0.95), max];
     this.#rows.push([label, unit, n, ...figures.map(formatFigure), limit]);
   }
 

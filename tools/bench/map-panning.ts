@@ -10,10 +10,10 @@
  */
 import Table from 'cli-table3';
 import type { Browser, Page } from 'playwright-core';
+import { quantile } from '../../protocol/quantile.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { launchBrowser } from './browser.ts';
 import { serveStagedDistrict } from './staged-district.ts';
-import { percentile } from './statistics.ts';
 
 const FRAME_BUDGET_MS = 16;
 const MOVES = 200;
@@ -86,9 +86,9 @@ try {
     for (const key of keys) await page.keyboard.press(key);
     await drag(page, WARM_UP_MOVES);
     const framesMs = await measureFramesMs(browser, page);
-    const figures = [0.5, 0.95, 1].map((quantile) => percentile(framesMs, quantile).toFixed(1));
+    const figures = [0.5, 0.95, 1].map((fraction) => quantile(framesMs, fraction).toFixed(1));
     table.push([level, framesMs.length, ...figures]);
-    if (!(percentile(framesMs, 0.95) <= FRAME_BUDGET_MS)) process.exitCode = 1;
+    if (!(quantile(framesMs, 0.95) <= FRAME_BUDGET_MS)) process.exitCode = 1;
   }
   const count = district.intersections.length;
   process.stdout.write(`${count} intersections, ${staged.countVehicles()} vehicles\n${table}\n`);

@@ -11,6 +11,7 @@ import Table from 'cli-table3';
 import type { Page } from 'playwright-core';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { quantile } from '../../protocol/quantile.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
@@ -76,7 +77,7 @@ export const measureFrames = async (): Promise<FrameStats> => {
       .slice(1)
       .map((t, k) => t - (frames[k] ?? t))
       .toSorted((a, b) => a - b);
-    const gapAt = (quantile: number) => gaps[Math.floor(gaps.length * quantile)] ?? Number.NaN;
+    const gapAt = (fraction: number) => quantile(gaps, fraction);
     const perSecond = (gaps.length * 1000) / FRAME_SAMPLE_MS;
     return {
       perSecond,

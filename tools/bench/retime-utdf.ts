@@ -8,9 +8,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { quantile } from '../../protocol/quantile.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { FigureTable } from './figure-table.ts';
-import { percentile } from './statistics.ts';
 import { generateUtdfStreet } from './utdf-street.ts';
 
 const TIMEOUT_MS = 600_000;
@@ -60,7 +60,7 @@ const add = (
   limit?: number,
 ) => {
   table.add({ label, unit, limit: limit?.toString() }, rounds.map(read));
-  if (limit && percentile(rounds.map(read), 0.5) > limit) process.exitCode = 1;
+  if (limit && quantile(rounds.map(read), 0.5) > limit) process.exitCode = 1;
 };
 add('10 signals', 's', ({ small }) => small.elapsedS, 10);
 add('100 signals', 's', ({ large }) => large.elapsedS);

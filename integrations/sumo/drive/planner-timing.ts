@@ -5,7 +5,7 @@
  * next stage, and sending lamp commands.
  */
 import type { Stopwatch, TimestampedEvent } from '../../../actors/bus/bus.ts';
-import { quantile } from '../../../runtime/durations.ts';
+import { quantile } from '../../../protocol/quantile.ts';
 
 /**
  * Timing statistics of the planning steps (the stage controller's handling of traffic estimates).

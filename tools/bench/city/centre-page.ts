@@ -9,6 +9,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { connect } from '@nats-io/transport-node';
 import type { Page } from 'playwright-core';
+import { quantile } from '../../../protocol/quantile.ts';
 import { launchBrowser } from '../browser.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';
 import { createTempFolder, findFreePorts, removeTempFolder } from '../processes/scratch.ts';
@@ -40,12 +41,8 @@ const measure = async (page: Page, screenshotFolder: string | undefined) => {
       await page.evaluate('new Promise((done) => requestAnimationFrame(() => setTimeout(done)))');
       totals.push(await readBusyMs());
     }
-    const times = totals
-      .slice(1)
-      .map((ms, k) => ms - (totals[k] ?? 0))
-      .sort((a, b) => a - b);
-    const formatQuantile = (quantile: number) =>
-      times[Math.round(quantile * (count - 1))]?.toFixed(1);
+    const times = totals.slice(1).map((ms, k) => ms - (totals[k] ?? 0));
+    const formatQuantile = (fraction: number) => quantile(times, fraction).toFixed(1);
     process.stdout.write(
       `${label}: median ${formatQuantile(0.5)} ms, p5 to p95 ${formatQuantile(0.05)} to ${formatQuantile(0.95)}, max ${formatQuantile(1)}, n = ${count}\n`,
     );

@@ -4,6 +4,7 @@
  */
 import { scaleLinear } from 'd3-scale';
 import { useRef } from 'preact/hooks';
+import { quantile } from '../../../protocol/quantile.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { useSize } from '../../elements/use-size.ts';
 import { type ApproachMeasures, computeMean } from '../../model/measures/approach-measures.ts';
@@ -113,8 +114,8 @@ interface ChartProps {
  * area, and each arrival is a dot.
  */
 const Cycles = ({ measures: { cycles, arrivals }, x }: ChartProps) => {
-  const lengths = cycles.map(({ fromMs, toMs }) => toMs - fromMs).sort((a, b) => a - b);
-  const longestMs = Math.max(10_000, lengths[Math.floor(CLIP_QUANTILE * lengths.length)] ?? 0);
+  const lengths = cycles.map(({ fromMs, toMs }) => toMs - fromMs);
+  const longestMs = Math.max(10_000, quantile(lengths, CLIP_QUANTILE) || 0);
   const scale = scaleLinear([0, longestMs / 1000], [FRAME.top + CYCLES_PX, FRAME.top])
     .nice(4)
     .clamp(true);
