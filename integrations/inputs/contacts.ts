@@ -4,16 +4,10 @@
  *
  * A preemption is sent as a lease that must be renewed, so it ends soon after this process dies.
  */
-import type { Socket } from 'node:net';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+
+import { DriverSubscription } from '../../cabinet/subscription.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import {
-  type LampsInput,
-  type LineFromNode,
-  parseLineFromDriver,
-  serialiseLampLine,
-} from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type { LampsInput, LineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { ContactState } from './frame-builder.ts';
 import type { Channel, Failure } from './sources/channel.ts';
 import { offline } from './sources/source.ts';
@@ -21,8 +15,6 @@ import { offline } from './sources/source.ts';
 const PREEMPTION_LEASE_MS = 5000;
 const RENEWAL_INTERVAL_MS = 2000;
 const RECONNECT_DELAY_MS = 250;
-/** A driver that leaves this much unread is disconnected. */
-const UNREAD_BYTES_MAX = 16_384;
 const UNREACHABLE = offline('the lamp driver is not reachable');
 
 interface ContactsOptions {
@@ -34,8 +26,7 @@ interface ContactsOptions {
 
 export class Contacts implements ContactState {
   readonly #options: ContactsOptions;
-  #socket: Socket | undefined;
-  #retryAtMs = 0;
+  readonly #driver: DriverSubscription;
   #failure: Failure | undefined = UNREACHABLE;
   #lamps: Lamps = {};
   /** The groups whose button was pressed since their last green. */
@@ -46,6 +37,16 @@ export class Contacts implements ContactState {
   constructor(options: ContactsOptions) {
     const channels = options.channels.filter(({ wiring }) => 'group' in wiring.sensor);
     this.#options = { ...options, channels };
+    this.#driver = new DriverSubscription({
+      path: options.path,
+      intersection: options.intersection,
+      reconnectDelayMs: RECONNECT_DELAY_MS,
+      onLine: (line) => this.#receive(line),
+      onDisconnect: () => {
+        this.#failure ??= UNREACHABLE;
+        this.#preempting.clear();
+      },
+    });
   }
 
   isWaiting(group: string): boolean {
@@ -66,7 +67,7 @@ export class Contacts implements ContactState {
 
   poll(nowMs: number): void {
     if (this.#options.channels.length === 0) return;
-    if (!this.#socket && nowMs >= this.#retryAtMs) this.#connect(nowMs);
+    this.#driver.poll(nowMs);
     this.#updatePreemptions(nowMs);
   }
 
@@ -74,7 +75,7 @@ export class Contacts implements ContactState {
   close(): void {
     for (const group of this.#preempting.keys())
       this.#sendInput({ input: 'preempt', group, active: false });
-    this.#socket?.end().unref();
+    this.#driver.end();
   }
 
   #listActiveGroups(kind: 'button' | 'preempt'): string[] {
@@ -98,25 +99,11 @@ export class Contacts implements ContactState {
     }
   }
 
-  #connect(nowMs: number): void {
-    const { path, intersection } = this.#options;
-    const socket = connectLocal({ path });
-    this.#socket = socket;
-    this.#retryAtMs = nowMs + RECONNECT_DELAY_MS;
-    socket.on('error', () => {});
-    socket.on('close', () => {
-      this.#socket = undefined;
-      this.#failure ??= UNREACHABLE;
-      this.#preempting.clear();
-    });
-    readSocketLines(socket, (text) => {
-      const line = parseLineFromDriver(text);
-      if (line?.type === 'lamps.showing') this.#handleLamps(line.lamps);
-      if (line?.type !== 'lamps.refused') return;
-      this.#failure = offline(`the lamp driver refuses the input: ${line.reason}`);
-      socket.destroy();
-    });
-    socket.write(serialiseLampLine({ type: 'lamps.watch', intersection }));
+  #receive(line: LineFromDriver): void {
+    if (line.type === 'lamps.showing') this.#handleLamps(line.lamps);
+    if (line.type !== 'lamps.refused') return;
+    this.#failure = offline(`the lamp driver refuses the input: ${line.reason}`);
+    this.#driver.disconnect();
   }
 
   #handleLamps(lamps: Lamps): void {
@@ -140,14 +127,7 @@ export class Contacts implements ContactState {
   }
 
   #sendInput(input: Omit<LampsInput, 'type' | 'intersection'>): void {
-    const socket = this.#socket;
-    if (!socket || this.#failure) return;
-    const line: LineFromNode = {
-      type: 'lamps.input',
-      intersection: this.#options.intersection,
-      ...input,
-    };
-    socket.write(serialiseLampLine(line));
-    if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
+    if (this.#failure) return;
+    this.#driver.send({ type: 'lamps.input', intersection: this.#options.intersection, ...input });
   }
 }

@@ -9,10 +9,8 @@ import { cabinetSocket, forecastSocket, statusSocket } from '../../cabinet/addre
 import { hostClock } from '../../cabinet/host-clock.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
 import { connectLocal } from '../../cabinet/local-socket.ts';
-import {
-  parseLineFromDriver,
-  serialiseLampLine,
-} from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { DriverSubscription } from '../../cabinet/subscription.ts';
+import type { LineFromDriver } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { type ForecastLine, parseForecastLine } from '../../protocol/cabinet/state-forecast.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -26,11 +24,9 @@ const FORECAST_TIMEOUT_MS = 2000;
 export class CabinetReader {
   readonly #district: District;
   readonly #intersection: Intersection;
-  readonly #driverPath: string;
   readonly #forecastPaths: ReadonlyMap<string, string>;
-  #driver: Socket | undefined;
+  readonly #driver: DriverSubscription;
   #report: DriverReport | undefined;
-  #connectedMs = -Infinity;
   /** When the unanswered request for the driver's time was sent. */
   #askedMs: number | undefined;
   readonly #requests = new Map<string, Socket>();
@@ -41,7 +37,16 @@ export class CabinetReader {
   constructor(district: District, intersection: Intersection) {
     this.#district = district;
     this.#intersection = intersection;
-    this.#driverPath = cabinetSocket(district, intersection.id);
+    this.#driver = new DriverSubscription({
+      path: cabinetSocket(district, intersection.id),
+      intersection: intersection.id,
+      reconnectDelayMs: RECONNECT_DELAY_MS,
+      onLine: (line) => this.#receive(line),
+      onDisconnect: () => {
+        this.#report = undefined;
+        this.#askedMs = undefined;
+      },
+    });
     this.#forecastPaths = new Map(
       nodesOf(intersection).map((node) => [node, forecastSocket(district, node)]),
     );
@@ -68,7 +73,8 @@ export class CabinetReader {
   }
 
   close(): void {
-    for (const socket of [this.#driver, ...this.#requests.values()]) socket?.destroy();
+    this.#driver.disconnect();
+    for (const socket of this.#requests.values()) socket.destroy();
   }
 
   /**
@@ -77,31 +83,13 @@ export class CabinetReader {
    */
   #pollDriver(): void {
     const nowMs = hostClock.now();
-    if (!this.#driver && nowMs - this.#connectedMs >= RECONNECT_DELAY_MS) this.#connect(nowMs);
-    if (!this.#driver || this.#askedMs !== undefined) return;
-    this.#askedMs = nowMs;
-    this.#driver.write(serialiseLampLine({ type: 'lamps.time', id: 0 }));
+    this.#driver.poll(nowMs);
+    if (this.#askedMs !== undefined) return;
+    if (this.#driver.send({ type: 'lamps.time', id: 0 })) this.#askedMs = nowMs;
   }
 
-  #connect(nowMs: number): void {
-    const socket = connectLocal({ path: this.#driverPath });
-    this.#driver = socket;
-    this.#connectedMs = nowMs;
-    socket.write(serialiseLampLine({ type: 'lamps.watch', intersection: this.#intersection.id }));
-    readSocketLines(socket, (text) => this.#receive(text));
-    socket.on('error', () => {});
-    socket.on('close', () => {
-      this.#driver = undefined;
-      this.#report = undefined;
-      this.#askedMs = undefined;
-    });
-  }
-
-  #receive(text: string): void {
-    const line = parseLineFromDriver(text);
-    // An unreadable line may have been a lamp change.
-    if (!line) this.#driver?.destroy();
-    else if (line.type === 'lamps.showing') {
+  #receive(line: LineFromDriver): void {
+    if (line.type === 'lamps.showing') {
       const { states = new Map(), confirmedMs = -Infinity } = this.#report ?? {};
       const isOrdered = line.byOrder === true;
       this.#report = { states: applyLamps(states, line.lamps, line.nowMs), isOrdered, confirmedMs };

@@ -2,15 +2,9 @@
  * Monitors the lamp states and sensor readings of an intersection through the same local sockets
  * that nodes use. A cabinet on another host cannot be monitored.
  */
-import type { Socket } from 'node:net';
 import { cabinetSocket, sensorSocket } from '../../../cabinet/address.ts';
-import { readSocketLines } from '../../../cabinet/lines.ts';
-import { connectLocal } from '../../../cabinet/local-socket.ts';
+import { DriverSubscription } from '../../../cabinet/subscription.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import {
-  parseLineFromDriver,
-  serialiseLampLine,
-} from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -18,6 +12,7 @@ import { sensorsAt } from '../../../runtime/sensor-socket.ts';
 
 /** Delay between attempts to connect to the lamp driver. */
 const RECONNECT_DELAY_MS = 2_000;
+const POLL_INTERVAL_MS = 500;
 
 interface CabinetListener {
   /** Called with the lamp states, or with undefined when the lamp driver disconnects. */
@@ -32,33 +27,27 @@ export const monitorCabinet = (
   { onLamps, onReadings }: CabinetListener,
 ): (() => void) => {
   const { id } = intersection;
-  let socket: Socket | undefined;
-  let timer: NodeJS.Timeout | undefined;
   let isClosed = false;
-  const connectToDriver = () => {
-    const driver = connectLocal({ path: cabinetSocket(district, id) });
-    socket = driver;
-    driver.on('connect', () =>
-      driver.write(serialiseLampLine({ type: 'lamps.watch', intersection: id })),
-    );
-    readSocketLines(driver, (text) => {
-      const line = parseLineFromDriver(text);
-      if (line?.type === 'lamps.showing') onLamps(line.lamps);
-    });
-    driver.on('error', () => {});
-    driver.on('close', () => {
-      if (isClosed) return;
-      onLamps(undefined);
-      timer = setTimeout(connectToDriver, RECONNECT_DELAY_MS).unref();
-    });
-  };
-  connectToDriver();
+  const driver = new DriverSubscription({
+    path: cabinetSocket(district, id),
+    intersection: id,
+    reconnectDelayMs: RECONNECT_DELAY_MS,
+    onLine: (line) => {
+      if (line.type === 'lamps.showing') onLamps(line.lamps);
+    },
+    onDisconnect: () => {
+      if (!isClosed) onLamps(undefined);
+    },
+  });
+  const poll = () => driver.poll(performance.now());
+  const timer = setInterval(poll, POLL_INTERVAL_MS).unref();
+  poll();
   const identity = { node: 'rsmp', intersection: id };
   const sensors = sensorsAt(sensorSocket(district, id), () => {})(identity, onReadings);
   return () => {
     isClosed = true;
-    clearTimeout(timer);
-    socket?.destroy();
+    clearInterval(timer);
+    driver.disconnect();
     sensors.close();
   };
 };
