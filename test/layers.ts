@@ -35,3 +35,14 @@ export const LAYERS: Record<string, Layer> = {
     ports: ['index.ts'],
   },
 };
+
+/** The folders and files of other integrations that an integration may import. Default: none. */
+export const INTEGRATION_IMPORTS: Record<string, readonly string[]> = {
+  // Lists the gateways' machines.
+  inspector: ['nats/', 'ntcip/', 'rsmp/'],
+  // Records event logs. The virtual controller takes traffic from SUMO and timing from Synchro.
+  ntcip: ['event-log/', 'sumo/', 'synchro/'],
+  // A run writes event logs, hosts controllers and splits cities. NEMA exports read Synchro files.
+  sumo: ['event-log/', 'external-controller/', 'nats/split/', 'synchro/'],
+  synchro: ['intersection-design/national-flash.ts'],
+};

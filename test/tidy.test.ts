@@ -10,7 +10,7 @@ import { storageEvents } from '../actors/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
 import { facts, messages } from '../protocol/cluster/event.ts';
-import { LAYERS } from './layers.ts';
+import { INTEGRATION_IMPORTS, LAYERS } from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
 /**
@@ -96,6 +96,20 @@ describe('the layers', () => {
       return ![folder, ...allowed].includes(target) && !ports.includes(to);
     });
     expect(upwards.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+  });
+
+  test('have exactly the declared imports between integrations', () => {
+    const found = imports.flatMap(({ folder, from, to }) => {
+      if (folder !== 'integrations' || !to.startsWith('integrations/')) return [];
+      const [, name = ''] = from.split('/');
+      const path = to.slice('integrations/'.length);
+      const allowed = INTEGRATION_IMPORTS[name]?.find((prefix) => path.startsWith(prefix));
+      return path.startsWith(`${name}/`) ? [] : [`${name} imports ${allowed ?? path}`];
+    });
+    const declared = Object.entries(INTEGRATION_IMPORTS).flatMap(([name, prefixes]) =>
+      prefixes.map((prefix) => `${name} imports ${prefix}`),
+    );
+    expect(new Set(found)).toEqual(new Set(declared));
   });
 
   test('that run in a browser import only their listed packages and no Node.js modules', () => {
