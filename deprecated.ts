@@ -1,6 +1,7 @@
 /** The names that release 0.1 exported for what has since been renamed. They remain supported. */
 import type { SensorListener } from './actors/sensors.ts';
 import type { SocketAddress } from './cabinet/local-socket.ts';
+import { concerns as machines } from './machines/node.ts';
 import {
   createSafetyChecker,
   type LampObservation,
@@ -66,3 +67,6 @@ export const town: typeof createDistrict = createDistrict;
 
 /** @deprecated Use {@link DistrictOptions}. */
 export type TownOptions = DistrictOptions;
+
+/** @deprecated Use {@link machines}. */
+export const concerns: typeof machines = machines;

@@ -82,7 +82,7 @@ export { progressMachine } from './machines/membership/progress.ts';
 export { reloadMachine } from './machines/membership/reload.ts';
 export { startupMachine } from './machines/membership/startup.ts';
 export type { NodeInput } from './machines/node.ts';
-export { concerns, nodeMachine } from './machines/node.ts';
+export { concerns as machines, nodeMachine } from './machines/node.ts';
 export { ordersMachine } from './machines/orders/orders.ts';
 export { demandMachine } from './machines/shared-intersection/demand.ts';
 export { holderMachine } from './machines/shared-intersection/holder.ts';

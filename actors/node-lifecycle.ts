@@ -70,14 +70,16 @@ export const reportFailures = (wiring: NodeWiring, options: ResolvedNodeOptions)
 
 /**
  * Asks the caller to restart the node when it merges into another cluster (`yielded`), when a newer
- * incarnation has superseded it (`outlived`), or when its description changes (`redescribed`).
+ * incarnation has superseded it (`outlived`), or when its description changes
+ * (`onConfigurationChanged`).
  */
 export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
   // The restart callbacks stop the node, so defer them until the bus has delivered the current
   // event.
   const defer = (callback: () => void) => void options.clock.setTimeout(callback, 0);
   wiring.watch((event) => {
-    if (event.type === 'description.outdated') defer(() => options.redescribed?.());
+    if (event.type === 'description.outdated')
+      defer(() => (options.onConfigurationChanged ?? options.redescribed)?.());
     if (event.type === 'merge.yielded') defer(() => options.yielded?.(event.group));
     if (event.type === 'membership.outlived') defer(() => options.outlived?.(event.by));
   });

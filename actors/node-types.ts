@@ -123,6 +123,8 @@ export interface NodeOptions {
    * Called when the node must run another description of its intersection. The caller must kill the
    * node and create a new one on the same store, with `agreed` set to `node.description.agreed`.
    */
+  readonly onConfigurationChanged?: () => void;
+  /** @deprecated Use {@link onConfigurationChanged}. */
   readonly redescribed?: () => void;
   /**
    * The description of the node's intersection that the district has agreed on, as the previous
@@ -202,9 +204,11 @@ export interface GreenwaveNode {
   /**
    * Returns the snapshot of one of the node's machines, or undefined if the machine is not running.
    *
-   * @param concern The name of the machine, such as `election`.
+   * @param machine The name of the machine, such as `election`.
    */
-  stateOf(concern: keyof typeof concerns): { value: unknown; context: unknown } | undefined;
+  getSnapshot(machine: keyof typeof concerns): { value: unknown; context: unknown } | undefined;
+  /** @deprecated Use {@link getSnapshot}. */
+  stateOf(machine: keyof typeof concerns): { value: unknown; context: unknown } | undefined;
   /**
    * Proposes a command for the replicated log. An appended command is not yet committed: watch for
    * `replica.committed` events to observe commits.

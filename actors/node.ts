@@ -88,6 +88,7 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
     propose: (command) => requests.request({ type: 'replica.request', command }),
     submit: submitter.submit,
     read: () => readUnderLease(wiring, requests),
+    getSnapshot: wiring.stateOf,
     stateOf: wiring.stateOf,
     tell: (platoons) => wiring.sendMessage(platoons),
     rejections: () => wiring.rejections(),

@@ -37,13 +37,57 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       description: 'Light every bulb of an intersection in turn, on a closed road',
       import: async () => (await import('./commands/lamp-test.ts')).lampTestCommand,
     },
+  ],
+  'Create and convert district files': [
     {
-      name: 'ntcip',
-      description: 'Monitor or steer an existing signal controller over NTCIP 1202',
-      import: async () => (await import('./commands/ntcip.ts')).ntcipCommand,
+      name: 'new',
+      description: 'Create a district file from a short description of one intersection',
+      import: async () => (await import('./commands/new.ts')).newCommand,
+    },
+    {
+      name: 'import',
+      description: 'Create a district file from a SUMO network, a map or Synchro data',
+      import: async () => (await import('./commands/import.ts')).importCommand,
+    },
+    {
+      name: 'export',
+      description: 'Export a district as SUMO signal programs or as a GeoJSON map',
+      import: async () => (await import('./commands/export.ts')).exportCommand,
+    },
+    {
+      name: 'split',
+      description: 'Split a city into districts that each fit in one network segment',
+      import: async () => (await import('./commands/split.ts')).splitCommand,
     },
   ],
-  'Operate a running district': [
+  'Study traffic and signal timing': [
+    {
+      name: 'retime',
+      description: 'Find better cycles, splits and offsets for a Synchro file or a SUMO scenario',
+      import: async () => (await import('./commands/retime.ts')).retimeCommand,
+    },
+    {
+      name: 'scenario',
+      description: 'Build a SUMO scenario from the streets, volumes and timing of a Synchro file',
+      import: async () => (await import('./commands/scenario.ts')).scenarioCommand,
+    },
+    {
+      name: 'drive',
+      description: 'Run a SUMO scenario in virtual time, and measure delay and stops',
+      import: async () => (await import('./commands/drive.ts')).driveCommand,
+    },
+    {
+      name: 'bench-traffic',
+      description: 'Compare all control modes, including SUMO’s, on a set of SUMO scenarios',
+      import: async () => (await import('./commands/bench-traffic.ts')).benchTrafficCommand,
+    },
+    {
+      name: 'measures',
+      description: 'Compute performance measures from the event logs of any controller',
+      import: async () => (await import('./commands/measures.ts')).measuresCommand,
+    },
+  ],
+  'Monitor a district': [
     {
       name: 'status',
       description: 'Show the running nodes, the leader and the commit index of each node',
@@ -60,36 +104,22 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       import: async () => (await import('./commands/metrics.ts')).metricsCommand,
     },
     {
-      name: 'rsmp',
-      description: 'Connect a running district to an RSMP supervisor',
-      import: async () => (await import('./commands/rsmp.ts')).rsmpCommand,
-    },
-    {
-      name: 'spat',
-      description: 'Send signal phase and timing (SPaT) messages to roadside units',
-      import: async () => (await import('./commands/spat.ts')).spatCommand,
-    },
-    {
-      name: 'city',
-      description:
-        'Run the NATS gateway that connects a district to the other districts of its city',
-      import: async () => (await import('./commands/city.ts')).cityCommand,
-    },
-    {
-      name: 'centre',
-      description: 'Show all districts of a city in one web UI, over NATS',
-      import: async () => (await import('./commands/centre.ts')).centreCommand,
-    },
-    {
-      name: 'rsmp-supervisor',
-      description: 'Run a minimal RSMP supervisor for testing',
-      import: async () => (await import('./commands/rsmp-supervisor.ts')).rsmpSupervisorCommand,
-    },
-    {
       name: 'event-log',
       description: 'Print or serve the event log of an intersection on this host',
       import: async () => (await import('./commands/event-log.ts')).eventLogCommand,
     },
+    {
+      name: 'history',
+      description: 'List the most recent operator commands and who gave them',
+      import: async () => (await import('./commands/history.ts')).historyCommand,
+    },
+    {
+      name: 'acknowledge',
+      description: 'Acknowledge an active alarm',
+      import: async () => (await import('./commands/acknowledge.ts')).acknowledgeCommand,
+    },
+  ],
+  'Operate the signals': [
     {
       name: 'plan',
       description:
@@ -105,22 +135,6 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       name: 'order',
       description: 'Override intersections with yellow flash, dark mode or manual control',
       import: async () => (await import('./commands/order.ts')).orderCommand,
-    },
-    {
-      name: 'change',
-      description:
-        'Change an intersection of a running district, such as its amber or signal groups',
-      import: async () => (await import('./commands/change.ts')).changeCommand,
-    },
-    {
-      name: 'retire',
-      description: 'Remove a node or an intersection from a running district',
-      import: async () => (await import('./commands/retire.ts')).retireCommand,
-    },
-    {
-      name: 'contract',
-      description: 'Change the cluster configuration (timing parameters) of a running district',
-      import: async () => (await import('./commands/contract.ts')).contractCommand,
     },
     {
       name: 'preempt',
@@ -147,15 +161,23 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       description: 'Clear a latched fault, so that the intersection stops flashing',
       import: async () => (await import('./commands/clear.ts')).clearCommand,
     },
+  ],
+  'Maintain a district': [
     {
-      name: 'acknowledge',
-      description: 'Acknowledge an active alarm',
-      import: async () => (await import('./commands/acknowledge.ts')).acknowledgeCommand,
+      name: 'change',
+      description:
+        'Change an intersection of a running district, such as its amber or signal groups',
+      import: async () => (await import('./commands/change.ts')).changeCommand,
     },
     {
-      name: 'history',
-      description: 'List the most recent operator commands and who gave them',
-      import: async () => (await import('./commands/history.ts')).historyCommand,
+      name: 'retire',
+      description: 'Remove a node or an intersection from a running district',
+      import: async () => (await import('./commands/retire.ts')).retireCommand,
+    },
+    {
+      name: 'contract',
+      description: 'Change the cluster configuration (timing parameters) of a running district',
+      import: async () => (await import('./commands/contract.ts')).contractCommand,
     },
     {
       name: 'key',
@@ -168,65 +190,40 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       import: async () => (await import('./commands/recover.ts')).recoverCommand,
     },
   ],
-  'Measure signal performance': [
+  'Connect other systems and districts': [
     {
-      name: 'measures',
-      description: 'Compute performance measures from the event logs of any controller',
-      import: async () => (await import('./commands/measures.ts')).measuresCommand,
-    },
-  ],
-  'Simulate and test': [
-    {
-      name: 'drive',
-      description: 'Run a SUMO scenario in virtual time, and measure delay and stops',
-      import: async () => (await import('./commands/drive.ts')).driveCommand,
+      name: 'ntcip',
+      description: 'Monitor or steer an existing signal controller over NTCIP 1202',
+      import: async () => (await import('./commands/ntcip.ts')).ntcipCommand,
     },
     {
-      name: 'virtual-controller',
-      description: 'Simulate an NTCIP 1202 controller that answers SNMP',
-      import: async () =>
-        (await import('./commands/virtual-controller.ts')).virtualControllerCommand,
+      name: 'rsmp',
+      description: 'Connect a running district to an RSMP supervisor',
+      import: async () => (await import('./commands/rsmp.ts')).rsmpCommand,
     },
     {
-      name: 'bench-traffic',
-      description: 'Compare all control modes, including SUMO’s, on a set of SUMO scenarios',
-      import: async () => (await import('./commands/bench-traffic.ts')).benchTrafficCommand,
+      name: 'spat',
+      description: 'Send signal phase and timing (SPaT) messages to roadside units',
+      import: async () => (await import('./commands/spat.ts')).spatCommand,
     },
     {
-      name: 'retime',
-      description: 'Find better cycles, splits and offsets for a Synchro file or a SUMO scenario',
-      import: async () => (await import('./commands/retime.ts')).retimeCommand,
-    },
-    {
-      name: 'new',
-      description: 'Create a district file from a short description of one intersection',
-      import: async () => (await import('./commands/new.ts')).newCommand,
-    },
-    {
-      name: 'import',
-      description: 'Create a district file from a SUMO network, a map or Synchro data',
-      import: async () => (await import('./commands/import.ts')).importCommand,
-    },
-    {
-      name: 'export',
-      description: 'Export a district as SUMO signal programs or as a GeoJSON map',
-      import: async () => (await import('./commands/export.ts')).exportCommand,
-    },
-    {
-      name: 'scenario',
-      description: 'Build a SUMO scenario from the streets, volumes and timing of a Synchro file',
-      import: async () => (await import('./commands/scenario.ts')).scenarioCommand,
-    },
-    {
-      name: 'split',
-      description: 'Split a city into districts that each fit in one network segment',
-      import: async () => (await import('./commands/split.ts')).splitCommand,
+      name: 'city',
+      description:
+        'Run the NATS gateway that connects a district to the other districts of its city',
+      import: async () => (await import('./commands/city.ts')).cityCommand,
     },
     {
       name: 'city-config',
       description: 'Write the configuration of the NATS servers that join the districts of a city',
       import: async () => (await import('./commands/city-config.ts')).cityConfigCommand,
     },
+    {
+      name: 'centre',
+      description: 'Show all districts of a city in one web UI, over NATS',
+      import: async () => (await import('./commands/centre.ts')).centreCommand,
+    },
+  ],
+  'Simulate and test': [
     {
       name: 'simulate',
       description: 'Simulate many nodes in virtual time, with seeded random faults',
@@ -241,6 +238,17 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
       name: 'conform',
       description: 'Test any node implementation for protocol conformance (docs/protocol.md)',
       import: async () => (await import('./commands/conform.ts')).conformCommand,
+    },
+    {
+      name: 'virtual-controller',
+      description: 'Simulate an NTCIP 1202 controller that answers SNMP',
+      import: async () =>
+        (await import('./commands/virtual-controller.ts')).virtualControllerCommand,
+    },
+    {
+      name: 'rsmp-supervisor',
+      description: 'Run a minimal RSMP supervisor for testing',
+      import: async () => (await import('./commands/rsmp-supervisor.ts')).rsmpSupervisorCommand,
     },
   ],
   Develop: [

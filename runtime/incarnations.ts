@@ -65,7 +65,7 @@ export interface RestartOptions {
    */
   readonly outbids: number;
   /** The node calls this function when it must run another description of its intersection. */
-  readonly redescribed: () => void;
+  readonly onConfigurationChanged: () => void;
   /** The agreed description of the intersection, as the previous incarnation knew it. */
   readonly agreed?: AgreedDescription;
 }
@@ -110,7 +110,7 @@ export const runIncarnations = (
     const node = create(store, {
       yielded: (group) => restart({ group }, outbids),
       outlived: (supersededBy) => restart({ supersededBy }, outbids + 1),
-      redescribed: () => restart({ isRedescribed: true }, outbids),
+      onConfigurationChanged: () => restart({ isRedescribed: true }, outbids),
       outbids,
       ...(agreed && { agreed }),
     });

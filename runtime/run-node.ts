@@ -152,6 +152,8 @@ export interface RunningNode {
    * restarts as a new incarnation when its cluster merges into another, or when peers have seen a
    * newer incarnation.
    */
+  readonly currentNode: GreenwaveNode;
+  /** @deprecated Use {@link currentNode}. */
   now(): GreenwaveNode;
   /**
    * Stops the node gracefully: transfers leadership, leaves the district and brings the lamps to
@@ -316,6 +318,9 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const stateOf: GreenwaveNode['stateOf'] = (concern) => now().stateOf(concern);
   const forecast = serveForecast({ district, node: id, stateOf, now: clock.now, report });
   return {
+    get currentNode() {
+      return now();
+    },
     now,
     stop: async () => {
       status.close();

@@ -149,7 +149,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   .option('--json', 'print each run and the means as JSON lines')
   .document({
     notes: [
-      'Repeat `--sense` to compare kinds of detection; the default is `vehicles`. `filed` is the ' +
+      'Repeat `--detection` to compare kinds of detection; the default is `vehicles`. `filed` is the ' +
         'scenario’s own programs, and `--controller` adds your controller to the comparison.',
     ],
     examples: [
@@ -160,7 +160,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       },
       {
         does: 'Compare adaptive control with the filed program under three kinds of detection',
-        run: 'greenwave bench-traffic scenarios --controls filed,adaptive --sense vehicles --sense loops,stop-line-only --sense vehicles,connected=20%',
+        run: 'greenwave bench-traffic scenarios --controls filed,adaptive --detection vehicles --detection loops,stop-line-only --detection vehicles,connected=20%',
         needs: 'SUMO',
       },
       {

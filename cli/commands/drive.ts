@@ -47,6 +47,7 @@ import {
   parseSeedRange,
   reachOption,
 } from '../options/options.ts';
+import { RenamedOption } from '../options/renamed-option.ts';
 import { reportOption } from '../options/report-option.ts';
 import { requestOptions, toRequestOptions } from '../options/request-options.ts';
 import { senseOption } from '../options/sense-option.ts';
@@ -136,11 +137,12 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     DRIVE_DEFAULTS.teleportAfterS,
   )
   .option('--no-forecasts', 'ignore the arrival forecasts from neighbouring nodes')
-  .option(
-    '--most <count>',
-    'maximum number of intersections per district, as in greenwave split; each district ' +
-      'has its own leader (default: all intersections form one district)',
-    integerInRange(1, INTERSECTIONS_MAX),
+  .addOption(
+    new RenamedOption(
+      '--max-intersections <count>',
+      'maximum number of intersections per district, as in greenwave split; each district ' +
+        'has its own leader (default: all intersections form one district)',
+    ).argParser(integerInRange(1, INTERSECTIONS_MAX)),
   )
   .option(
     '--until <seconds>',
@@ -180,7 +182,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   )
   .option(
     '--event-log <folder>',
-    'write event logs and their detector configuration for greenwave measures (see --sense loops)',
+    'write event logs and their detector configuration for greenwave measures (see --detection loops)',
   )
   .option('--gui', 'show the simulation in sumo-gui')
   .option('--journal', 'print the journal as JSON lines, before the summary')
@@ -198,7 +200,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       },
       {
         does: 'Use only stop-line loops, one of which is dead',
-        run: 'greenwave drive town.sumocfg --sense loops,stop-line-only,dead=1',
+        run: 'greenwave drive town.sumocfg --detection loops,stop-line-only,dead=1',
         needs: 'SUMO',
       },
       {
@@ -224,7 +226,7 @@ greenwave drive town.sumocfg --district edited.json`,
       },
       {
         does: 'Write a before-and-after report for a client',
-        run: 'greenwave drive town.sumocfg --sense loops --report town.html',
+        run: 'greenwave drive town.sumocfg --detection loops --report town.html',
         needs: 'SUMO',
       },
       {

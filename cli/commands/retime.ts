@@ -145,7 +145,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
       'A Synchro file needs no SUMO. The directory gets controller-sheet.csv, analysis.csv, UTDF.csv, ' +
         'district.json and report.html. --street, --signals, --counts, --period and --plan apply only here.',
       'For a SUMO scenario, the directory gets district.json, programs.add.xml and timing-sheet.csv. ' +
-        '--budget, --runs, --until, --teleport and --reach apply only here.',
+        '--budget, --runs, --until, --teleport and --scenario-root apply only here.',
     ],
     examples: [
       {
@@ -198,7 +198,8 @@ const SCENARIO_OPTIONS = ['budget', 'runs', 'until', 'teleport', 'reach'];
 
 const rejectOptions = (names: readonly string[], input: string): void => {
   const given = names.find((name) => retimeCommand.getOptionValueSource(name) === 'cli');
-  if (given) throw new OperatorError(`--${given} applies only to ${input}; omit it`);
+  if (given)
+    throw new OperatorError(`${retimeCommand.flagOf(given)} applies only to ${input}; omit it`);
 };
 
 /** A damaged file is recognised by its name, so that the right reader explains what is wrong. */
@@ -318,7 +319,7 @@ const listArguments = (file: string, options: Options): string[] => {
     'min-green': minGreen,
     until,
     teleport: teleport === DRIVE_DEFAULTS.teleportAfterS ? undefined : teleport,
-    reach,
+    'scenario-root': reach,
     output,
     report,
   };

@@ -25,6 +25,7 @@ import {
   parseSharerCount,
   referenceOption,
 } from '../options/options.ts';
+import { RenamedOption } from '../options/renamed-option.ts';
 import {
   computeDurationMs,
   replayCommand,
@@ -80,9 +81,11 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
     'number of nodes (2, 3 or 4) that share each intersection',
     parseSharerCount,
   )
-  .option(
-    '--apart',
-    'bootstrap the cluster on a partitioned network, with no expected node count (`expect`) set',
+  .addOption(
+    new RenamedOption(
+      '--partitioned',
+      'bootstrap the cluster on a partitioned network, with no expected node count (`expect`) set',
+    ),
   )
   .option(
     '--orders',

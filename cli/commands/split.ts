@@ -2,13 +2,13 @@
  * `greenwave split CITY.json -o FOLDER`: splits a city into districts that each fit in one network
  * segment. Nothing is written unless all districts are valid.
  */
-import { Option } from 'commander';
 import { writeDistrictFiles } from '../../integrations/nats/split/district-files.ts';
 import { splitCity } from '../../integrations/nats/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
+import { RenamedOption } from '../options/renamed-option.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 import { formatSplit, summariseSplit } from '../output/split-text.ts';
 
@@ -24,7 +24,7 @@ export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
   .argument('<city>', 'city file, as written by greenwave import')
   .requiredOption('-o, --output <folder>', 'output directory; one file is written per district')
   .addOption(
-    new Option('--most <count>', 'maximum number of intersections per district')
+    new RenamedOption('--max-intersections <count>', 'maximum number of intersections per district')
       .argParser(integerInRange(1, INTERSECTIONS_MAX))
       .default(DEFAULT_DISTRICT_SIZE_MAX),
   )
@@ -42,7 +42,7 @@ export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
     examples: [
       {
         does: 'Split the example district into districts of at most four intersections',
-        run: 'greenwave split districts/arterial.json --most 4 -o town',
+        run: 'greenwave split districts/arterial.json --max-intersections 4 -o town',
         prints: `…
 arterial: 2 districts of 3 intersections, written to town`,
       },

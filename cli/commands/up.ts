@@ -27,6 +27,7 @@ import {
   parseVehiclesPerHour,
   ttlOption,
 } from '../options/options.ts';
+import { RenamedOption } from '../options/renamed-option.ts';
 import { collectSupervisor } from '../options/rsmp-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatTimingWarnings } from '../output/timing-warning-text.ts';
@@ -106,24 +107,28 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .option('--no-traffic', 'do not simulate traffic')
   .option('--sumo <scenario>', 'simulate the traffic of a SUMO scenario (.sumocfg) in real time')
   .addOption(
-    new Option(
-      '--sense <level>',
+    new RenamedOption(
+      '--detection <level>',
       'with --sumo: level of vehicle detection available to the nodes',
     ).choices(SENSING),
   )
   .option('--gui', 'with --sumo: show the simulation in sumo-gui')
-  .option(
-    '--reach <folder>',
-    'with --sumo: directory in which the scenario may read and write files',
+  .addOption(
+    new RenamedOption(
+      '--scenario-root <folder>',
+      'with --sumo: directory in which the scenario may read and write files',
+    ),
   )
   .option(
     '--page-port <number>',
     'port of the web UI (default: the first free port)',
     integerInRange(0, 65_535),
   )
-  .option(
-    '--no-page',
-    'do not serve the web UI (with --json, it is served only if --page-port is given)',
+  .addOption(
+    new RenamedOption(
+      '--no-ui',
+      'do not serve the web UI (with --json, it is served only if --page-port is given)',
+    ),
   )
   .option(
     '--supervisor <host:port>',
@@ -224,7 +229,9 @@ const setUp = async (file: string | undefined, options: Options): Promise<Distri
     (name) => options[name] !== undefined,
   );
   if (sumoOptions.length > 0)
-    throw new OperatorError(`--${sumoOptions.join(' and --')} can only be used with --sumo`);
+    throw new OperatorError(
+      `${sumoOptions.map((key) => upCommand.flagOf(key)).join(' and ')} can only be used with --sumo`,
+    );
   const districtFile = file ?? shippedDistrict;
   const { district } = await readFile(districtFile, options);
   return {

@@ -4,6 +4,7 @@
  * diverge. A test runs the examples verbatim.
  */
 import { Command, type Help, type Option } from 'commander';
+import { RenamedOption } from './renamed-option.ts';
 import { findSimilarOptions } from './similar-options.ts';
 
 export interface Example {
@@ -47,6 +48,16 @@ export const UNKNOWN_OUTCOME = 'unknown: the command was sent, and may still tak
 
 export class DocumentedCommand extends Command {
   documentation: Documentation = { examples: [], exits: {} };
+
+  override addOption(option: Option): this {
+    super.addOption(option);
+    return option instanceof RenamedOption ? super.addOption(option.toAlias()) : this;
+  }
+
+  /** Returns the documented flag of the option whose value has this key. */
+  flagOf(key: string): string {
+    return this.options.find((option) => option.attributeName() === key)?.long ?? `--${key}`;
+  }
 
   addOptions(options: readonly Option[]): this {
     for (const option of options) this.addOption(option);

@@ -20,6 +20,7 @@ import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { parseSeeds } from '../../transport/seed-peers/seed-peers.ts';
 import { durationInRange, positiveDurationUpTo } from './durations.ts';
 import { natsOptions } from './nats-options.ts';
+import { RenamedOption } from './renamed-option.ts';
 
 const JOBS_MAX = 64;
 
@@ -255,11 +256,11 @@ export const parseIndexList = (text: string): number[] => {
 };
 
 /**
- * Creates the `--reach` option, which sets the directory in which a SUMO scenario may read and
- * write files.
+ * Creates the `--scenario-root` option, which sets the directory in which a SUMO scenario may
+ * read and write files.
  */
 export const reachOption = (): Option =>
-  new Option(
-    '--reach <folder>',
+  new RenamedOption(
+    '--scenario-root <folder>',
     'directory in which the scenario may read and write files (default: the scenario’s directory)',
   );

@@ -27,7 +27,7 @@ export const requestOptions = (): Option[] => [
   new Option('--preemption', 'let emergency vehicles call preemption'),
   new Option(
     '--weigh <unit>',
-    'whose delay adaptive control minimises; occupants are known only with --sense vehicles (default: vehicles)',
+    'whose delay adaptive control minimises; occupants are known only with --detection vehicles (default: vehicles)',
   ).choices(WEIGHINGS),
 ];
 

@@ -1,5 +1,5 @@
-/** The `--sense` option of the commands that run SUMO. */
-import { InvalidArgumentError, Option } from 'commander';
+/** The `--detection` option of the commands that run SUMO. */
+import { InvalidArgumentError, type Option } from 'commander';
 import {
   DETECTION_MODIFIERS,
   type DetectionSpec,
@@ -8,8 +8,9 @@ import {
 } from '../../integrations/sumo/detection/detection-spec.ts';
 import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { RenamedOption } from './renamed-option.ts';
 
-/** Validates a value of `--sense` and returns its canonical form. */
+/** Validates a value of `--detection` and returns its canonical form. */
 export const parseSense = (text: string): DetectionSpec => {
   try {
     return formatDetection(parseDetection(text));
@@ -19,8 +20,8 @@ export const parseSense = (text: string): DetectionSpec => {
 };
 
 export const senseOption = (): Option =>
-  new Option(
-    '--sense <level[,modifier…]>',
+  new RenamedOption(
+    '--detection <level[,modifier…]>',
     `vehicle detection available to the nodes: ${SENSING.join(', ')}; with the modifiers ` +
       `${DETECTION_MODIFIERS}; SENSORS is a number, or group, approach or lane with an optional ` +
       ':NAME',

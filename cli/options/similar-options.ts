@@ -16,8 +16,8 @@ export const findSimilarOptions = (typed: string, options: readonly string[]): s
 };
 
 /**
- * Splits an option name at its hyphens and drops the `no` prefix. For example, `--no-page` yields
- * `page`.
+ * Splits an option name at its hyphens and drops the `no` prefix. For example, `--no-ui` yields
+ * `ui`.
  */
 const splitOptionName = (option: string): string[] =>
   option.split('-').filter((part) => part !== '' && part !== 'no');

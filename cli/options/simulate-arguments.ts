@@ -63,7 +63,7 @@ const modeArgs = ({
   reference,
 }: SimulateArguments) => [
   ...(sharers ? ['--sharers', `${sharers}`] : shared ? ['--shared'] : []),
-  ...(apart ? ['--apart'] : []),
+  ...(apart ? ['--partitioned'] : []),
   ...(orders ? ['--orders'] : []),
   ...(maintenance ? ['--maintenance'] : []),
   ...(reference ? ['--reference'] : []),

@@ -32,7 +32,7 @@ export const formatInspectorLinks = ({
     `Inspector: ${page} (needs ${frame.host}, which is not reachable)`,
     statecharts
       ? `Without internet, open the statecharts of the web UI: ${statecharts.href}`
-      : 'Without internet, use the statecharts of the web UI: add --page-port 0, without --no-page',
+      : 'Without internet, use the statecharts of the web UI: add --page-port 0, without --no-ui',
   ].join('\n');
 };
 

@@ -1,7 +1,7 @@
 /**
  * Restricts the files that a scenario may access. A scenario is untrusted, and SUMO reads and
  * writes any file that the scenario specifies. A scenario may therefore only reference files in its
- * own directory, or in the directory that the user passes with `--reach`.
+ * own directory, or in the directory that the user passes with `--scenario-root`.
  */
 import { readlinkSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
@@ -50,7 +50,7 @@ export class FileScope {
       folder = dirname(folder);
     }
     const relativeFolder = relative('', folder) || '.';
-    return `if you trust the scenario, add --reach ${relativeFolder.length < folder.length ? relativeFolder : folder}`;
+    return `if you trust the scenario, add --scenario-root ${relativeFolder.length < folder.length ? relativeFolder : folder}`;
   }
 
   /**

@@ -57,7 +57,7 @@ export interface SimulatedNodeOptions {
    */
   readonly outlived: (by: number) => void;
   /** Called when the node must restart to run another description of its intersection. */
-  readonly redescribed: () => void;
+  readonly onConfigurationChanged: () => void;
   /** Called for each lamp sequence that the node sends, with the description that it runs. */
   readonly onSequence: (node: ObservedNode, running: Intersection) => void;
 }
@@ -132,7 +132,10 @@ export class SimulatedNode {
   readonly readWallMs = (): number => Math.max(0, this.#options.wall() + this.wallAheadMs);
 
   /** Returns the snapshot of one of the node's machines, or undefined if it is not running. */
-  stateOf: GreenwaveNode['stateOf'] = (concern) => this.#node?.stateOf(concern);
+  getSnapshot: GreenwaveNode['getSnapshot'] = (machine) => this.#node?.getSnapshot(machine);
+
+  /** @deprecated Use {@link getSnapshot}. */
+  stateOf: GreenwaveNode['getSnapshot'] = this.getSnapshot;
 
   /** Returns the node's signal forecast, or null while no forecast is available. */
   forecast(): GroupForecast[] | null {
@@ -201,9 +204,9 @@ export class SimulatedNode {
         this.#agreed = node.description && { ...node.description.agreed, index: 0, term: 0 };
         onClusterChanged();
       },
-      redescribed: () => {
+      onConfigurationChanged: () => {
         this.#agreed = node.description?.agreed;
-        this.#options.redescribed();
+        this.#options.onConfigurationChanged();
       },
       ...(this.#agreed && { agreed: this.#agreed }),
       outlived: onSuperseded,

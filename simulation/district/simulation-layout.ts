@@ -141,7 +141,7 @@ const createSimulatedNode = (
     directForecasts: options.hasDirectForecasts ? createDirectForecasts(district, id) : undefined,
     heard: (node, event) => invariants.heard(node, event),
     yielded: () => options.onClusterChanged(id),
-    redescribed: () => options.onRedescribed(id),
+    onConfigurationChanged: () => options.onRedescribed(id),
     onSequence: (node, running) => invariants.maintenance.checkSequence(node, running),
     outlived: (by) => options.onSuperseded(id, by),
     failed: (reason) => invariants.violate('nodes do not fail', id, reason),

@@ -202,15 +202,20 @@ export class Simulation {
    *
    * @throws If the district has no such node.
    */
-  place(id: string): SimulatedNode {
+  node(id: string): SimulatedNode {
     const node = this.#nodes.get(id);
     assert(node, `no node ${id} in this simulation`);
     return node;
   }
 
+  /** @deprecated Use {@link node}. */
+  place(id: string): SimulatedNode {
+    return this.node(id);
+  }
+
   /** Returns the ids of the running nodes. */
   running(): string[] {
-    return this.ids.filter((id) => this.place(id).standing === 'running');
+    return this.ids.filter((id) => this.node(id).standing === 'running');
   }
 
   /** Schedules a callback at the virtual time `atMs`. */
@@ -247,7 +252,7 @@ export class Simulation {
   sense(intersection: string, frame: SensorFrame): void {
     const match = this.district.intersections.find(({ id }) => id === intersection);
     assert(match, `no intersection ${intersection} in this simulation`);
-    for (const id of nodesOf(match)) this.place(id).sense(frame);
+    for (const id of nodesOf(match)) this.node(id).sense(frame);
   }
 
   /**
@@ -255,7 +260,7 @@ export class Simulation {
    * see their connections close.
    */
   kill(id: string, { silent = false } = {}): void {
-    const node = this.place(id);
+    const node = this.node(id);
     if (node.standing === 'down') return;
     this.counts.crashes += 1;
     this.#recordFault(silent ? faultNotes.killHost(id) : faultNotes.kill(id));
@@ -272,7 +277,7 @@ export class Simulation {
    * process can start on a suspended host.
    */
   whenAwake(id: string, callback: () => void): void {
-    const { clock, wakesMs } = this.place(id);
+    const { clock, wakesMs } = this.node(id);
     if (clock.isSuspended) this.at(wakesMs, () => this.whenAwake(id, callback));
     else callback();
   }
@@ -286,7 +291,7 @@ export class Simulation {
    * @param knownIncarnation An incarnation that peers have seen. The new one will be higher.
    */
   restart(id: string, loss: DiskLoss = {}, knownIncarnation?: number): void {
-    const node = this.place(id);
+    const node = this.node(id);
     if (node.standing !== 'down') return;
     if (node.clock.isSuspended) {
       this.whenAwake(id, () => this.restart(id, loss, knownIncarnation));
@@ -308,7 +313,7 @@ export class Simulation {
   stop(id: string): void {
     this.counts.stops += 1;
     this.#recordFault(faultNotes.stop(id));
-    this.place(id).stop();
+    this.node(id).stop();
   }
 
   /** Cuts the link from one node to another. The opposite direction is not affected. */
@@ -380,7 +385,7 @@ export class Simulation {
 
   /** Stalls a node's event loop for `ms` milliseconds. Its clock and lamp driver keep running. */
   stall(id: string, ms: number): void {
-    const node = this.place(id);
+    const node = this.node(id);
     if (node.standing === 'down') return;
     this.counts.stalls += 1;
     this.#recordFault(faultNotes.stall(id, ms));
@@ -391,7 +396,7 @@ export class Simulation {
    * Suspends a node's host for `ms` milliseconds, which freezes its clock and all its processes.
    */
   suspend(id: string, ms: number): void {
-    const node = this.place(id);
+    const node = this.node(id);
     if (node.clock.isSuspended) return;
     this.counts.suspensions += 1;
     this.#recordFault(faultNotes.suspend(id, ms));
@@ -406,13 +411,13 @@ export class Simulation {
    */
   drift(id: string, ppm: number): void {
     this.#recordFault(faultNotes.drift(id, ppm));
-    this.place(id).clock.drift(ppm);
+    this.node(id).clock.drift(ppm);
   }
 
   /** Sets the offset of a host's wall clock. A positive value puts the clock ahead. */
   setWall(id: string, aheadMs: number): void {
     this.#recordFault(`time of day of ${id} is ${aheadMs} ms ahead`);
-    this.place(id).wallAheadMs = aheadMs;
+    this.node(id).wallAheadMs = aheadMs;
   }
 
   /**
@@ -421,7 +426,7 @@ export class Simulation {
    */
   slow(id: string, times: number): void {
     this.#recordFault(`disk of ${id} is slowed by a factor of ${times}`);
-    this.place(id).disk.slowness = times;
+    this.node(id).disk.slowness = times;
   }
 
   /**
@@ -440,7 +445,7 @@ export class Simulation {
   #startNextIncarnation(id: string, knownIncarnation?: number): void {
     if (knownIncarnation !== undefined) this.counts.outbids += 1;
     this.network.crash(id);
-    this.place(id).kill();
+    this.node(id).kill();
     this.restart(id, {}, knownIncarnation);
   }
 

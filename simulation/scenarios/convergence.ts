@@ -57,7 +57,7 @@ export const findConvergenceProblem = (
   }
   if (leader === undefined || leader === null || !running.includes(leader))
     return 'no leader is running';
-  const isLeader = simulation.place(leader).stateOf('election')?.value === 'leader';
+  const isLeader = simulation.node(leader).getSnapshot('election')?.value === 'leader';
   return isLeader ? undefined : `the nodes follow ${leader}, but it is not in the leader state`;
 };
 
@@ -74,4 +74,4 @@ const contextOf = <Context>(
   simulation: Simulation,
   id: string,
   machine: 'membership' | 'election' | 'replica',
-): Context | undefined => simulation.place(id).stateOf(machine)?.context as Context | undefined;
+): Context | undefined => simulation.node(id).getSnapshot(machine)?.context as Context | undefined;

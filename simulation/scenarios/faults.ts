@@ -76,7 +76,7 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
       simulation.kill(node);
       // Set the wall clock back, so that the node cannot derive a higher incarnation number from
       // the current time.
-      simulation.setWall(node, simulation.place(node).wallAheadMs - SET_BACK_MS);
+      simulation.setWall(node, simulation.node(node).wallAheadMs - SET_BACK_MS);
       // Decide only at restart whether to wipe the disk, because the cluster's ability to tolerate
       // a lost disk changes over time.
       return () =>

@@ -27,7 +27,7 @@ const findIntersection = ({ district }: Simulation, node: string): Intersection 
 };
 
 const stateOf = (simulation: Simulation, node: string): State | undefined =>
-  simulation.place(node).observed.replica()?.state;
+  simulation.node(node).observed.replica()?.state;
 
 const shiftMaximumGreens = (intersection: Intersection, byS: number): Intersection => ({
   ...intersection,
@@ -53,7 +53,7 @@ export const installBoard = (simulation: Simulation, { node, file, isApart }: Re
   const ways = others.flatMap((id) => [[node, id] as const, [id, node] as const]);
   simulation.kill(node);
   for (const way of ways) simulation.cut(...way);
-  simulation.place(node).file = {
+  simulation.node(node).file = {
     ...district,
     ...(isApart && { expect: 1 }),
     intersections: district.intersections.map((one) => (one === own ? filed : one)),
@@ -70,7 +70,7 @@ export const replaceBoard = (simulation: Simulation, replacement: Replacement): 
   const isComplete = simulation
     .running()
     .some((id) => stateOf(simulation, id)?.members.length === simulation.ids.length);
-  const isAwake = !simulation.place(node).clock.isSuspended;
+  const isAwake = !simulation.node(node).clock.isSuspended;
   if (!isComplete || !isAwake || !canLoseDisk(simulation, node)) return () => {};
   return installBoard(simulation, replacement);
 };
@@ -79,7 +79,7 @@ export const replaceBoard = (simulation: Simulation, replacement: Replacement): 
 export const submitAsOperator = (simulation: Simulation, node: string, given: Command): void => {
   const requestId = `${given.kind}.${digestOf([given, simulation.now()])}`;
   const command = { ...given, requestId, by: { user: requestId } };
-  simulation.place(node).submit(command, simulation.invariants.maintenance.submitted(command));
+  simulation.node(node).submit(command, simulation.invariants.maintenance.submitted(command));
 };
 
 /** Lengthens the maximum greens of a node's intersection. The files stay as they are. */
@@ -92,7 +92,7 @@ export const changeIntersection = (simulation: Simulation, node: string): void =
   submitAsOperator(simulation, node, {
     kind: 'district.admit',
     node,
-    store: simulation.place(node).disk.storeId,
+    store: simulation.node(node).disk.storeId,
     intersection: shiftMaximumGreens(own, 1 + (nowMs % 9_973) / 1_000),
     links: [],
     change: { id: `change.${nowMs}`, from: digestOf(agreed) },
@@ -123,7 +123,7 @@ export const retire = (
 
 /** True if a node's store is retired, and has lost its vote. */
 const isRemoved = (simulation: Simulation, node: string): boolean => {
-  const { disk, clock } = simulation.place(node);
+  const { disk, clock } = simulation.node(node);
   const states = simulation.running().flatMap((id) => stateOf(simulation, id) ?? []);
   const isOut = (state: State) =>
     isRetired(state, { node, store: disk.storeId }) &&

@@ -63,7 +63,7 @@ export const proposeOverrides = (
     simulation.at(simulation.now() + intervalMs, propose);
     const running = simulation.running();
     if (running.length === 0) return;
-    const client = simulation.place(rng.pick(running));
+    const client = simulation.node(rng.pick(running));
     count += 1;
     const drawn = drawCommand(simulation, rng, client.readWallMs());
     const requestId = `order.${count}`;

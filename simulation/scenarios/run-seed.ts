@@ -249,7 +249,7 @@ const awaitConvergence = async (simulation: Simulation): Promise<number | null> 
     simulation.invariants.violate('it settles', 'city', message);
   }
   const state = simulation
-    .place(leaderOf(simulation) ?? simulation.ids[0] ?? '')
+    .node(leaderOf(simulation) ?? simulation.ids[0] ?? '')
     .observed.replica()?.state;
   if (state && simulation.violations.length === 0)
     simulation.invariants.maintenance.checkFinalState(state);

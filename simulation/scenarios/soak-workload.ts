@@ -37,7 +37,7 @@ export const startSoakSimulation = (
     const { id: intersection, groups } = rng.pick(simulation.district.intersections);
     count += 1;
     const fields = { id: `call.${count}`, intersection, group: rng.pick(groups).id, forS: 15 };
-    simulation.place(rng.pick(simulation.ids)).propose({ kind: 'preempt.call', ...fields });
+    simulation.node(rng.pick(simulation.ids)).propose({ kind: 'preempt.call', ...fields });
   };
   const churn = () => {
     simulation.at(simulation.now() + CHURN_INTERVAL_MS, churn);
@@ -66,7 +66,7 @@ const trimRecords = (simulation: Simulation): void => {
 export const measureContextSizes = (simulation: Simulation, id: string): Record<string, number> =>
   Object.fromEntries(
     (Object.keys(concerns) as (keyof typeof concerns)[]).map((machine) => {
-      const { context } = simulation.place(id).stateOf(machine) ?? { context: null };
+      const { context } = simulation.node(id).getSnapshot(machine) ?? { context: null };
       return [machine, JSON.stringify(context ?? null).length];
     }),
   );

@@ -12,10 +12,10 @@ type StoredCluster = { readonly group: string } | undefined;
  */
 export const canLoseDisk = (simulation: Simulation, id: string): boolean => {
   const isLost = ({ node, store }: { node: string; store: string }) =>
-    node === id || !simulation.ids.includes(node) || simulation.place(node).disk.storeId !== store;
+    node === id || !simulation.ids.includes(node) || simulation.node(node).disk.storeId !== store;
   const storedClusterIds = new Set(
     simulation.ids.map(
-      (node) => (simulation.place(node).disk.read('group') as StoredCluster)?.group,
+      (node) => (simulation.node(node).disk.read('group') as StoredCluster)?.group,
     ),
   );
   // Ignore clusters whose id is no longer stored on any disk, because they have no data to lose.

@@ -35,7 +35,7 @@ export const proposePlans = (simulation: Simulation, intervalMs: number): void =
       (one) => !one.hours && checkPlan(one, intersectionsOf(state)).length === 0,
     );
     const plan = configured ? { ...configured, id } : buildPlan(state, id);
-    simulation.place(proposer).propose({ kind: 'plan.adopt', plan });
+    simulation.node(proposer).propose({ kind: 'plan.adopt', plan });
   };
   simulation.at(simulation.now() + intervalMs, propose);
 };
@@ -55,7 +55,7 @@ export const proposePreemptions = (simulation: Simulation, intervalMs: number): 
     simulation.at(simulation.now() + intervalMs, call);
     const running = simulation.running();
     if (running.length === 0) return;
-    const proposer = simulation.place(rng.pick(running));
+    const proposer = simulation.node(rng.pick(running));
     const { id: intersection, groups } = rng.pick(shared);
     const group = rng.pick(groups).id;
     count += 1;
@@ -84,7 +84,7 @@ export const requestReads = (simulation: Simulation, intervalMs: number): void =
     const running = simulation.running();
     const readers = rng.shuffle(running).slice(0, READER_COUNT);
     for (const id of new Set([leaderOf(simulation), ...readers]))
-      if (id) simulation.place(id).read();
+      if (id) simulation.node(id).read();
   };
   simulation.at(simulation.now() + intervalMs, read);
 };
@@ -93,7 +93,7 @@ export const requestReads = (simulation: Simulation, intervalMs: number): void =
 export const leaderOf = (simulation: Simulation): string | undefined => {
   let [latest, leader]: [number, string | undefined] = [-1, undefined];
   for (const id of simulation.running()) {
-    const election = simulation.place(id).stateOf('election');
+    const election = simulation.node(id).getSnapshot('election');
     if (election?.value !== 'leader') continue;
     const { term } = election.context as { term: number };
     if (term > latest) [latest, leader] = [term, id];
@@ -102,4 +102,4 @@ export const leaderOf = (simulation: Simulation): string | undefined => {
 };
 
 const replicaOf = (simulation: Simulation, id: string): Replica | undefined =>
-  simulation.place(id).stateOf('replica')?.context as Replica | undefined;
+  simulation.node(id).getSnapshot('replica')?.context as Replica | undefined;

@@ -1,5 +1,5 @@
 /** Loads all CLI commands with their options. The CLI itself loads each command on demand. */
 import { loadCommands } from '../../cli/commands.ts';
 
-export const commandGroups = await loadCommands();
+const commandGroups = await loadCommands();
 export const commands = Object.values(commandGroups).flat();

@@ -43,7 +43,7 @@ test('a seventh node joins six running nodes, and all seven appear in one member
     'seventh.json',
     withTestPort(blocksOf('docs/add-an-intersection.md', 'json')[0] ?? ''),
   );
-  const running = sandbox.start(...up, '--no-page', '--no-traffic', '--json');
+  const running = sandbox.start(...up, '--no-ui', '--no-traffic', '--json');
   await running.fact('election.elected');
   const seventh = sandbox.start(...node, '--json');
   // Watch the journals of the existing nodes, because the new node may learn of its admission from

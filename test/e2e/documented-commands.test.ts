@@ -36,7 +36,7 @@ beforeAll(async () => {
   // Use a discovery port that is unique within this test run.
   const discovery = { port: discoveryPort(10) };
   district = sandbox.file('arterial.json', { ...shipped, discovery });
-  up = sandbox.start('up', district, '--no-page', '--no-traffic', '--json');
+  up = sandbox.start('up', district, '--no-ui', '--no-traffic', '--json');
   const isPlan = (command: { kind: string }) => command.kind === 'plan.adopt';
   const plan = () => up.findFact('replica.committed', ({ command }) => isPlan(command));
   await up.until('a plan', plan, 120_000);

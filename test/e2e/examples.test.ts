@@ -9,7 +9,7 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'nod
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Example } from '../../cli/options/documented-command.ts';
-import { commandGroups } from '../cli/all-commands.ts';
+import { commands } from '../cli/all-commands.ts';
 import { isInstalled, makeSmallTown, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
@@ -26,8 +26,31 @@ const TESTED_ELSEWHERE = ['conform', 'acknowledge'];
  * place of bulbs.
  */
 const NEEDS_TESTED_ELSEWHERE = ['nats-server', 'a controller', 'wired bulbs and a closed road'];
-/** Operator commands that do not need a running district. */
-const OFFLINE = ['key', 'recover'];
+/** The commands whose examples share one running district, in the order in which they run. */
+const ONLINE = [
+  'status',
+  'watch',
+  'metrics',
+  'rsmp',
+  'spat',
+  'city',
+  'centre',
+  'rsmp-supervisor',
+  'event-log',
+  'plan',
+  'timetable',
+  'order',
+  'change',
+  'retire',
+  'contract',
+  'preempt',
+  'priority',
+  'call',
+  'flash',
+  'clear',
+  'acknowledge',
+  'history',
+];
 
 warnIfSumoMissing('the command examples that need SUMO');
 
@@ -91,16 +114,15 @@ const checkExample = async ({ run, prints, isEndless }: Example) => {
   expect(isEndless ? [0, 1, null] : [0]).toContain(code);
 };
 
-const examples = Object.entries(commandGroups).flatMap(([group, commands]) =>
-  commands.flatMap((command) => {
+const examples = commands
+  .toSorted((a, b) => ONLINE.indexOf(a.name()) - ONLINE.indexOf(b.name()))
+  .flatMap((command) => {
     const name = command.name();
-    const isOnline = group.startsWith('Operate') && !OFFLINE.includes(name);
     return command.documentation.examples.map((example) => {
-      const needsDistrict = isOnline || example.run.includes('greenwave status');
+      const needsDistrict = ONLINE.includes(name) || example.run.includes('greenwave status');
       return { name, needsDistrict, ...example };
     });
-  }),
-);
+  });
 const selfContained = examples.filter(
   ({ name, needs }) => needs === undefined && !TESTED_ELSEWHERE.includes(name),
 );
@@ -136,8 +158,7 @@ afterAll(async () => {
 }, 60_000);
 
 test('each command has an example', () => {
-  const names = Object.values(commandGroups).flat();
-  expect(names.filter(({ documentation }) => documentation.examples.length === 0)).toEqual([]);
+  expect(commands.filter(({ documentation }) => documentation.examples.length === 0)).toEqual([]);
 });
 
 describe('on a running district', () => {

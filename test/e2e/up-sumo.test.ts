@@ -27,9 +27,9 @@ test('without SUMO, greenwave up fails immediately with installation instruction
 });
 
 test('SUMO options are rejected without --sumo', async () => {
-  const up = sandbox.start('up', '--sense', 'loops');
+  const up = sandbox.start('up', '--detection', 'loops');
   expect(await up.ended()).toBe(2);
-  expect(up.stderr).toContain('--sense can only be used with --sumo');
+  expect(up.stderr).toContain('--detection can only be used with --sumo');
 });
 
 describe.skipIf(!isInstalled || process.platform !== 'linux')('at a four-way intersection', () => {

@@ -53,7 +53,7 @@ export const recordBulbs = async (file: DistrictFile, intersection: NumberedInte
   simulation.start();
   const cycleS = programs?.[0]?.steps.reduce((sum, { splitS = 0 }) => sum + splitS, 0) ?? 0;
   await simulation.run(START_UP_MS + 2 * cycleS * 1000);
-  void simulation.place(node).propose({ kind: 'order.give', intersection: id, order: 'flash' });
+  void simulation.node(node).propose({ kind: 'order.give', intersection: id, order: 'flash' });
   await simulation.run(simulation.now() + FLASH_MS);
   if (!isFlashing) problems.push('the flash order was not carried out');
   return { changes, problems };

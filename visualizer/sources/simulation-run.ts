@@ -123,12 +123,12 @@ export class SimulationRun {
    */
   contextOf(node: string, machine: string): unknown {
     if (!this.#simulation.ids.includes(node)) return undefined;
-    return this.#simulation.place(node).stateOf(machine as MachineName)?.context;
+    return this.#simulation.node(node).getSnapshot(machine as MachineName)?.context;
   }
 
   /** Returns the signal forecast of a node, or null if none is available. */
   forecastOf(node: string): GroupForecast[] | null {
-    return this.#simulation.ids.includes(node) ? this.#simulation.place(node).forecast() : null;
+    return this.#simulation.ids.includes(node) ? this.#simulation.node(node).forecast() : null;
   }
 
   /**
@@ -199,7 +199,7 @@ export class SimulationRun {
     if (proposer === undefined)
       throw new Error('no node is running to accept the preemption request');
     for (const leg of planRouteLegs(this.#simulation.district, route, forS))
-      this.#simulation.place(proposer).propose(createPreemptCommand(leg));
+      this.#simulation.node(proposer).propose(createPreemptCommand(leg));
   }
 
   #delay(from: string, to: string, ms: number): void {

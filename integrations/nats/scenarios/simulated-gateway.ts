@@ -63,7 +63,7 @@ export class SimulatedGateway {
     const getReplica = () =>
       node === undefined
         ? undefined
-        : (city.place(node).stateOf('replica')?.context as Replica | undefined);
+        : (city.node(node).getSnapshot('replica')?.context as Replica | undefined);
     // An observer counts as having joined the cluster once it knows the leader and has received the
     // replicated state.
     const { leader = null, state } = getReplica() ?? {};

@@ -106,7 +106,7 @@ const indexNodes = ({ all }: Districts): Map<string, SimulatedNode> =>
       simulation.district.intersections.flatMap((intersection) =>
         nodesOf(intersection)
           .slice(0, 1)
-          .map((node) => [intersection.id, simulation.place(node)] as const),
+          .map((node) => [intersection.id, simulation.node(node)] as const),
       ),
     ),
   );

@@ -55,7 +55,7 @@ export const prepareDrive = async (
   const district = validateScenarioDistrict(imported, scenario);
   const faults = parseFaults({ kill: killNodes, cut: cutLinks }, district);
   if (maxDistrictSize !== undefined && faults.length > 0) {
-    throw new OperatorError('--kill and --cut require a single district; omit --most');
+    throw new OperatorError('--kill and --cut require a single district; omit --max-intersections');
   }
   const parts =
     maxDistrictSize === undefined

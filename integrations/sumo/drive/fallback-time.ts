@@ -16,7 +16,7 @@ export class FallbackTime {
     for (const simulation of simulations) {
       for (const intersection of simulation.district.intersections) {
         if (intersection.node === undefined) continue;
-        const node = simulation.place(intersection.node);
+        const node = simulation.node(intersection.node);
         const phases = node.stateOf('phases');
         const isRunning = phases !== undefined && followsPhases(phases);
         const mode = isRunning && controlMode(phases.context as Phases, node.clock.now());

@@ -39,7 +39,7 @@ export const findLeader = (simulation: Simulation): Leader | undefined =>
   simulation
     .running()
     .flatMap((id): Leader[] => {
-      const state = simulation.place(id).stateOf('election');
+      const state = simulation.node(id).getSnapshot('election');
       if (state?.value !== 'leader') return [];
       return [{ leader: id, term: (state.context as { term: number }).term }];
     })

@@ -108,12 +108,12 @@ const parseKill: FaultParser = (
 
 const selectVictims = (what: string, simulation: Simulation): string[] => {
   if (what !== 'leader' && what !== 'majority') {
-    return simulation.place(what).standing === 'down' ? [] : [what];
+    return simulation.node(what).standing === 'down' ? [] : [what];
   }
   const leader = findLeader(simulation)?.leader;
   if (leader === undefined) return [];
   if (what === 'leader') return [leader];
-  const replica = simulation.place(leader).stateOf('replica')?.context as Replica | undefined;
+  const replica = simulation.node(leader).getSnapshot('replica')?.context as Replica | undefined;
   const voters = replica ? votersOf(replica).voters.map(({ node }) => node) : [];
   const others = voters.filter((node) => node !== leader).sort();
   return [leader, ...others].slice(0, Math.floor(voters.length / 2) + 1);

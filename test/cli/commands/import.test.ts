@@ -160,14 +160,14 @@ describe('greenwave import', () => {
 
   test('has the documented options', () => {
     expect(importCommand.name()).toBe('import');
-    expect(importCommand.options.map(({ long }) => long)).toEqual([
+    expect(importCommand.options.filter(({ hidden }) => !hidden).map(({ long }) => long)).toEqual([
       '--output',
       '--name',
       '--amber',
       '--red-clearance',
       '--min-green',
       '--as-filed',
-      '--reach',
+      '--scenario-root',
       '--plan',
       '--json',
       '--timing-warnings',

@@ -3,11 +3,15 @@ import { expect, test } from 'vitest';
 import { upCommand } from '../../../cli/commands/up.ts';
 import { findSimilarOptions } from '../../../cli/options/similar-options.ts';
 
-const options = upCommand.options.flatMap(({ long }) => long ?? []);
+const options = upCommand
+  .createHelp()
+  .visibleOptions(upCommand)
+  .flatMap(({ long }) => long ?? []);
 
 test.each([
   ['--port', ['--page-port']],
-  ['--page', ['--page-port', '--no-page']],
+  ['--page', ['--page-port']],
+  ['--ui', ['--no-ui']],
   ['--keyfile', ['--key-file']],
   ['--demnad', ['--demand']],
   ['--sed', ['--seed']],

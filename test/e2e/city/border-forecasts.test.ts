@@ -30,7 +30,7 @@ test.skipIf(!isAvailable)(
       const { name } = district;
       const discovery = { ...district.discovery, port: discoveryPort(26 + k) };
       const file = sandbox.file(`${name}.json`, { ...district, discovery });
-      const up = sandbox.start('up', file, '--json', '--no-page');
+      const up = sandbox.start('up', file, '--json', '--no-ui');
       const gateway = sandbox.start('city', file, '--nats', server.url, '--no-logs');
       return { up, gateway, nodes: district.intersections.map(({ node }) => node) };
     });

@@ -62,7 +62,7 @@ describe('a scenario', () => {
     );
   });
 
-  test('may reference files in the directory given by --reach', async () => {
+  test('may reference files in the directory given by --scenario-root', async () => {
     cpSync(network, join(parent, 'other.net.xml'));
     const above = '<net-file value="../other.net.xml"/>';
     const read = await readScenario(scenario(above), { reach: parent });
@@ -102,7 +102,7 @@ describe('a scenario', () => {
     const reach = nearby.length < parent.length ? nearby : parent;
     await expect(readScenario(file)).rejects.toThrow(
       `${file}: options reference files outside the scenario's directory: ` +
-        `<net-file value="linked.net.xml"/>; if you trust the scenario, add --reach ${reach}`,
+        `<net-file value="linked.net.xml"/>; if you trust the scenario, add --scenario-root ${reach}`,
     );
   });
 

@@ -22,7 +22,7 @@ const commandOf = ({ seed, nodes, shared, apart }: SimulateOptions): string =>
   [
     `greenwave simulate --seed ${seed} --nodes ${nodes} --minutes ${MINUTES} --faults ${FAULTS}`,
     typeof shared === 'number' ? `--sharers ${shared}` : '--shared',
-    ...(apart ? ['--apart'] : []),
+    ...(apart ? ['--partitioned'] : []),
   ].join(' ');
 
 export class HalfHours {

@@ -28,7 +28,7 @@ const APART =
 const runApart = async (seed: number) => {
   const run = { seed, nodes: 6, durationMs: MINUTE_MS, faults: 'heavy' as const, apart: true };
   const outcome = await simulate(run);
-  const reproCommand = `greenwave simulate --seed ${seed} --nodes 6 --minutes 1 --faults heavy --apart`;
+  const reproCommand = `greenwave simulate --seed ${seed} --nodes 6 --minutes 1 --faults heavy --partitioned`;
   expect(outcome.violations, reproCommand).toEqual([]);
   expect(outcome.groups).toBeGreaterThan(1);
   expect(outcome.yields).toBeGreaterThan(0);

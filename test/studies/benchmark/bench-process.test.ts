@@ -50,7 +50,7 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
 
   test('drive --seeds compares with the filed program, and a reused worker gives the result of a single run', async () => {
     const run = async (...args: string[]) => {
-      const options = ['--until', '120', '--sense', 'loops,missed=10%', '--json', ...args];
+      const options = ['--until', '120', '--detection', 'loops,missed=10%', '--json', ...args];
       const process = new Process(['drive', join(square, 'square.sumocfg'), ...options], square);
       expect(await process.ended(240_000)).toBe(0);
       return process.stdout

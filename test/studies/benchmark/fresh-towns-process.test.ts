@@ -76,7 +76,7 @@ test.skipIf(!canRun)(
   async () => {
     const file = await generateScenario(join(folder, 'as-filed'), 'december', 'town-01');
     const compare = async (...args: string[]) => {
-      const options = ['--seeds', '1..1', '--until', '300', '--sense', 'vehicles,connected=5%'];
+      const options = ['--seeds', '1..1', '--until', '300', '--detection', 'vehicles,connected=5%'];
       const drive = new Process(['drive', file, ...options, '--json', ...args], folder);
       expect(await drive.ended(120_000)).toBe(0);
       return JSON.parse(drive.stdout.trim().split('\n').at(-1) ?? '');

@@ -101,7 +101,7 @@ export class JoinedDistricts {
   /** Returns the simulated node that controls an intersection. */
   nodeAt(intersection: string): SimulatedNode {
     const { simulation, district } = this.#memberAt(intersection);
-    return simulation.place(
+    return simulation.node(
       district.intersections.find(({ id }) => id === intersection)?.node ?? '',
     );
   }
@@ -148,7 +148,7 @@ export class JoinedDistricts {
       district: { ...district, intersections: [], links: [], plans: [] },
       store: volatileStore({ id: 'gateway', incarnation: 1 }),
       transport: simulation.network.transport('gateway'),
-      clock: simulation.place(simulation.ids[0] ?? '').clock,
+      clock: simulation.node(simulation.ids[0] ?? '').clock,
       lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),
     });
     node.watch((emitted) => {

@@ -170,7 +170,7 @@ class EvaluationRun {
     for (const { id: intersection, ...served } of this.#simulation.district.intersections) {
       const nodes = nodesOf({ id: intersection, ...served });
       for (const forecast of nodes.flatMap(
-        (node) => this.#simulation.place(node).forecast() ?? [],
+        (node) => this.#simulation.node(node).forecast() ?? [],
       )) {
         const { group, greenStart, greenEnd } = forecast;
         const one = { intersection, group, atMs };
@@ -187,7 +187,7 @@ class EvaluationRun {
   #detectDisturbances(): void {
     for (const intersection of this.#simulation.district.intersections) {
       const fingerprint = nodesOf(intersection).map((node) => {
-        const simulatedNode = this.#simulation.place(node);
+        const simulatedNode = this.#simulation.node(node);
         const phases = simulatedNode.stateOf('phases');
         const context = phases?.context as
           | { plan: unknown; expected: unknown; offsetMs: unknown; forecasts: ForecastCheck }
@@ -224,7 +224,7 @@ class EvaluationRun {
       const buttons = groups.filter(({ onCall }) => onCall);
       if (node === undefined || buttons.length === 0) continue;
       const group = rng.pick(buttons).id;
-      this.#simulation.place(node).cabinet?.input({ input: 'call', group, active: true });
+      this.#simulation.node(node).cabinet?.input({ input: 'call', group, active: true });
     }
   }
 
@@ -240,7 +240,7 @@ class EvaluationRun {
     if (running.length === 0) return;
     const { id: intersection, groups } = rng.pick(simulation.district.intersections);
     const call = { id: `call${step}`, intersection, group: rng.pick(groups).id };
-    const proposer = simulation.place(rng.pick(running));
+    const proposer = simulation.node(rng.pick(running));
     if (step % 45 === 0) proposer.propose({ kind: 'preempt.call', ...call, forS: 20 });
     if (step % 70 === 10) {
       proposer.propose({ kind: 'priority.call', ...call, id: `bus${step}`, forS: 30 });

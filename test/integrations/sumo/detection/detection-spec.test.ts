@@ -1,4 +1,4 @@
-/** Tests the syntax of `--sense`. */
+/** Tests the syntax of `--detection`. */
 import { expect, test } from 'vitest';
 import {
   formatDetection,

@@ -43,7 +43,7 @@ test('a light that exceeds a limit of district files stays with SUMO, and the ot
 test.each([
   ['a Git LFS pointer', 'version https://git-lfs.github.com/spec/v1\nsize 5\n', 'git lfs pull'],
   ['a circular include', '<net><include href="town.net.xml"/></net>', 'circular include'],
-  ['an include outside its directory', '<net><include href="../a.xml"/></net>', '--reach'],
+  ['an include outside its directory', '<net><include href="../a.xml"/></net>', '--scenario-root'],
 ])('%s is rejected with a remedy', async (_, text, remedy) => {
   await expect(importText(text)).rejects.toThrow(remedy);
 });
