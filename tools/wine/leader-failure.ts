@@ -10,7 +10,6 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 
 const NODES = 6;
-const VOTERS = 5;
 const STEP_TIMEOUT_MS = 90_000;
 const POLL_INTERVAL_MS = 200;
 
@@ -25,7 +24,7 @@ const pids = new Map<string, number>();
 const leaders = new Map<string, string>();
 const lampsByIntersection = new Map<string, Readonly<Record<string, string>>>();
 const turnedGreen = new Set<string>();
-let voterCount = 0;
+let plannedCount = 0;
 let hasEnded = false;
 
 const record = (line: JournalLine): void => {
@@ -40,8 +39,8 @@ const record = (line: JournalLine): void => {
   if (line.kind !== 'fact') return;
   const { node, event } = line;
   if (event.type === 'election.elected') leaders.set(node, event.leader);
-  if (event.type === 'replica.committed' && 'voters' in event.command)
-    voterCount = event.command.voters.length;
+  if (event.type === 'replica.committed' && event.command.kind === 'plan.adopt')
+    plannedCount = event.command.plan.intersections.length;
 };
 
 if (up.stdout) createInterface({ input: up.stdout }).on('line', (text) => record(JSON.parse(text)));
@@ -54,7 +53,7 @@ const waitUntil = async (claim: string, holds: () => boolean): Promise<void> => 
   const deadlineMs = performance.now() + STEP_TIMEOUT_MS;
   while (!holds()) {
     if (hasEnded || performance.now() > deadlineMs) {
-      print(`not ok: ${claim}`);
+      print(`not ok: ${claim}; leaders: ${JSON.stringify([...leaders])}`);
       up.kill();
       process.exit(1);
     }
@@ -67,7 +66,10 @@ const haveOneLeader = (count: number) =>
   leaders.size === count && new Set(leaders.values()).size === 1;
 
 await waitUntil('every intersection shows a green', () => turnedGreen.size === NODES);
-await waitUntil('all nodes agree on a leader', () => voterCount === VOTERS && haveOneLeader(NODES));
+await waitUntil(
+  'all nodes agree on a leader and a plan',
+  () => plannedCount === NODES && haveOneLeader(NODES),
+);
 const [leader = ''] = leaders.values();
 leaders.clear();
 process.kill(pids.get(leader) ?? Number.NaN, 'SIGKILL');
