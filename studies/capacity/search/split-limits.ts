@@ -7,6 +7,7 @@ import type { Tables } from '../../../integrations/synchro/tables.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
 import type { Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';
+import { computeArrowReserveS } from './arrow-reserve.ts';
 
 export interface SplitLimit {
   /** The phase with its existing split. */
@@ -27,9 +28,10 @@ const ROUNDING_S = 1;
 
 /** `minGreenS` raises the minimum green of every phase that serves vehicles. */
 export const computeSplitLimits = (
-  { controller, approaches }: Signal,
+  signal: Signal,
   { tables, minGreenS = 0, warn }: { tables: Tables; minGreenS?: number | undefined; warn: Warn },
 ): SplitLimit[] => {
+  const { controller, approaches } = signal;
   const lamps = buildSignalGroups(controller);
   const uncounted = approaches.flatMap(findUncountedGroups).flatMap(phaseNumbersOf);
   return controller.phases.map((phase) => {
@@ -61,6 +63,7 @@ export const computeSplitLimits = (
     const isHold = !hasVehicles && own.length > crossings.length;
     const neededS = Math.max(
       minimumS,
+      Math.ceil(computeArrowReserveS(signal, phase)),
       ...crossings.map(({ group }) => group.minGreenS + changeOf(group)),
     );
     const floorS = Math.max(
