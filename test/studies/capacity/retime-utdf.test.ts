@@ -58,7 +58,9 @@ test.each([
     35,
   ],
 ])('the split of a quiet street shrinks to %s', (_, row, splitS) => {
-  const result = retime(street(1, row), { minS: 100 });
+  // With equal left turns, neither ring has to wait for the other at the barrier.
+  const volumes = 'Volume,1,60,140,50,60,140,60,80,900,40,60,600,60';
+  const result = retime(street(1, volumes, row), { minS: 100 });
   expect(result.outcome).toBe('improved');
   expect(splitsOf(result)[3]).toBe(splitS);
   expect(formatSheet(buildControllerSheet(result)).includes('below its minimum of 42.5 s')).toBe(
