@@ -1,6 +1,6 @@
 /**
- * Derives example events from a statechart: one for each event type and wildcard, and the done,
- * error and snapshot events of each child. The event domain adds payloads.
+ * Derives example events from a statechart: one for each event type, wildcard and route, and the
+ * done, error and snapshot events of each child. The event domain adds payloads.
  */
 import type { AnyStateMachine } from 'xstate';
 import { listStateNodes } from './chart-elements.ts';
@@ -18,6 +18,8 @@ const CHILD_EVENTS: Readonly<Record<string, readonly Fields[]>> = {
   'xstate.error.actor.': [{ error: new Error('failure') }, {}],
   'xstate.snapshot.': [{ snapshot: { status: 'active', context: {} } }, {}],
 };
+
+export const ROUTE_EVENT = 'xstate.route';
 
 const childIdOf = (type: string): string | undefined => {
   const prefix = Object.keys(CHILD_EVENTS).find((candidate) => type.startsWith(candidate));
@@ -44,6 +46,9 @@ export const createChartEvents = (
   const types = [...descriptors]
     .filter((descriptor) => !internal.includes(descriptor))
     .map((descriptor) => toEventType(descriptor, descriptors));
+  const routes = listStateNodes(machine.root)
+    .filter(({ config }) => config.route && config.id)
+    .map(({ id }) => ({ type: ROUTE_EVENT, to: `#${id}` }));
   const isHandled = (type: string) =>
     internal.some((one) => (one.endsWith('.*') ? type.startsWith(one.slice(0, -1)) : one === type));
 
@@ -73,7 +78,7 @@ export const createChartEvents = (
       .filter(({ type }) => examples.every((example) => example.type !== type));
     const generated = [
       ...types.flatMap((type) => generate(type, context)),
-      ...placeholders.map((event): EventMove => ({ type: 'receive', event })),
+      ...[...routes, ...placeholders].map((event): EventMove => ({ type: 'receive', event })),
     ].filter(({ event }) => !leaves.includes(event.type));
     const given = examples
       .map((event, k): EventMove => ({ type: 'receive', event, varies: [`example ${k}`] }))

@@ -45,7 +45,7 @@ export interface RunSettings {
   /**
    * The table format. Without it, a table has format 1, which is replayed but never generated.
    * Format 1 implies `bus`, and omits parameters, sent events, children, tags and output.
-   * Format 3 groups the events that have no effect.
+   * Format 3 groups the events that have no effect, and reads the getters of context values.
    */
   readonly format?: 2 | 3;
   /** See `Alphabet.bus`. */
@@ -86,6 +86,7 @@ export class MachineRun {
   readonly hasBus: boolean;
   readonly isFormat1: boolean;
   readonly groupsIgnoredEvents: boolean;
+  readonly #readsHiddenFields: boolean;
   readonly #masked: readonly string[];
   /** The names of the `after` timers, such as `patience of open`, by timer id. */
   readonly delayNames: ReadonlyMap<string, string>;
@@ -93,6 +94,7 @@ export class MachineRun {
   constructor(machine: AnyStateMachine, settings: RunSettings, { isInstrumented = true } = {}) {
     this.isFormat1 = settings.format === undefined;
     this.groupsIgnoredEvents = settings.format === 3;
+    this.#readsHiddenFields = settings.format === 3;
     this.#masked = settings.masked ?? [];
     this.hasBus = this.isFormat1 || settings.bus === true;
     this.globals = settings.fakeGlobals ? new FakeGlobals() : undefined;
@@ -176,10 +178,11 @@ export class MachineRun {
   #toRunState(origin: Origin, { snapshot, actions, visited, entered }: StepResult): RunState {
     const { hasBus, isFormat1 } = this;
     const { nowMs } = origin;
+    const options = { readsHiddenFields: this.#readsHiddenFields };
     const mask = (value: unknown) => maskFields(value, this.#masked);
     return {
       snapshot,
-      context: mask(hasBus ? snapshot.context : toPlainValue(snapshot.context)),
+      context: mask(hasBus ? snapshot.context : toPlainValue(snapshot.context, options)),
       nowMs,
       randomIndex: this.globals?.randomIndex ?? 0,
       timers: updateTimers(origin.timers, actions, { nowMs, hasBus, isFormat1 }),

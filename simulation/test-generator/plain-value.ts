@@ -20,16 +20,53 @@ const DEFAULT_ID_PATTERN = /^x:\d+$/;
 export const idOfActor = ({ id }: AnyActorRef): string =>
   DEFAULT_ID_PATTERN.test(id) ? 'anonymous' : id;
 
+/** Classes of the web platform whose content is only available by iteration. */
+const ENTRY_LIST_TAGS: readonly unknown[] = ['URLSearchParams', 'Headers', 'FormData'];
+
+const readGetters = (value: object): Record<string, unknown> => {
+  const fields: Record<string, unknown> = {};
+  for (let owner = value; owner !== null; owner = Object.getPrototypeOf(owner)) {
+    for (const [key, { get }] of Object.entries(Object.getOwnPropertyDescriptors(owner))) {
+      try {
+        if (get && key !== '__proto__') fields[key] = Reflect.get(value, key);
+      } catch {
+        fields[key] = 'throws';
+      }
+    }
+  }
+  return fields;
+};
+
+/** Reads the content of a class instance that has no public fields. */
+const readHiddenFields = (value: object): object => {
+  if ('toJSON' in value) return {};
+  const tag: unknown = Reflect.get(value, Symbol.toStringTag);
+  if (ENTRY_LIST_TAGS.includes(tag)) return { entries: [...(value as Iterable<unknown>)] };
+  // The getters of other platform classes, such as `File.lastModified`, differ between runs.
+  const isOpaque = tag === undefined && !(value instanceof Error || value instanceof RegExp);
+  return isOpaque && Object.keys(value).length === 0 ? readGetters(value) : {};
+};
+
+interface ConvertOptions {
+  /** If true, instances without public fields are described by their getters or entries. */
+  readonly readsHiddenFields?: boolean;
+}
+
 /** `visited` holds the ancestors of the value, and every class instance converted so far. */
-const convert = (value: unknown, visited: Set<object>): unknown => {
+const convert = (value: unknown, visited: Set<object>, options: ConvertOptions): unknown => {
   if (typeof value === 'function') return { type: 'function' };
   if (typeof value !== 'object' || value === null) return value;
   if (isActor(value)) return { type: 'actor', id: idOfActor(value) };
   if (visited.has(value)) return { type: 'reference' };
   visited.add(value);
-  const convertChild = (child: unknown) => convert(child, visited);
+  const convertChild = (child: unknown) => convert(child, visited, options);
   const converted = convertCollection(value, convertChild);
-  if (converted === undefined) return convertInstance(value, convertChild);
+  if (converted === undefined) {
+    const hidden = options.readsHiddenFields ? readHiddenFields(value) : {};
+    // Getters are read one level deep, because each may return a new instance.
+    const fields = convertFields(hidden, (child) => convert(child, new Set(visited), {}));
+    return { ...convertInstance(value, convertChild), ...fields };
+  }
   visited.delete(value);
   return converted;
 };
@@ -48,7 +85,7 @@ const convertCollection = (value: object, convertChild: Convert): unknown => {
   return undefined;
 };
 
-const convertInstance = (value: object, convertChild: Convert): unknown => {
+const convertInstance = (value: object, convertChild: Convert): object => {
   const type = value.constructor?.name || 'object';
   if (value instanceof RegExp) return { type, value: String(value) };
   if ('toJSON' in value && typeof value.toJSON === 'function')
@@ -57,7 +94,8 @@ const convertInstance = (value: object, convertChild: Convert): unknown => {
   return { type, message, ...convertFields(value, convertChild) };
 };
 
-export const toPlainValue = (value: unknown): unknown => convert(value, new Set());
+export const toPlainValue = (value: unknown, options: ConvertOptions = {}): unknown =>
+  convert(value, new Set(), options);
 
 /** Replaces the values of the named fields in plain data. An unset field stays recognisable. */
 export const maskFields = (value: unknown, names: readonly string[]): unknown => {
@@ -73,4 +111,5 @@ export const maskFields = (value: unknown, names: readonly string[]): unknown =>
 };
 
 /** Serialises any value as a comparison key. */
-export const serialiseValue = (value: unknown): string => canonicalText(toPlainValue(value));
+export const serialiseValue = (value: unknown): string =>
+  canonicalText(toPlainValue(value, { readsHiddenFields: true }));

@@ -11,7 +11,7 @@ import type {
   InputFrom,
   SnapshotFrom,
 } from 'xstate';
-import { createChartEvents } from './chart-events.ts';
+import { createChartEvents, ROUTE_EVENT } from './chart-events.ts';
 import {
   hasEnded,
   type MachineEvent,
@@ -138,7 +138,10 @@ class Traversal {
     const all = createChartEvents(this.#machine, domain)(runState).map(({ event }) => event);
     const handled = all
       // One placeholder is enough for the result of a child.
-      .filter((event, k) => examples.includes(event) || event.type !== all[k - 1]?.type)
+      .filter(
+        (event, k) =>
+          examples.includes(event) || event.type === ROUTE_EVENT || event.type !== all[k - 1]?.type,
+      )
       .filter((event) => isHandled(event) && !event.type.startsWith(NEXT_TIMER.type))
       .filter((event) => filterEvents(snapshot, event));
     return timers.length > 0 ? [...handled, NEXT_TIMER] : handled;

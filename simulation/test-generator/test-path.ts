@@ -1,6 +1,7 @@
 /** Runs one path of a model against a system under test. */
 import type { AnyMachineSnapshot, EventObject } from 'xstate';
 import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
+import { ROUTE_EVENT } from './chart-events.ts';
 import { toPlainValue } from './plain-value.ts';
 import { formatOutcomeValue, formatStates } from './table-text.ts';
 
@@ -85,7 +86,7 @@ const formatState = ({ state }: AnyStep): string => formatStates(toStatePaths(st
 const execute = (step: AnyStep, { events = {}, advanceTime }: AnyParams): unknown => {
   const { event, delayMs } = step;
   const executor = Object.hasOwn(events, event.type) ? events[event.type] : undefined;
-  const isInternal = event.type.startsWith('xstate.');
+  const isInternal = event.type.startsWith('xstate.') && event.type !== ROUTE_EVENT;
   if (delayMs !== undefined && !(isInternal && executor)) {
     if (!advanceTime) throw new Error('the path has a delay; pass advanceTime to path.test()');
     return advanceTime(delayMs);

@@ -16,6 +16,7 @@ import {
 } from 'xstate';
 import {
   type Alphabet,
+  createTestModel,
   generatePaths,
   retold,
 } from '../../../simulation/test-generator/generate.ts';
@@ -39,6 +40,39 @@ const onGo = (actions: unknown) =>
     on: { go: { actions: actions as never } },
   });
 
+class Money {
+  readonly #cents: number;
+  constructor(cents: number) {
+    this.#cents = cents;
+  }
+  get cents() {
+    return this.#cents;
+  }
+  get negated() {
+    return new Money(-this.#cents);
+  }
+  get rate() {
+    throw new Error('no rate');
+  }
+}
+
+test('a table of format 2 still passes without the getters of a context value', () => {
+  const machine = createMachine({ context: { due: new Money(1) } });
+  const words = { format: 2, starts: { m: undefined }, events: {} } as const;
+  const table = '\n  starts in the state; due = Money\n';
+  expect(retold(machine, words, { given: 'm', table })).toBe(table);
+});
+
+test('states with a route are reached without example events', async () => {
+  const machine = createMachine({
+    initial: 'a',
+    states: { a: {}, b: { id: 'b', route: {} }, c: { id: 'c', route: {} } },
+  });
+  expect(generate(machine).text).toMatch(/→ b.*→ c/s);
+  const [path] = createTestModel(machine).getShortestPaths({ toState: (s) => s.matches('c') });
+  await expect(path?.test({})).rejects.toThrow('xstate.route has no executor');
+});
+
 describe('generated tests fail after a change of', () => {
   test.each<[string, (n: number) => AnyStateMachine]>([
     ['the parameters of an action', (n) => onGo({ type: 'charge', params: { n } })],
@@ -61,6 +95,9 @@ describe('generated tests fail after a change of', () => {
     ['the input of an invoked child', (n) => createMachine({ invoke: { src: task, input: n } })],
     ['a Map in the context', (n) => onGo(assign({ prices: new Map([['tea', n]]) }))],
     ['a Date in the context', (n) => onGo(assign({ due: new Date(n) }))],
+    ['a private field with a getter', (n) => onGo(assign({ due: new Money(n) }))],
+    ['search parameters', (n) => onGo(assign({ query: new URLSearchParams({ page: `${n}` }) }))],
+    ['HTTP headers', (n) => onGo(assign({ headers: new Headers({ age: `${n}` }) }))],
     ['a tag', (n) => createMachine({ initial: 'a', states: { a: { tags: `tag${n}` } } })],
     [
       'the output',
