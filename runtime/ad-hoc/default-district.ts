@@ -13,6 +13,8 @@ import { AD_HOC_IDS, createAdHocDistrict } from './district.ts';
 
 /** How long each district has to respond. */
 const PROBE_MS = 1_000;
+/** Extra time if its lamp drivers run on this host, because its nodes may be starting or busy. */
+const LOCAL_PROBE_MS = 5_000;
 
 interface SelectionOptions extends KeyOptions, NetworkOptions {
   /** Ad hoc nodes have no NATS gateway. */
@@ -31,6 +33,13 @@ const listLocalNodes = async (district: District): Promise<string[]> => {
   return intersections.filter((_, index) => isRunning[index]).flatMap(nodesOf);
 };
 
+const probe = async (district: District, options: SelectionOptions): Promise<Probe> => {
+  const first = await probeDistrict(district, { ...options, forMs: PROBE_MS }, hasNodes);
+  const isSilent = !hasNodes(first) && first.rejections.length === 0;
+  if (!isSilent || (await listLocalNodes(district)).length === 0) return first;
+  return probeDistrict(district, { ...options, forMs: LOCAL_PROBE_MS }, hasNodes);
+};
+
 /** Reads `file`, or looks for a running district if there is none. */
 export const selectDistrict = async (
   file: string | undefined,
@@ -44,10 +53,9 @@ export const selectDistrict = async (
     const nodes = await listLocalNodes(createAdHocDistrict(AD_HOC_IDS));
     return nodes.length > 0 ? createAdHocDistrict(nodes) : bundled;
   }
-  const probeOptions = { ...options, forMs: PROBE_MS };
-  const first = await probeDistrict(bundled, probeOptions, hasNodes);
+  const first = await probe(bundled, options);
   if (hasNodes(first)) return bundled;
-  const second = await probeDistrict(createAdHocDistrict(), probeOptions, hasNodes);
+  const second = await probe(createAdHocDistrict(AD_HOC_IDS), options);
   // With a missing or wrong key, the command then explains what to do.
   const needsKey = second.rejections.length > 0 && first.rejections.length === 0;
   return hasNodes(second) || needsKey

@@ -1,6 +1,7 @@
 /** `greenwave node` without arguments, as a user sees it in several terminals. */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { bootstrapAlone } from '../../runtime/ad-hoc/id-claim.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
@@ -82,6 +83,19 @@ test('with a key, commands find the nodes, and Ctrl-C retires one', {
   expect(await follower.ended()).toBe(0);
   expect(await preempt.ended()).toBe(0);
   await leader.until('green', () => leader.stdout.includes('signal EW red  NS green'));
+});
+
+test('status selects a district on this host whose nodes respond late', {
+  tags: ['posix'],
+}, async () => {
+  const node = start('node');
+  await agree([node], /leader n1/);
+  node.signal('SIGSTOP');
+  const status = start('status', '--for', '2');
+  // This is longer than the first probes of both districts.
+  await wait(4_000);
+  node.signal('SIGCONT');
+  await status.until('the cluster', () => status.stdout.includes('greenwave-ad-hoc: 1 node'));
 });
 
 test('a node that has lost the only vote of its cluster brings the others a leader', async () => {
