@@ -17,7 +17,7 @@ const CONFIG_FILES = ['vitest', 'vite'].flatMap((tool) =>
 const resolveBuilt = (file: string) =>
   resolvePackagePath(`dist/integrations/generated-tests/${file}`);
 
-const findProjectRoot = (directory: string): string => {
+export const findProjectRoot = (directory: string): string => {
   if (CONFIG_FILES.some((name) => existsSync(join(directory, name)))) return directory;
   const isLast = directory === process.cwd() || directory === dirname(directory);
   return isLast ? process.cwd() : findProjectRoot(dirname(directory));
@@ -53,11 +53,12 @@ export const runJobProcess = (job: Job, timeoutMs?: number): ModuleResult[] => {
   try {
     const files = { job: join(folder, 'job.json'), results: join(folder, 'results.json') };
     const script = join(folder, 'job.mjs');
+    const patternsFile = join(folder, 'patterns.txt');
     writeFileSync(files.job, JSON.stringify(job));
     writeFileSync(script, renderScript(job, files));
     const vitest = job.loader === 'vitest' ? findVitest(job.output) : undefined;
     const args = vitest
-      ? [resolveBuilt('vitest-program.js'), vitest.api, script, job.output]
+      ? [resolveBuilt('vitest-program.js'), vitest.api, script, job.output, patternsFile]
       : [script];
     const { error, stderr, status, signal } = spawnSync(
       process.execPath,
@@ -71,7 +72,12 @@ export const runJobProcess = (job: Job, timeoutMs?: number): ModuleResult[] => {
         timeout: timeoutMs,
       },
     );
-    if (existsSync(files.results)) return JSON.parse(readFileSync(files.results, 'utf8'));
+    if (existsSync(files.results)) {
+      const results: ModuleResult[] = JSON.parse(readFileSync(files.results, 'utf8'));
+      if (!existsSync(patternsFile)) return results;
+      const unmatchedPatterns = readFileSync(patternsFile, 'utf8');
+      return results.map((result) => ({ ...result, unmatchedPatterns }));
+    }
     const loadError =
       error?.message ??
       stderr.match(/(?<=(Error|ERROR): |MISSING DEPENDENCY ).*/g)?.at(-1) ??

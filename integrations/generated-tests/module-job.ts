@@ -27,6 +27,8 @@ export interface Job {
 export interface ModuleResult {
   readonly path: string;
   readonly loadError?: string;
+  /** The `include` patterns of the project's Vitest, if it would not run the generated tests. */
+  readonly unmatchedPatterns?: string;
   readonly tests: readonly MachineTests[];
   readonly failures: readonly string[];
 }

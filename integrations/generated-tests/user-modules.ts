@@ -4,12 +4,12 @@
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SUPPORTED_XSTATE } from '../../simulation/test-generator/xstate-support.ts';
 import { toRealPath } from './import-paths.ts';
-import { findVitest, runJobProcess } from './job-process.ts';
+import { findProjectRoot, findVitest, runJobProcess } from './job-process.ts';
 import type { MachineTests } from './machine-modules.ts';
 import type { Job, Loader, ModuleResult } from './module-job.ts';
 
@@ -30,6 +30,23 @@ const explainVersion = (path: string): string[] => {
   } catch {
     return [];
   }
+};
+
+/** In a monorepo, the output directory may select another configuration than the module's own. */
+const explainProject = (path: string, output: string): string[] => {
+  const root = findProjectRoot(dirname(path));
+  return root === findProjectRoot(output)
+    ? []
+    : [`to use the Vite configuration of its own project, run the command in ${root}`];
+};
+
+const explainPatterns = (results: readonly ModuleResult[], output: string): string[] => {
+  const patterns = results.find((one) => one.unmatchedPatterns)?.unmatchedPatterns;
+  if (patterns === undefined || results.every(({ tests }) => tests.length === 0)) return [];
+  return [
+    `Vitest will not run the *.test.ts files in ${output} (include: ${patterns}); ` +
+      'choose another directory with -o, or change test.include or test.exclude',
+  ];
 };
 
 const generateAndReplay = (job: Job): ModuleResult[] => {
@@ -77,7 +94,7 @@ export const generateForModules = (
     const errors = attempts
       .filter((one) => one.path === path && one.loader !== 'node' && one !== loaded)
       .map(({ loader, loadError }) => `cannot be loaded with ${loader}: ${loadError}`);
-    const failures = loaded?.failures ?? errors;
+    const failures = loaded?.failures ?? [...errors, ...explainProject(path, output)];
     const format = (text: string) => `${name}: ${toOneLine(text)}`;
     return {
       tests: loaded?.tests ?? [],
@@ -90,6 +107,6 @@ export const generateForModules = (
   return {
     tests: reports.flatMap(({ tests }) => tests),
     failures: reports.flatMap(({ failures }) => failures),
-    notes: reports.flatMap(({ notes }) => notes),
+    notes: [...reports.flatMap(({ notes }) => notes), ...explainPatterns(attempts, options.output)],
   };
 };

@@ -1,14 +1,15 @@
 /**
  * A program that runs one script as a test of the project in the working directory, with the
  * project's own Vitest, aliases, plugins, environment and setup files. It prints why that failed.
- * Its arguments are the path of `vitest/node`, the script and the directory of the generated tests.
+ * Its arguments are the path of `vitest/node`, the script, the directory of the generated tests, and
+ * a file in which it lists the project's `include` patterns if they omit that directory.
  */
-import { writeSync } from 'node:fs';
+import { writeFileSync, writeSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as VitestApi from 'vitest/node';
 
-const [api = '', script = '', output = ''] = process.argv.slice(2);
+const [api = '', script = '', output = '', patternsFile = ''] = process.argv.slice(2);
 
 const run = async (): Promise<unknown[]> => {
   const { createVitest }: typeof VitestApi = await import(pathToFileURL(api).href);
@@ -29,6 +30,8 @@ const run = async (): Promise<unknown[]> => {
   const testFile = join(output, 'machine.test.ts');
   // Vitest 2 has no `matchesTestGlob`.
   const chosen = projects.find((one) => one.matchesTestGlob?.(testFile)) ?? projects[0];
+  if (vitest.projects.every((one) => one.matchesTestGlob?.(testFile) === false))
+    writeFileSync(patternsFile, vitest.projects.flatMap(({ config }) => config.include).join(', '));
   vitest.config.globalSetup = [];
   for (const project of vitest.projects) {
     project.config.typecheck.enabled = false;

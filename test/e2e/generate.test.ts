@@ -154,6 +154,18 @@ test.each([
   },
 );
 
+test('the output says if Vitest would skip the tests, or a module has its own project', () => {
+  write({
+    'vitest.config.mjs': "export default { test: { include: ['src/**/*.test.ts'] } };",
+    'src/door.mjs': "import { createMachine } from 'xstate'; export default createMachine({});",
+    'ui/vite.config.mjs': 'export default {};',
+    'ui/cart.mjs': "import '~/prices';",
+  });
+  const { stderr } = greenwave('src/door.mjs', 'ui/cart.mjs');
+  expect(stderr).toContain('will not run the *.test.ts files in out (include: src/**/*.test.ts)');
+  expect(stderr).toMatch(/cart\.mjs: .* run the command in .*ui$/m);
+});
+
 test('outside a clone, the tests of a built-in machine import the package', () => {
   expect(greenwave('reload').status).toBe(0);
   expectTestsToPass();
