@@ -13,6 +13,7 @@ import {
   withImportErrors,
 } from '../../runtime/import/import-result.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
+import { NEMA_LIMIT } from '../../studies/corridor/programs.ts';
 import { buildScenario, writeScenario } from '../../studies/corridor/scenario.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
@@ -57,6 +58,9 @@ greenwave drive main-street/corridor.sumocfg --seeds 1..5`,
     if (!nema && controllers.some(({ id, control }) => ids.includes(id) && control !== 'fixed')) {
       const message = 'actuated controllers run their full splits; --nema simulates actuation';
       all.push({ place: file, message });
+    }
+    if (scenario.programs.some(({ type }) => type === 'NEMA')) {
+      all.push({ place: file, message: NEMA_LIMIT });
     }
     // A cell may be read several times, but is reported once.
     const warnings = new Map(all.map((one) => [`warning: ${one.place}: ${one.message}\n`, one]));

@@ -165,10 +165,13 @@ const compareCycleAndOffset = (
   { cycleS, offsetS, referenceEvent, referencePhases, isCoordinated }: FiledController,
   signals: readonly (Signal & { readonly shown: readonly Span[] })[],
 ): Deviation[] => {
+  // A phase that drives only overlaps is seen in one whose green starts with it.
+  const showsStart = ({ phases }: Signal) =>
+    [REFERENCE.firstGreen, REFERENCE.lastGreen].includes(referenceEvent) &&
+    computeFiledGreens(phases, cycleS).every(({ fromS }) => fromS === phases[0]?.startS);
   const references = referencePhases.flatMap((number) => {
-    const signal = signals.find(
-      ({ phases }) => phases.length === 1 && phases[0]?.number === number,
-    );
+    const own = signals.filter(({ phases }) => phases[0]?.number === number);
+    const signal = own.find(({ phases }) => phases.length === 1) ?? own.find(showsStart);
     const [first, second] = signal?.shown ?? [];
     if (!signal?.phases[0] || !first || !second) return [];
     const eventS =
