@@ -37,6 +37,8 @@ export interface Descriptions extends Voter {
   /** The description in the latest replicated state that was compared. */
   readonly compared: Intersection | null;
   readonly objection: Objection | null;
+  /** The peer that reported another digest. */
+  readonly contradictedBy?: string;
   /** True if the objection is to a file that the node may have followed unverified. */
   readonly isWrongFile: boolean;
   /** The reason why the leader refused to enrol this incarnation. */
@@ -114,9 +116,10 @@ export const compareWithState = (
   const isNewlyVerified = wasUnverified && isVerifiedBy(state, node);
   if (described === before.compared && hasSameConditions(known, conditions) && !isNewlyVerified)
     return before;
-  // The log of a cluster that the node bootstrapped alone only repeats its file.
   const hasPeers = state.members.some((member) => member.node !== node);
-  if (before.objection === 'contradicted' && !hasPeers) return before;
+  // The log of a cluster of new boards only repeats their files.
+  const isPeersLog = state.members.some((member) => member.node === before.contradictedBy);
+  if (before.objection === 'contradicted' && !isPeersLog) return before;
   const mismatch = described && findMismatch(before, conditions.kept ?? described);
   const isReassigned = mismatch === 'reassigned';
   const agreed = {

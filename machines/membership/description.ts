@@ -149,10 +149,12 @@ export const descriptionMachine = setup({
       enqueue.assign({ descriptions, hasRestartCause, comparedAt: at });
       enqueue.emit(buildReport(descriptions));
     }),
-    recordContradiction: assign(({ context, event }) => ({
-      ...withDescriptions(context, { objection: 'contradicted', isWrongFile: true }),
-      comparedAt: event.at,
-    })),
+    recordContradiction: assign(({ context, event }) => {
+      assertEvent(event, 'startup.answer');
+      const { from: contradictedBy, at: comparedAt } = event;
+      const fields = { objection: 'contradicted', isWrongFile: true, contradictedBy } as const;
+      return { ...withDescriptions(context, fields), comparedAt };
+    }),
     recordRefusal: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.refused');
       return withDescriptions(context, { refusal: event.reason });

@@ -72,6 +72,8 @@ export interface Context extends StartupInput {
   readonly announced: Pairs<string>;
   /** Every cluster that was announced, until the log shows that it has merged. */
   readonly sighted: readonly string[];
+  /** The nodes in the roster of this node's own cluster. */
+  readonly members: readonly string[];
   readonly applied: LogPosition;
   /** The leader's term and commit index. */
   readonly target: LogPosition | null;
@@ -89,11 +91,20 @@ export type Events =
 const isCurrent = ({ applied, target }: Context): boolean =>
   target !== null && applied.term === target.term && applied.index >= target.index;
 
-const hasFounded = ({ cluster, isFounder }: Context, other: string | undefined): boolean =>
-  isFounder && other === cluster;
+const hasContact = ({ sighted, cluster, isFounder }: Context): boolean =>
+  sighted.some((other) => !(isFounder && other === cluster));
 
-const hasContact = (context: Context): boolean =>
-  context.sighted.some((other) => !hasFounded(context, other));
+/**
+ * True if this node's cluster may consist of new boards, whose log only repeats their files: there
+ * is another cluster, and this one is either new or does not know one of its nodes.
+ */
+const isClusterInDoubt = (context: Context): boolean => {
+  const { announced, cluster, isFounder, members } = context;
+  if (isFounder) return hasContact(context);
+  return announced.some(
+    ([node, other]) => ![cluster, ''].includes(other) && !members.includes(node),
+  );
+};
 
 /** Emits `orders.checked` once, when the node may send its first lamp command. */
 export const startupMachine = setup({
@@ -139,18 +150,18 @@ export const startupMachine = setup({
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    isFromFoundedCluster: ({ context, event }) => {
+    isFromDoubtfulCluster: ({ context, event }) => {
       assertEvent(event, 'startup.answer');
-      return hasContact(context) && hasFounded(context, valueAt(context.announced, event.from));
+      return (
+        isClusterInDoubt(context) && valueAt(context.announced, event.from) === context.cluster
+      );
     },
     /** `description.ts` ignores a contradiction once the node shares its log with other nodes. */
-    contradictsFoundedCluster: ({
-      context: { id, isFounder, isVerified, intersection },
-      event,
-    }) => {
+    contradictsDoubtfulCluster: ({ context, event }) => {
       assertEvent(event, 'startup.answer');
+      const { id, isVerified, intersection } = context;
       if (event.node !== id || event.digest === undefined) return false;
-      return isFounder && isVerified && event.digest !== digestOf(intersection);
+      return isVerified && isClusterInDoubt(context) && event.digest !== digestOf(intersection);
     },
     isAgreedDigest: ({ context, event }) => {
       assertEvent(event, 'startup.answer');
@@ -167,7 +178,8 @@ export const startupMachine = setup({
     recordAnnouncement: assign(({ context, event }) => {
       assertEvent(event, 'membership.announce');
       const announced = withPair(context.announced, event.from, event.group).slice(-VIEW_MAX);
-      if (event.group === '' || hasFounded(context, event.group)) return { announced };
+      const isDoubtful = event.group === context.cluster && isClusterInDoubt(context);
+      if (event.group === '' || isDoubtful) return { announced };
       const sighted = [...new Set([...context.sighted, event.group])].slice(-VIEW_MAX);
       return { announced, sighted, silentRequests: 0 };
     }),
@@ -192,7 +204,8 @@ export const startupMachine = setup({
       const sighted = context.sighted.filter(
         (other) => !state?.merges?.receipts.some(({ group }) => group === other),
       );
-      return { applied: { index, term }, isVerified, sighted };
+      const members = state?.members.map(({ node }) => node) ?? context.members;
+      return { applied: { index, term }, isVerified, sighted, members };
     }),
     recordOrders: assign(({ context: { countdowns }, event }) => {
       assertEvent(event, 'orders.changed');
@@ -223,6 +236,7 @@ export const startupMachine = setup({
     isFounder: false,
     announced: [],
     sighted: [],
+    members: [],
     applied: { index: 0, term: 0 },
     target: null,
     hasLastingOrder: false,
@@ -386,12 +400,12 @@ export const startupMachine = setup({
               on: {
                 'startup.answer': [
                   {
-                    description: 'Ignores the cluster that this node bootstrapped from its file.',
-                    guard: 'isFromFoundedCluster',
+                    description: 'Ignores its own cluster, which may consist of new boards.',
+                    guard: 'isFromDoubtfulCluster',
                   },
                   {
                     description: 'The district has another description: waits for the merge.',
-                    guard: 'contradictsFoundedCluster',
+                    guard: 'contradictsDoubtfulCluster',
                     actions: 'distrustFile',
                   },
                   {

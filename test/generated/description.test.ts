@@ -302,7 +302,8 @@ given('an empty board; membership.settled', `
     says description.compared {reason: "the file of b differs from the district, so it shows no
       green; restore the file, and restart the node with an empty data directory"}
     says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true
+    descriptions.objection = contradicted; descriptions.isWrongFile = true;
+      descriptions.contradictedBy = a
 `);
 
 given('a node whose file has other wiring; lamps.lost, code descriptionMismatch', `
@@ -638,7 +639,8 @@ given('an empty board; lamps.lost, code descriptionMismatch; membership.settled'
     says description.compared {reason: "the file of b differs from the district, so it shows no
       green; restore the file, and restart the node with an empty data directory"}
     says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true
+    descriptions.objection = contradicted; descriptions.isWrongFile = true;
+      descriptions.contradictedBy = a
 `);
 
 given('an empty board; membership.settled; lamps.shown', `
@@ -680,7 +682,8 @@ given('an empty board; membership.settled; lamps.shown', `
       green; restore the file, and restart the node with an empty data directory"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true
+    descriptions.objection = contradicted; descriptions.isWrongFile = true;
+      descriptions.contradictedBy = a
 `);
 
 given('a node whose file has other wiring; lamps.lost, code descriptionMismatch; membership.settled', `
@@ -1087,7 +1090,8 @@ given('an empty board; lamps.lost, code descriptionMismatch; membership.settled;
       green; restore the file, and restart the node with an empty data directory"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true
+    descriptions.objection = contradicted; descriptions.isWrongFile = true;
+      descriptions.contradictedBy = a
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica.restored, state a b c a b first; lamps.ready', `

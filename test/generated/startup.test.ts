@@ -119,8 +119,8 @@ const given = (moves: string, table: string) =>
 
 given('an empty board', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
-      target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
+      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
   election.elected → stays
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
@@ -134,7 +134,7 @@ given('an empty board', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isVerified = true
+  replica.restored → stays; isVerified = true; members = [a, b]
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; hasLastingOrder = true
@@ -142,35 +142,35 @@ given('an empty board', `
 
 given('a board that must wait', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
-      target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
+      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
 `);
 
 given('a restarted node', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
-      target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
+      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
   membership.settled → holding.syncing; logWait of holding.syncing in 10000 ms
-  replica.restored → stays
+  replica.restored → stays; members = [a, b]
 `);
 
 given('the only node of its district', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
-      target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
+      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
 `);
 
 given('a node at a shared intersection', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
-      target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
+      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
   membership.settled → released.unchecked.alone; says orders.checked {isCurrent: false}
 `);
 
 given('a node without lamps', `
   starts in idle
-    cluster = ""; isFounder = false; announced = []; sighted = []; applied = {index: 0, term: 0};
-      target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
+      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
 `);
 
 given('an empty board; election.elected, leader b', `
@@ -196,7 +196,7 @@ given('an empty board; membership.settled', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isVerified = true
+  replica.restored → stays; isVerified = true; members = [a, b]
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; hasLastingOrder = true
@@ -224,12 +224,13 @@ given('an empty board; detector.beat', `
 given('an empty board; replica.committed', `
   in holding.unsettled
   replica.committed → stays
-  replica.restored → stays; isVerified = true; applied.index = 0; applied.term = 0
+  replica.restored → stays; isVerified = true; members = [a, b]; applied.index = 0; applied.term = 0
 `);
 
 given('an empty board; replica.restored', `
   in holding.unsettled
   membership.settled → released.checked; says orders.checked {isCurrent: false}
+  replica.restored → stays
 `);
 
 given('an empty board; genesis.formed', `
@@ -256,7 +257,7 @@ given('a restarted node; membership.settled', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays
+  replica.restored → stays; members = [a, b]
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own
   orders.changed → released.checked
@@ -268,7 +269,7 @@ given('a restarted node; membership.settled', `
 
 given('a restarted node; replica.committed', `
   in holding.unsettled
-  replica.restored → stays; applied.index = 0; applied.term = 0
+  replica.restored → stays; members = [a, b]; applied.index = 0; applied.term = 0
 `);
 
 given('the only node of its district; membership.settled', `
@@ -289,7 +290,7 @@ given('a node at a shared intersection; membership.settled', `
   detector.beat → stays
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → released.checked; isVerified = true
+  replica.restored → released.checked; isVerified = true; members = [a, b]
   genesis.formed → stays
   genesis.formed, group own, voters a b c → stays
   orders.changed → stays
@@ -313,7 +314,7 @@ given('an empty board; membership.settled; membership.announce', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isVerified = true
+  replica.restored → stays; isVerified = true; members = [a, b]
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; hasLastingOrder = true
@@ -391,7 +392,8 @@ given('a node at a shared intersection; membership.settled; membership.announce'
 given('a node at a shared intersection; membership.settled; replica.committed', `
   in released.unchecked.alone
   replica.committed → stays
-  replica.restored → released.checked; isVerified = true; applied.index = 0; applied.term = 0
+  replica.restored → released.checked
+    isVerified = true; members = [a, b]; applied.index = 0; applied.term = 0
 `);
 
 given('an empty board; membership.settled; membership.announce; wait', `

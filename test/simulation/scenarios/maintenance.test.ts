@@ -25,6 +25,7 @@ test.each(runs)('maintenance of $nodes nodes violates no invariant', async (opti
 test.each([
   ['a retired voter keeps its vote while another has lost its store unnoticed', 410_057, 4],
   ['a new board keeps waiting for a district whose only reachable node is wiped', 420_163, 5],
+  ['the log of another new board does not approve a contradicted file', 423_000, 5],
 ])('%s', async (_, seed, nodes) => {
   const options = { seed, nodes, durationMs: 60_000, faults: 'heavy' } as const;
   expect((await simulate({ ...options, maintenance: true })).violations).toEqual([]);
