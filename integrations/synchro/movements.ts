@@ -89,7 +89,11 @@ export const readMovements = (
     const sharedTurns = SHARED[through.optional('Shared', integers(0, 3)) ?? 0] ?? '';
     const isSharing = timed(own).length === 0 && sharedTurns.includes(turn);
     const protectedBy = timed(ownProtected);
-    const permittedBy = timed(isSharing ? readSlots(through, 'Phase') : ownPermitted);
+    const listed = isSharing ? readSlots(through, 'Phase') : ownPermitted;
+    const hasPhases = own.length + listed.length > 0;
+    const permittedBy = timed(
+      hasPhases ? listed : readSharedLaneSlots((code) => cellsOf(`${heading}${code}`), turnCode),
+    );
     if (protectedBy.length + permittedBy.length === 0) {
       if (own.length === 0 && cells.optional('Lanes', LANE_COUNTS)) {
         cells.warn('has lanes but no Phase1 or PermPhase1', 'it has no signal group');
@@ -102,6 +106,24 @@ export const readMovements = (
     const exit = Object.entries(HEADINGS).find(([back]) => upstream?.get(back) === to)?.[1];
     return { node, heading, turn, from, to, exit, protectedBy, permittedBy };
   });
+};
+
+/**
+ * Returns the phases of the lane that a left or right turn without a lane shares. At a T junction,
+ * that is the lane of the opposite turn.
+ */
+const readSharedLaneSlots = (cellsOf: (turnCode: string) => Cells, turnCode: string) => {
+  const turn = TURNS[turnCode];
+  if (turn !== 'l' && turn !== 'r') return [];
+  const codes = turn === 'l' ? Object.keys(TURNS) : Object.keys(TURNS).reverse();
+  const lane = codes
+    .slice(codes.indexOf(turnCode))
+    .map(cellsOf)
+    .find((cells) => cells.optional('Lanes', LANE_COUNTS));
+  if (!lane || !SHARED[lane.optional('Shared', integers(0, 3)) ?? 0]?.includes(turn)) return [];
+  // A left turn must not run on the overlap arrow of a right turn.
+  const records = turn === 'l' ? ['PermPhase', 'Phase'] : ['Phase', 'PermPhase'];
+  return records.map((record) => readSlots(lane, record)).find(({ length }) => length > 0) ?? [];
 };
 
 export const NODE_IDS = integers(0, 999_999_999);

@@ -39,6 +39,29 @@ describe('settings', () => {
   });
 });
 
+test.each([
+  ['right', '1,0,0', '2,,', '2,,'],
+  ['left', '0,0,1', ',,1', ',,2'],
+])(
+  'a %s turn in the lane of the opposite turn has the green of that lane',
+  (_, lanes, shared, phases) => {
+    const { intersection, greens } = importNode(
+      withRows(
+        `Lanes,2,${lanes},0,0,0,1,2,0,1,2,0`,
+        `Shared,2,${shared},,,,0,2,,0,2,`,
+        `Phase1,2,${phases},,,,,1,,,1,`,
+        'PermPhase1,2,,,,,,,1,,1,1,,1',
+      ),
+      '2',
+    );
+    const [left, right] = [/^S-r?l$/, /^S-rl?$/].map(
+      (name) => greens[intersection?.groups.find(({ id }) => name.test(id))?.id ?? ''],
+    );
+    expect(left).toHaveLength(1);
+    expect(right).toEqual(left);
+  },
+);
+
 describe('stages', () => {
   test('lead-lag phases are paired by time', () => {
     const { intersection, parts } = importNode(withRows(...LEAD_LAG));
