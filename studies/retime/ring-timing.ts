@@ -12,6 +12,7 @@ import {
   type DualRing,
   listRingIntervals,
 } from '../../integrations/sumo/dual-ring.ts';
+import { withCrossingMinimums } from '../../integrations/sumo/import/crossing-minimums.ts';
 import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { findShortestGreenS } from '../../integrations/sumo/phase-runs.ts';
 import type { SumoPhase, SumoProgram } from '../../integrations/sumo/signal-programs.ts';
@@ -40,6 +41,7 @@ export const createRingTiming = (
 ): RingTiming => {
   const { program: source, barriers, isCoordinated } = rings;
   const { light, id, phases } = source;
+  const statedS = withCrossingMinimums(source).stated?.minGreensS;
   const existingS = alignRings(barriers, phases.map(splitOf));
   const minSplitsS = phases.map((phase, k) => {
     const neededS = Math.ceil(roundToMs(findNeededGreenS(source, k, groups) + changeOf(phase)));
@@ -92,7 +94,9 @@ export const createRingTiming = (
     minimumsS: [...fixedS, ...pairs.map((_, n) => (n === 0 ? fractionS : 0))],
     toFixedTime: (timing) => {
       const intervals = listRingIntervals(rings, toSplitsS(timing));
-      const stated = { minGreensS: listLinkMinimums(phases, intervals) };
+      const minGreensS = listLinkMinimums(phases, intervals).map((minS, link) =>
+        Math.max(minS, Math.min(statedS?.[link] ?? 0, findShortestGreenS(intervals, link))),
+      );
       return {
         light,
         id,
@@ -100,7 +104,7 @@ export const createRingTiming = (
         offsetS: timing.offsetS,
         phases: intervals,
         ringPhases: phases,
-        stated,
+        stated: { minGreensS },
       };
     },
     toSumo: (timing) => {

@@ -14,6 +14,7 @@ import { computeApproach } from '../approach-names.ts';
 import { flattenRings } from '../nema.ts';
 import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
+import { describeUncoveredCrossings, withCrossingMinimums } from './crossing-minimums.ts';
 import { describeUnknownRules, withPhaseMinimums } from './phase-minimums.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */
@@ -73,11 +74,12 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
   for (const program of mergePrograms(network.programs)) {
     if (!program.type.startsWith('rail_')) {
       getOrCreateDraft(drafts, program.light).programs.push(
-        flattenRings(withPhaseMinimums(program)),
+        flattenRings(withPhaseMinimums(withCrossingMinimums(program))),
       );
       const message = describeUnknownRules(program);
       const place = `${program.light} program ${program.id}`;
       if (message) warnings.push({ place, message });
+      warnings.push(...describeUncoveredCrossings(program).map((message) => ({ place, message })));
       if (orderPhases(program).phases[0] !== program.phases[0])
         warnings.push({
           place,
@@ -86,11 +88,6 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
     }
   }
   for (const [id, { programs }] of drafts) {
-    if (programs.at(-1)?.stated?.crossings?.length) {
-      const message =
-        'has pedestrian times for crossings that the network lacks; only fixed control and a retiming of this scenario keep them, and an export omits them';
-      warnings.push({ place: id, message });
-    }
     const { waut, atS } = programs.at(-1)?.switched ?? {};
     if (waut === undefined) continue;
     const message = `WAUT ${waut} switches the program at ${atS} s; this switch is ignored`;

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { exportPrograms } from '../../../integrations/sumo/export/export-programs.ts';
+import { extractLights } from '../../../integrations/sumo/import/lights.ts';
 import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
 import { formatProgramFile } from '../../../integrations/sumo/program-file.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
@@ -82,6 +83,21 @@ describe('an exported Synchro controller', () => {
       );
     }
   });
+
+  test.each(['static', 'NEMA'] as const)(
+    'keeps its crossings as minimum greens through a retiming and a second export: %s',
+    async (type) => {
+      const [{ after }, { light }] = [await exportAs(type), await exportAs('NEMA')];
+      const [again] = exportPrograms([after], await readSumoNetwork([streets])).programs;
+      for (const [k, phase] of phases.entries()) {
+        const link = light.rings?.program.phases[k]?.state.indexOf('G') ?? -1;
+        const greenS = phase.splitS - phase.amberS - phase.redClearanceS;
+        expect(again?.stated?.minGreensS?.[link]).toBeGreaterThanOrEqual(
+          Math.min(greenS, phase.walkS + phase.flashingDontWalkS),
+        );
+      }
+    },
+  );
 
   test('keeps them as a dual-ring program, whose rings add up under any timing', async () => {
     const { light, sheet } = await exportAs('NEMA');
@@ -183,6 +199,19 @@ describe('the sheet', () => {
     expect(sheet).toContain('crossing west,available time,20,20,needs 25 s');
     expect(sheet).toMatch(/WARNING.*too short for walk/);
   });
+
+  test.each([
+    ['7 10', 17, false],
+    ['7 18', 20, true],
+  ])(
+    'a crossing of %s s beside a green of 20 s gives a minimum of %d s; warning: %s',
+    async (times, minS, warns) => {
+      const xml = withParam(OVERLAP, 'crossing:3:west', times);
+      expect((await shorten(xml)).sheet).toContain(`N-s,minimum green,${minS},${minS}`);
+      const { warnings } = extractLights(await readSumoNetwork([xml]));
+      expect(warnings.some(({ message }) => message.includes('crossing west'))).toBe(warns);
+    },
+  );
 
   test('has the names of streets and phases', async () => {
     const { sheet } = await shorten(

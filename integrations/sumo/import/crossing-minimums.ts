@@ -1,0 +1,72 @@
+/**
+ * Keeps the time of crossings that a program states but the network lacks. Nobody can call such a
+ * crossing, so its time becomes the minimum green of the parallel links, as on pedestrian recall.
+ */
+import { findShortestGreenS, listRuns, measureRunS } from '../phase-runs.ts';
+import type { SumoProgram } from '../signal-programs.ts';
+import type { StatedCrossing } from '../stated-times.ts';
+import { roundToMs } from './program-greens.ts';
+
+/** A minimum never exceeds the existing green, so that the program still runs. */
+export const withCrossingMinimums = (program: SumoProgram): SumoProgram => {
+  const { stated, phases } = program;
+  if (!stated?.crossings) return program;
+  const parallel = stated.crossings.flatMap((crossing) => findParallelLinks(program, crossing));
+  const minGreensS = [...(phases[0]?.state ?? '')].map((_, link) =>
+    Math.max(
+      stated.minGreensS?.[link] ?? 0,
+      ...parallel
+        .filter((one) => one.link === link)
+        .map((one) => Math.min(one.neededS, one.greenS)),
+    ),
+  );
+  return { ...program, stated: { ...stated, minGreensS } };
+};
+
+/** Returns a warning for each crossing that no minimum green covers. */
+export const describeUncoveredCrossings = (program: SumoProgram): string[] =>
+  (program.stated?.crossings ?? [])
+    .filter((one) =>
+      findParallelLinks(program, one).every(({ greenS, neededS }) => greenS < neededS),
+    )
+    .map(
+      ({ id, neededS }) =>
+        `has no vehicle green that covers the ${neededS} s of crossing ${id}; lengthen its green, or add the crossing to the network`,
+    );
+
+/** Returns the links whose green matches the phases of a crossing best. Protected greens come first. */
+const findParallelLinks = (program: SumoProgram, crossing: StatedCrossing) => {
+  const { phases } = program;
+  const measureS = (matches: (state: string) => boolean) =>
+    measureRunS(
+      phases,
+      crossing.phases.filter((k) => matches(phases[k]?.state ?? '')),
+    );
+  const listLinks = (signal: string) =>
+    [...(phases[0]?.state ?? '')]
+      .map((_, link) => ({
+        link,
+        sharedS: measureS((state) => state[link] === signal),
+        greenS: measureGreenS(program, link),
+        neededS: roundToMs(crossing.neededS - measureS((state) => state[link] === 'y')),
+      }))
+      .filter(({ sharedS, greenS }) => sharedS > 0 && Number.isFinite(greenS))
+      .sort((a, b) => b.sharedS - a.sharedS);
+  const links = ['G', 'g'].map(listLinks).find(({ length }) => length > 0) ?? [];
+  return links.filter((one) => one.sharedS === links[0]?.sharedS);
+};
+
+/** Returns the shortest green of a link, or its shortest protected part. */
+const measureGreenS = ({ type, phases }: SumoProgram, link: number): number =>
+  type === 'NEMA'
+    ? Math.min(
+        ...phases
+          .filter(({ state }) => /g/i.test(state[link] ?? ''))
+          .map(({ maxS, durationS }) => maxS ?? durationS),
+      )
+    : Math.min(
+        findShortestGreenS(phases, link),
+        ...listRuns(phases, ({ state }) => state[link] === 'G').map((run) =>
+          measureRunS(phases, run),
+        ),
+      );
