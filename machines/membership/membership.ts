@@ -154,6 +154,8 @@ export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
    * node. The value is -1 if none of them supersedes the current incarnation.
    */
   readonly reportedIncarnation: number;
+  /** The last challenger that this node told to stop. Yielding to it later would stop both. */
+  readonly answeredIncarnation?: number;
   /**
    * The last implausibly high incarnation number that was reported for this node. It is stored so
    * that the report is logged only once.
@@ -315,6 +317,7 @@ export const membershipMachine = setup({
       assertEvent(event, 'membership.challenge');
       return (
         isDuplicate(context, event) &&
+        event.incarnation !== context.answeredIncarnation &&
         (event.presentMs ?? 0) - computePresenceMs(context, event.at) >
           context.timing.heartbeatTimeoutMs
       );
@@ -637,6 +640,7 @@ export const membershipMachine = setup({
     replyToChallenge: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'membership.challenge');
       if (!isDuplicate(context, event)) return;
+      enqueue.assign({ answeredIncarnation: event.incarnation });
       enqueue.emit({
         type: 'wire.send',
         to: event.reply,

@@ -552,6 +552,7 @@ given('a node; wire.opened', `
       joining.listening
   membership.challenge, from b, presentMs 3600000, store sz → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.present {store: sb}}
+    answeredIncarnation = 1
   wait → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: joining, asks: true, versions: [1, 1], contract: d09acf241316577d, term: 0}}
@@ -730,6 +731,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
   membership.challenge, from c → stays
   membership.challenge, from b, incarnation 3 → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.present {store: sb}}
+    answeredIncarnation = 3
   membership.challenge, incarnation 2 → stays
   membership.challenge, district other → stays
   membership.challenge, store sz → stays

@@ -125,6 +125,18 @@ describe('with a duplicate node id,', () => {
     },
   );
 
+  test('a node never yields to a challenger that it has already told to stop', () => {
+    const runner = memberOf();
+    const fields = { district: 'town', store: 's1', reply: address(9) };
+    const challenge = (presentMs: number, incarnation: number) => {
+      const message = { type: 'membership.challenge', ...fields, presentMs } as const;
+      return typesOf(runner.send(receivedFrom('n1', message, incarnation)));
+    };
+    expect(challenge(BOUND_MS, 7)).toEqual(['membership.present']);
+    expect(challenge(BOUND_MS + 1, 7)).toEqual(['membership.present']);
+    expect(challenge(BOUND_MS + 1, 8)).toEqual(['membership.duplicate']);
+  });
+
   test.each([
     ['losing its leader', { type: 'election.lost', term: 1, reason: '' }],
     ['a pause of its host', { type: 'clock.jumped', byMs: 9_000 }],
