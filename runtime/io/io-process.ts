@@ -128,7 +128,9 @@ export class IoProcess {
     child.once('error', () => this.#replace(child));
     const responses = socketOf(child, JOBS);
     if (!responses) return;
-    createInterface({ input: responses }).on('line', (line) => {
+    // Readline emits the errors of its input again.
+    const lines = createInterface({ input: responses }).on('error', () => {});
+    lines.on('line', (line) => {
       const response = JSON.parse(line) as JobResponse;
       this.#jobs.get(response.id)?.onResponse(response);
     });

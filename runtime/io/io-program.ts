@@ -81,7 +81,9 @@ const serveJobs = async (fd: number): Promise<void> => {
   const socket = new Socket({ fd });
   // Ignore socket errors, which only mean that the parent process has exited.
   socket.on('error', () => {});
-  createInterface({ input: socket }).on('line', async (line) => {
+  // Readline emits the errors of its input again.
+  const lines = createInterface({ input: socket }).on('error', () => {});
+  lines.on('line', async (line) => {
     const { id, job } = JSON.parse(line) as { id: number; job: DiskJob };
     socket.write(`${JSON.stringify(await runJob(id, job))}\n`);
   });

@@ -84,6 +84,23 @@ test('a latch is persisted even if the I/O process has just been killed', {
   await vi.waitFor(() => expect(stored()).toContain('north'), SOON);
 });
 
+test('a driver survives an I/O process that dies with an unread job', {
+  tags: 'long',
+}, async () => {
+  const home = temporaryFolder();
+  const { driver, socket, latch } = start(home);
+  await send(socket, 1);
+  const [io = Number.NaN] = childrenOf(driver);
+  process.kill(io, 'SIGSTOP');
+  writeFileSync(bulb(home, 'north/green'), '1\n');
+  // The driver sends the job when it latches. Its output passes through the paused process.
+  await new Promise((resolve) => setTimeout(resolve, 2_000));
+  process.kill(io, 'SIGKILL');
+  const stored = () => readFileSync(join(latch, 'crossing.latch'), 'utf8');
+  await vi.waitFor(() => expect(stored()).toContain('north'), SOON);
+  await send(socket, 1);
+});
+
 test('a driver reloads its key file when the file changes', async () => {
   const home = temporaryFolder();
   const file = join(home, 'town.key');
