@@ -81,6 +81,8 @@ export default defineConfig({
           name: 'virtual',
           include: ['test/**/*.test.ts'],
           exclude: [...smoke, ...processes, ...alone, ...network, ...seeds],
+          // The copies with planted faults are already JavaScript.
+          server: { deps: { external: [/\/sabotage\/copy-/] } },
           maxWorkers: 2,
           // These tests have no side effects and need no isolation. Reloading the same modules for
           // each file would take half of the total time.

@@ -3,18 +3,11 @@
  * fragment, and imports the copy together with its models, model checker and simulation. The
  * machines therefore need no test hooks, and everything except that fragment is the real code.
  *
- * Directories that the fault does not modify are symlinked instead of copied.
+ * The copy is JavaScript that Node.js loads itself, because Vite would take seconds for each copy.
  */
-import {
-  cpSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { transformSync } from 'rolldown/utils';
 import { ROOT } from '../../source-text.ts';
 
 /** A code fragment in a source file, and its replacement. */
@@ -30,8 +23,7 @@ export interface Sabotage {
   readonly also?: Sabotage;
 }
 
-const COPIED = ['machines', 'actors', 'simulation', 'cabinet'];
-const LINKED = ['protocol', 'transport'];
+const COPIED = ['machines', 'actors', 'simulation', 'cabinet', 'protocol', 'transport'];
 /**
  * The copies must be inside the project so that package imports resolve. Git ignores this
  * directory.
@@ -48,33 +40,53 @@ export interface Copy {
 /** The unchanged source. */
 export const original: Pick<Copy, 'load'> = { load: (path) => import(join(ROOT, path)) };
 
-/** Copies the source and applies the replacement to the copy. */
-export const copyOf = (sabotage: Sabotage): Copy => {
-  mkdirSync(COPIES_DIRECTORY, { recursive: true });
-  const folder = mkdtempSync(join(COPIES_DIRECTORY, 'copy-'));
-  const copied = [...COPIED, ...LINKED.filter((name) => sabotage.file.startsWith(`${name}/`))];
-  for (const name of copied) cpSync(join(ROOT, name), join(folder, name), { recursive: true });
-  for (const name of LINKED.filter((one) => !copied.includes(one)))
-    symlinkSync(join(ROOT, name), join(folder, name), 'junction');
-  change(folder, copied, sabotage);
-  return {
-    load: (path) => import(join(folder, path)),
-    remove: () => rmSync(folder, { recursive: true }),
-  };
+const toJavaScriptPath = (file: string): string => file.replace(/\.ts$/, '.js');
+const readSource = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
+
+const compile = (file: string, source: string): string => {
+  const { code, errors } = transformSync(file, source, {
+    tsconfig: false,
+    typescript: { rewriteImportExtensions: true },
+  });
+  if (errors.length > 0) throw errors[0];
+  return code;
 };
 
+const compileAll = () =>
+  COPIED.flatMap((name) =>
+    readdirSync(join(ROOT, name), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.ts'))
+      .map((file) => join(name, file)),
+  ).map((file) => [file, compile(file, readSource(file))] as const);
+
+let compiledFiles: ReturnType<typeof compileAll> | undefined;
+
+/** Returns the source of each file that the fault changes. */
 const change = (
-  folder: string,
-  copied: readonly string[],
   { file, replace, by, also }: Sabotage,
-): void => {
-  // Writing to a linked directory would change the real source.
-  if (!copied.some((name) => file.startsWith(`${name}/`))) throw new Error(`${file} is not copied`);
-  const path = join(folder, file);
-  const parts = readFileSync(path, 'utf8').split(replace);
+  sources = new Map<string, string>(),
+): Map<string, string> => {
+  if (!COPIED.some((name) => file.startsWith(`${name}/`))) throw new Error(`${file} is not copied`);
+  const parts = (sources.get(file) ?? readSource(file)).split(replace);
   if (parts.length !== 2) {
     throw new Error(`expected one occurrence in ${file}, found ${parts.length - 1}: ${replace}`);
   }
-  writeFileSync(path, parts.join(by));
-  if (also) change(folder, copied, also);
+  sources.set(file, parts.join(by));
+  return also ? change(also, sources) : sources;
+};
+
+/** Copies the source and applies the replacement to the copy. */
+export const copyOf = (sabotage: Sabotage): Copy => {
+  compiledFiles ??= compileAll();
+  const changed = [...change(sabotage)].map(([file, text]) => [file, compile(file, text)] as const);
+  mkdirSync(COPIES_DIRECTORY, { recursive: true });
+  const folder = mkdtempSync(join(COPIES_DIRECTORY, 'copy-'));
+  for (const [file, code] of [...compiledFiles, ...changed]) {
+    mkdirSync(join(folder, dirname(file)), { recursive: true });
+    writeFileSync(join(folder, toJavaScriptPath(file)), code);
+  }
+  return {
+    load: (path) => import(join(folder, toJavaScriptPath(path))),
+    remove: () => rmSync(folder, { recursive: true }),
+  };
 };
