@@ -150,8 +150,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
     examples: [
       {
         does: 'Retime one street of a Synchro file for the morning peak of newer counts',
-        run: 'greenwave retime UTDF.csv --street "Main Street" --counts counts.csv --period 06:00..10:00',
-        needs: 'a Synchro file',
+        run: 'greenwave retime examples/corridor/UTDF.csv --street "Main Street" --counts examples/corridor/counts.csv --period 06:00..10:00',
       },
       {
         does: 'Retime a scenario within ten minutes, and run the result with Greenwave’s nodes',

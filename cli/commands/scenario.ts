@@ -37,9 +37,9 @@ export const scenarioCommand: DocumentedCommand = synchroOptions()
     ],
     examples: [
       {
-        does: 'Measure what adaptive control would gain on one street',
+        does: 'Try adaptive control on one street for five minutes',
         run: `greenwave scenario examples/corridor/UTDF.csv --street "Main Street" -o main-street
-greenwave drive main-street/corridor.sumocfg --seeds 1..5`,
+greenwave drive main-street/corridor.sumocfg --until 5m`,
         needs: 'SUMO',
       },
     ],

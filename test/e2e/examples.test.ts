@@ -137,6 +137,7 @@ beforeAll(() => {
   const samples = [
     ...networks.map((file) => `test/integrations/sumo/${file}`),
     'test/integrations/synchro/main-street.csv',
+    'examples/corridor',
     'examples/event-log',
     'examples/inputs',
   ];
