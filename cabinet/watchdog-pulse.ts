@@ -3,7 +3,7 @@
  * switched the lamps and read them back, so the pulse cannot outlive the loop that it vouches for.
  *
  * Once the hardware may have switched to flashing, the pulse stays off. Resuming would let a
- * watchdog that resets itself switch the interrupted green back on (docs/safety.md, Assumptions).
+ * watchdog that resets itself switch the interrupted green back on (docs/design/safety.md, Assumptions).
  */
 
 /** Interval between two edges of the pulse. */

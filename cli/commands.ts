@@ -236,7 +236,8 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'conform',
-      description: 'Test any node implementation for protocol conformance (docs/protocol.md)',
+      description:
+        'Test any node implementation for protocol conformance (docs/reference/protocol.md)',
       import: async () => (await import('./commands/conform.ts')).conformCommand,
     },
     {

@@ -34,7 +34,7 @@ ${Object.entries(EXIT_CODE_DESCRIPTIONS)
   .map(([code, meaning]) => `  ${code}  ${meaning}`)
   .join('\n')}
 
-Manual: ${resolvePackagePath('docs/commands.md')}`;
+Manual: ${resolvePackagePath('docs/reference/commands.md')}`;
 
 /**
  * Builds the Commander program. Only the subcommand `calledName` is loaded; the others are stubs

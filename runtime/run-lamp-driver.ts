@@ -1,7 +1,7 @@
 /**
  * Runs the lamp drivers for intersections on this host. Each driver has its own socket, and an
  * intersection that is latched to flashing after a fault stays latched across restarts. Used by
- * `greenwave lamps` and by drivers with custom hardware (`docs/lamp-driver.md`).
+ * `greenwave lamps` and by drivers with custom hardware (`docs/connect/lamps.md`).
  */
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
 import type { ExtraBulb } from '../cabinet/bulbs.ts';

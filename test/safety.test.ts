@@ -1,5 +1,5 @@
 /**
- * Checks that docs/safety.md lists tests for every step of the safety argument, and that those
+ * Checks that docs/design/safety.md lists tests for every step of the safety argument, and that those
  * tests exist.
  */
 import { existsSync, readFileSync } from 'node:fs';
@@ -8,12 +8,12 @@ import { expect, test } from 'vitest';
 import { ROOT } from './source-text.ts';
 
 /**
- * Matches a row of the test table in docs/safety.md and captures the step, the file and the test
+ * Matches a row of the test table in docs/design/safety.md and captures the step, the file and the test
  * name.
  */
 const ROW = /^\| (\d+) \| `(test\/[^`]+\.test\.ts)` \| "([^"]+)" \|$/gm;
 
-const page = readFileSync(join(ROOT, 'docs', 'safety.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/design/safety.md'), 'utf8');
 const listedTests = [...page.matchAll(ROW)].map(([, step = '', file = '', name = '']) => ({
   step: Number(step),
   file,
@@ -35,7 +35,7 @@ test.each(listedTests)('$file has the test "$name"', ({ file, name }) => {
   expect(["'", '"', '`'].some((quote) => text.includes(`${quote}${name}${quote}`))).toBe(true);
 });
 
-test('every test file mentioned in docs/safety.md has a row in the test table', () => {
+test('every test file mentioned in docs/design/safety.md has a row in the test table', () => {
   const mentioned = [...page.matchAll(/`(test\/[^`]+)`/g)].map(([, file]) => file);
   expect(mentioned.filter((file) => !listedTests.some((one) => one.file === file))).toEqual([]);
 });

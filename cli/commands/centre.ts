@@ -41,7 +41,7 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
   )
   .option(
     '--places <file>',
-    'file with the map positions of the districts, in metres (see docs/city.md)',
+    'file with the map positions of the districts, in metres (see docs/operate/cities.md)',
   )
   .option(
     '--page-port <number>',
@@ -55,7 +55,7 @@ export const centreCommand: DocumentedCommand = new DocumentedCommand('centre')
         'NATS servers. The web UI is served on localhost only. Reports published while ' +
         'this command is not running are shown when it restarts.',
       'Repairs its streams, and raises an alarm that names the district if a district’s ' +
-        'status, events or logs do not arrive (see docs/city.md#faults).',
+        'status, events or logs do not arrive (see docs/operate/cities.md#faults).',
     ],
     examples: [
       {

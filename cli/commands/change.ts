@@ -42,7 +42,7 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
         'the new clearance. It is safe to run the command again.',
       'Changed signal groups or wiring need a flash or dark order, and a restart of the lamp ' +
         'driver. The file may also name other nodes: those that it omits are retired. See ' +
-        'docs/change-an-intersection.md.',
+        'docs/operate/intersections.md.',
     ],
     examples: [
       {

@@ -73,7 +73,7 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
     notes: [
       'The hub is the NATS server of the control centre, and each district has a leaf server. ' +
         'The command writes one folder for each of these hosts, with the server’s ' +
-        'configuration and the options of the systemd unit. See docs/city.md for how to ' +
+        'configuration and the options of the systemd unit. See docs/operate/cities.md for how to ' +
         'install them.',
       'Each district gets a random password, and may publish only in its own name. To add ' +
         'or remove a district, run the command again with the same output directory.',
@@ -123,7 +123,7 @@ export const runCityConfig = (
     `Wrote the configuration of the hub and ${count} to ${output}`,
     `  ${join(output, 'centre')}: for ${hub}`,
     ...members.map(({ id, district }) => `  ${join(output, 'districts', id)}: for ${district}`),
-    'Install each folder on its host, as described in docs/city.md.',
+    'Install each folder on its host, as described in docs/operate/cities.md.',
     `Operators connect with: ${[...listHubOptions(plan), ...login].join(' ')}`,
     ...warnings.map((text) => `Warning: ${text}`),
   ];

@@ -81,7 +81,7 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
       'Neighbouring districts notify each other of vehicles that cross their ' +
         'border, if their district files list the connecting streets.',
       'With `--corridor`, the districts agree on a common cycle, so that green waves ' +
-        'continue across their borders (see docs/city.md#corridors). This requires a ' +
+        'continue across their borders (see docs/operate/cities.md#corridors). This requires a ' +
         'synchronised clock, and an operator key if the district uses keys.',
       'The signals keep running if the NATS server, the control centre or this ' +
         'gateway fails. `greenwave city-config` writes the configuration of the servers.',

@@ -210,7 +210,7 @@ greenwave drive town.sumocfg --district edited.json`,
         needs: 'SUMO',
       },
       {
-        does: 'Test your own controller (see docs/own-controller.md)',
+        does: 'Test your own controller (see docs/study/own-controller.md)',
         run: 'greenwave drive town.sumocfg --controller "python3 controller.py"',
         needs: 'SUMO',
       },

@@ -68,7 +68,7 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
     notes: [
       'By default, the log is printed as CSV that `greenwave measures` can read. `greenwave ' +
         'lamps` and `greenwave node` store the logs of their intersections on the local host. ' +
-        'See docs/measures.md for the contents and location of the logs.',
+        'See docs/study/measures.md for the contents and location of the logs.',
     ],
     examples: [
       {

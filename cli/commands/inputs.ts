@@ -33,7 +33,7 @@ export const inputsCommand: DocumentedCommand = new DocumentedCommand('inputs')
   .document({
     notes: [
       'The wiring table maps files or GPIO pins, Modbus TCP inputs and MQTT topics to loops, ' +
-        'camera zones, push buttons and preemption contacts. docs/inputs.md describes its format. ' +
+        'camera zones, push buttons and preemption contacts. docs/connect/inputs.md describes its format. ' +
         'Run the command on the host of the node, as the same user and with the same TMPDIR.',
       'In a terminal, the command shows a live table of all channels. Otherwise it prints one ' +
         'line for each change. With `--dry-run`, it can run beside the process that serves the node.',

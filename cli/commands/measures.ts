@@ -94,7 +94,7 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
     notes: [
       'You can pass logs from one or more cabinets, in any order, and they may overlap. ' +
         'Timestamps are in the local time of the cabinet. Standard error reports how each file ' +
-        'was read and what was left out. See docs/measures.md for the ' +
+        'was read and what was left out. See docs/study/measures.md for the ' +
         'definition of each measure and the format of the detector configuration.',
     ],
     examples: [

@@ -36,7 +36,7 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
         'as the nodes. `/metrics` is the Prometheus endpoint. `/healthz` succeeds while this ' +
         'process is running, and `/readyz` succeeds while all nodes and lamp drivers on this ' +
         'host are running. `greenwave up` serves the same endpoints alongside its web UI. See ' +
-        'docs/metrics.md for all metrics, alert rules and a dashboard.',
+        'docs/operate/monitoring.md for all metrics, alert rules and a dashboard.',
     ],
     examples: [
       {

@@ -61,7 +61,7 @@ export const newCommand: DocumentedCommand = new DocumentedCommand('new')
         'assumed is listed.',
       'The file is marked as unreviewed. It runs with simulated lamps, but drivers of real lamps ' +
         'refuse it until a traffic engineer has checked it and removed the mark. See ' +
-        'docs/new-intersection.md.',
+        'docs/operate/intersections.md.',
     ],
     examples: [
       {

@@ -126,10 +126,10 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     notes: [
       'Without arguments, the command runs an ad hoc node with a free id, a generated intersection ' +
         'and simulated lamps. Repeat it in other terminals to form a cluster. Ctrl-C retires the ' +
-        'node. See docs/ad-hoc-nodes.md.',
+        'node. See docs/start/first-cluster.md.',
       'Nodes find each other by multicast. On a network without multicast, give every node and ' +
         'every command a few seed peers, for example `--interface 10.0.0.2 --peers ' +
-        '10.0.0.1,x3.example.net`. See docs/networks.md.',
+        '10.0.0.1,x3.example.net`. See docs/operate/networks.md.',
     ],
     examples: [
       {

@@ -118,7 +118,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
         'the intersection, and places calls, holds, force-offs and omits. It steers only while ' +
         'the controller’s backup time is between 1 and 10 s, and it answers four polls a second.',
       'No real controller has confirmed this command yet. Try it with `greenwave ' +
-        'virtual-controller`, and then on a bench. See docs/ntcip.md.',
+        'virtual-controller`, and then on a bench. See docs/connect/ntcip.md.',
     ],
     examples: [
       {

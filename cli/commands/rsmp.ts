@@ -137,7 +137,7 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
       'Without TLS, the supervisor has read-only access. RSMP authenticates commands only ' +
         'by security codes inside the messages, so use `--allow` to permit only the ' +
         'commands that you need, and give the gateway a restricted key (`greenwave key ' +
-        'limit`). See docs/rsmp.md for all statuses, commands and alarms.',
+        'limit`). See docs/connect/rsmp.md for all statuses, commands and alarms.',
     ],
     examples: [
       {

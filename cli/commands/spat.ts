@@ -85,7 +85,7 @@ export const spatCommand: DocumentedCommand = new DocumentedCommand('spat')
     notes: [
       'Run it on the host of the lamp driver, under the same user account and with the same ' +
         'TMPDIR. It only reads, and needs no key. Without fresh lamp state it sends ' +
-        '"unavailable", and without a synchronised clock it sends unknown times. See docs/spat.md.',
+        '"unavailable", and without a synchronised clock it sends unknown times. See docs/connect/spat.md.',
     ],
     examples: [
       {

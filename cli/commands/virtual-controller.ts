@@ -119,7 +119,7 @@ export const virtualControllerCommand: DocumentedCommand = new DocumentedCommand
     notes: [
       'A simulated ring-and-barrier controller for trying and testing `greenwave ntcip` or any ' +
         'other SNMP client. It switches no lamps. With --console, type ' +
-        `${CONSOLE_HELP}. See docs/virtual-controller.md.`,
+        `${CONSOLE_HELP}. See docs/connect/ntcip.md.`,
     ],
     examples: [
       {

@@ -1,6 +1,6 @@
 /**
  * A Commander command with attached documentation. The help text and the command's section in
- * docs/commands.md are generated from the same notes, examples and exit codes, so they cannot
+ * docs/reference/commands.md are generated from the same notes, examples and exit codes, so they cannot
  * diverge. A test runs the examples verbatim.
  */
 import { Command, type Help, type Option } from 'commander';

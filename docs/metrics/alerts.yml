@@ -1,4 +1,4 @@
-# Prometheus alerting rules. See docs/alarms.md for the messages and docs/metrics.md for the metrics.
+# Prometheus alerting rules. See docs/reference/alarms.md for the messages and docs/operate/monitoring.md for the metrics.
 groups:
   # These conditions do not resolve on their own and require on-site action.
   - name: greenwave-urgent
@@ -72,7 +72,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} has committed entries that the leader lacks, because a store was restored from an old backup"
-          action: "Discard or restore the lost entries, as described under Back up in docs/operations.md"
+          action: "Discard or restore the lost entries, as described under Back up in docs/operate/installation.md"
 
   # These conditions may resolve on their own, so the alerts fire only if they persist.
   - name: greenwave-lasting

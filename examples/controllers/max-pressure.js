@@ -1,5 +1,5 @@
 /**
- * Max-pressure control (Varaiya 2013) as an external controller. See docs/own-controller.md.
+ * Max-pressure control (Varaiya 2013) as an external controller. See docs/study/own-controller.md.
  *
  *   greenwave drive town.sumocfg --controller "node max-pressure.js [PERIOD_S]"
  *

@@ -1,4 +1,4 @@
-"""Max-pressure control (Varaiya 2013) as an external controller. See docs/own-controller.md.
+"""Max-pressure control (Varaiya 2013) as an external controller. See docs/study/own-controller.md.
 
     greenwave drive town.sumocfg --controller "python3 max_pressure.py [PERIOD_S]"
 

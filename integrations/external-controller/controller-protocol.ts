@@ -1,4 +1,4 @@
-/** The messages between Greenwave and an external controller (`docs/own-controller.md`). */
+/** The messages between Greenwave and an external controller (`docs/study/own-controller.md`). */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { PedestrianReading, Reading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Link, Stage } from '../../protocol/district/district.ts';

@@ -1,6 +1,6 @@
 /**
  * The displays that each country uses for flash, faults and a latch, and its sequences into and out
- * of them. `docs/flash.md` lists the sources and the departures from them.
+ * of them. `docs/operate/flash.md` lists the sources and the departures from them.
  */
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import type { Display, DisplayField } from '../../protocol/district/flash-displays.ts';

@@ -242,7 +242,7 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_messages_rejected_total: nodeMetric(
     'counter',
-    'Number of rejected messages, by reason. docs/alarms.md lists the reasons.',
+    'Number of rejected messages, by reason. docs/reference/alarms.md lists the reasons.',
     ({ rejected }) => samplesByLabel('reason', rejected),
     ['reason'],
   ),

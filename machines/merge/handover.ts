@@ -109,7 +109,8 @@ export const findOwnDisputes = (
 
 /** Maximum size of a handover and of a merge record. Each must fit in one TCP frame. */
 const HANDOVER_BYTES_MAX = 250_000;
-export const DISCARD_REMEDY = 'give up one of the two clusters, as docs/merges.md describes';
+export const DISCARD_REMEDY =
+  'give up one of the two clusters, as docs/operate/networks.md describes';
 export const TOO_LARGE = 'the state is too large to hand over';
 
 export const isTooLarge = (value: unknown, bytesMax = HANDOVER_BYTES_MAX): boolean =>

@@ -8,7 +8,7 @@ import type { Group, Intersection } from '../district/district.ts';
 /** The features for the displays and sequences of flash and faults. */
 const FLASH_FEATURES = ['flashSequence', 'faultDisplay', 'latchDisplay', 'yieldingFlash'] as const;
 
-/** Every feature that a lamp driver can announce. See `docs/lamp-driver.md`. */
+/** Every feature that a lamp driver can announce. See `docs/connect/lamps.md`. */
 export const DRIVER_FEATURES = [
   'intergreens',
   'minRed',
@@ -79,6 +79,6 @@ export const describeMissingFeatures = (
   if (missing.length === 0) return undefined;
   return (
     `the lamp driver of ${intersection} does not support ${missing.join(', ')}, which the ` +
-    'district file uses; upgrade the driver, or see "Driver features" in docs/lamp-driver.md'
+    'district file uses; upgrade the driver, or see "Driver features" in docs/connect/lamps.md'
   );
 };

@@ -393,7 +393,7 @@ export const processSchema = Type.Object(
   { ...closed, description: 'Response to `lamps.process`.' },
 );
 
-/** Operating modes of a lamp driver. See `docs/lamp-driver.md`. */
+/** Operating modes of a lamp driver. See `docs/connect/lamps.md`. */
 export const DRIVER_MODES = ['steady', 'flashing', 'latched', 'ending', 'ended'] as const;
 export type DriverMode = (typeof DRIVER_MODES)[number];
 

@@ -1136,7 +1136,7 @@ interface InternalFields {
 type InternalFieldsOf<K> = K extends keyof InternalFields ? InternalFields[K] : unknown;
 /**
  * A local event, as emitted by a machine or an I/O actor. Local events never leave the node.
- * `docs/journal.md` describes the local events that are written to the journal.
+ * `docs/reference/journal.md` describes the local events that are written to the journal.
  */
 export type Fact = {
   [K in FactType]: { type: K } & Static<(typeof facts)[K]> & InternalFieldsOf<K>;

@@ -290,7 +290,7 @@ export const commandTable = {
 
 type CommandTable = typeof commandTable;
 /**
- * A command in the replicated log, discriminated by `kind`. `docs/protocol.md` describes each
+ * A command in the replicated log, discriminated by `kind`. `docs/reference/protocol.md` describes each
  * command.
  */
 export type Command = {

@@ -688,7 +688,7 @@ export const districtSchema = Type.Object(
 );
 /**
  * The content of a district file, before defaults are filled in. Lengths are in metres, signal
- * times in seconds, and speeds in metres per second. `docs/district-file.md` describes the format.
+ * times in seconds, and speeds in metres per second. `docs/reference/district-file.md` describes the format.
  */
 export type DistrictFile = Static<typeof districtSchema>;
 

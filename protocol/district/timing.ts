@@ -89,7 +89,7 @@ export const timingSchema = Type.Object(
 );
 /**
  * The timing parameters that all nodes of a district share. Durations are in milliseconds.
- * `docs/district-file.md` describes each key and the effect of a lower or higher value.
+ * `docs/reference/district-file.md` describes each key and the effect of a lower or higher value.
  */
 export type Timing = Static<typeof timingSchema>;
 

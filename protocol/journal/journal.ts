@@ -251,7 +251,7 @@ type MessageFields = { type: string; peer: string; id: string; bytes: number };
 type CauseField = { cause?: string };
 /**
  * One line of the journal, discriminated by `kind`. `t` is the time in milliseconds, and `node` is
- * the node that the line refers to. `docs/journal.md` describes each kind.
+ * the node that the line refers to. `docs/reference/journal.md` describes each kind.
  */
 export type JournalLine = CommonFields &
   (

@@ -11,5 +11,5 @@ const findPackageRoot = (file: string): string => {
 
 const root = findPackageRoot(fileURLToPath(import.meta.url));
 
-/** Resolves a path relative to the package root, such as `docs/commands.md`. */
+/** Resolves a path relative to the package root, such as `docs/reference/commands.md`. */
 export const resolvePackagePath = (path: string): string => join(root, path);

@@ -1,11 +1,11 @@
 /**
  * The protocol requirements for a node of any implementation. Each is one sentence with a reference
- * to the section of docs/protocol.md that specifies it. The conformance test checks only these
+ * to the section of docs/reference/protocol.md that specifies it. The conformance test checks only these
  * requirements.
  */
 
 /**
- * A reference to docs/protocol.md: a section title and, for the `Life cycle` section, a step
+ * A reference to docs/reference/protocol.md: a section title and, for the `Life cycle` section, a step
  * number.
  */
 export interface SpecLocation {
@@ -187,6 +187,6 @@ export const requirements = {
 
 export type RequirementId = keyof typeof requirements;
 
-/** Formats a location in docs/protocol.md for display in a table. */
+/** Formats a location in docs/reference/protocol.md for display in a table. */
 export const formatSpecLocation = ({ section, step: number, message }: SpecLocation): string =>
   [section, number, message].filter((part) => part !== undefined).join(' ');

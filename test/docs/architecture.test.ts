@@ -1,11 +1,11 @@
-/** Checks docs/architecture.md against the source tree and the enforced import rules. */
+/** Checks docs/design/architecture.md against the source tree and the enforced import rules. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LAYERS } from '../layers.ts';
 import { ROOT } from '../source-text.ts';
 
-const page = readFileSync(join(ROOT, 'docs', 'architecture.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/design/architecture.md'), 'utf8');
 const codeIn = (text: string): string[] =>
   [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
 

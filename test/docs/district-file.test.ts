@@ -1,9 +1,9 @@
-/** Checks that the examples in docs/district-file.md are valid district files. */
+/** Checks that the examples in docs/reference/district-file.md are valid district files. */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { blocksOf } from './blocks.ts';
 
-const [first = '{}', ...additions] = blocksOf('docs/district-file.md', 'json');
+const [first = '{}', ...additions] = blocksOf('docs/reference/district-file.md', 'json');
 
 interface Identified {
   readonly id: string;

@@ -1,5 +1,5 @@
 /**
- * Checks that the examples in docs/feature-libraries.md type-check and print the documented output.
+ * Checks that the examples in docs/reference/feature-libraries.md type-check and print the documented output.
  * They run in a directory inside the package, so that `greenwave/…` resolves to the build through
  * `exports`.
  *
@@ -16,7 +16,7 @@ import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 
-const PAGE = 'docs/feature-libraries.md';
+const PAGE = 'docs/reference/feature-libraries.md';
 const run = promisify(execFile);
 const outputs = blocksOf(PAGE, 'text');
 const examples = blocksOf(PAGE, 'ts').map((code, k) => ({

@@ -26,10 +26,10 @@ test('a seventh intersection joins the cluster of six without violating an invar
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-how-to-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   cpSync(join(ROOT, 'districts'), join(folder, 'districts'), { recursive: true });
-  const [seventh] = blocksOf('docs/add-an-intersection.md', 'json');
+  const [seventh] = blocksOf('docs/operate/intersections.md', 'json');
   expect(parseDistrict(JSON.parse(seventh ?? '')).intersections).toHaveLength(1);
   writeFileSync(join(folder, 'seventh.json'), seventh ?? '');
-  const merge = blocksOf('docs/add-an-intersection.md', 'sh').find((text) =>
+  const merge = blocksOf('docs/operate/intersections.md', 'sh').find((text) =>
     text.startsWith('node '),
   );
   execFileSync('sh', ['-c', merge ?? ''], { cwd: folder });
@@ -59,8 +59,8 @@ test('a seventh intersection joins the cluster of six without violating an invar
   expect(lit.size).toBe(7);
 });
 
-test('the code in docs/lamp-driver.md is identical to that of the example project', () => {
-  const [relays, lamps] = blocksOf('docs/lamp-driver.md', 'ts');
+test('the code in docs/connect/lamps.md is identical to that of the example project', () => {
+  const [relays, lamps] = blocksOf('docs/connect/lamps.md', 'ts');
   const example = (name: string) => readFileSync(join(ROOT, 'examples/project', name), 'utf8');
   expect(relays).toBe(example('relays.ts'));
   expect(lamps).toBe(example('lamps.ts'));

@@ -1,4 +1,4 @@
-/** Checks the examples of docs/inputs.md and docs/sensor-readings.md. */
+/** Checks the examples of docs/connect/inputs.md and docs/connect/inputs.md. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -11,11 +11,11 @@ import { blocksOf } from './blocks.ts';
 
 test('the documented wiring table is valid', () => {
   const file = join(temporaryFolder(), 'wiring.json');
-  writeFileSync(file, blocksOf('docs/inputs.md', 'json').join(''));
+  writeFileSync(file, blocksOf('docs/connect/inputs.md', 'json').join(''));
   expect(readWiring(file, readDistrict(shippedDistrict).intersections).channels).toHaveLength(5);
 });
 
 test('the documented sensor frame is valid', () => {
-  const frame: unknown = JSON.parse(blocksOf('docs/sensor-readings.md', 'json').join(''));
+  const frame: unknown = JSON.parse(blocksOf('docs/connect/inputs.md', 'json').join(''));
   expect(schemaCheck(sensorFrameSchema).errors(frame)).toEqual([]);
 });

@@ -1,4 +1,4 @@
-/** Checks the example lines in docs/journal.md against the journal schema. */
+/** Checks the example lines in docs/reference/journal.md against the journal schema. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Compile } from 'typebox/compile';
@@ -6,8 +6,8 @@ import { expect, test } from 'vitest';
 import { journalSchema, journalTable } from '../../protocol/journal/journal.ts';
 import { ROOT } from '../source-text.ts';
 
-test('docs/journal.md shows one valid line of each kind', () => {
-  const page = readFileSync(join(ROOT, 'docs', 'journal.md'), 'utf8');
+test('docs/reference/journal.md shows one valid line of each kind', () => {
+  const page = readFileSync(join(ROOT, 'docs/reference/journal.md'), 'utf8');
   const [, block = ''] = /```json\n([\s\S]*?)\n```/.exec(page) ?? [];
   const lines: { kind: string }[] = block.split('\n').map((line) => JSON.parse(line));
   const schema = Compile(journalSchema);

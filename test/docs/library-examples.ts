@@ -1,4 +1,4 @@
-/** Extracts the example programs of docs/library.md, each with its documented output. */
+/** Extracts the example programs of docs/reference/library.md, each with its documented output. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../source-text.ts';
@@ -12,7 +12,7 @@ export interface LibraryExample {
   readonly output: string;
 }
 
-export const libraryPage = readFileSync(join(ROOT, 'docs/library.md'), 'utf8');
+export const libraryPage = readFileSync(join(ROOT, 'docs/reference/library.md'), 'utf8');
 
 /**
  * Each section has at most one example: a `ts` block directly followed by a `text` block with its

@@ -32,7 +32,7 @@ test("every code block that imports 'greenwave' is a tested program", () => {
 });
 
 test('every code block of library.md is a tested program', () => {
-  expect(blocksOf('docs/library.md', '(?:ts|js)')).toEqual(
+  expect(blocksOf('docs/reference/library.md', '(?:ts|js)')).toEqual(
     libraryExamples.map(({ source }) => source),
   );
 });

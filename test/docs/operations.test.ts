@@ -1,7 +1,7 @@
 /**
- * Checks that `docs/alarms.md` documents every error and warning message of nodes, lamp drivers and
+ * Checks that `docs/reference/alarms.md` documents every error and warning message of nodes, lamp drivers and
  * `greenwave status`. Also checks that the commands, ports and systemd settings in
- * `docs/operations.md` match the code.
+ * `docs/operate/installation.md` match the code.
  * The messages are extracted from the source code. A registry of numbered alarms would need manual
  * maintenance, and a number means nothing to a technician on site.
  */
@@ -19,15 +19,15 @@ import { commands } from '../cli/all-commands.ts';
 import { ROOT, readFolder, type Source } from '../source-text.ts';
 import { argumentsAt, stringLiteralsIn } from './string-literals.ts';
 
-const operationsPage = readFileSync(join(ROOT, 'docs/operations.md'), 'utf8');
-const networksPage = readFileSync(join(ROOT, 'docs/networks.md'), 'utf8');
-const alarmsPage = readFileSync(join(ROOT, 'docs/alarms.md'), 'utf8');
+const operationsPage = readFileSync(join(ROOT, 'docs/operate/installation.md'), 'utf8');
+const networksPage = readFileSync(join(ROOT, 'docs/operate/networks.md'), 'utf8');
+const alarmsPage = readFileSync(join(ROOT, 'docs/reference/alarms.md'), 'utf8');
 const units = ['lamps', 'node'].map((name) =>
   readFileSync(join(ROOT, `systemd/greenwave-${name}@.service`), 'utf8'),
 );
 const unwrappedAlarmsPage = alarmsPage.replace(/\s+/g, ' ');
 
-/** CLI files whose messages must also be documented in `docs/alarms.md`. */
+/** CLI files whose messages must also be documented in `docs/reference/alarms.md`. */
 const INCLUDED_CLI_FILES = [
   'cli/output/journal-text.ts',
   'cli/commands/status.ts',
@@ -105,11 +105,11 @@ describe('error and warning messages', () => {
     }
   });
 
-  test.each(messages)('docs/alarms.md quotes $text ($path)', ({ text }) => {
+  test.each(messages)('docs/reference/alarms.md quotes $text ($path)', ({ text }) => {
     expect(unwrappedAlarmsPage).toContain(text.trim().replace(/\s+/g, ' '));
   });
 
-  test('docs/alarms.md quotes the warning about running without keys', () => {
+  test('docs/reference/alarms.md quotes the warning about running without keys', () => {
     expect(unwrappedAlarmsPage).toContain(INSECURE_WARNING);
   });
 });
@@ -132,19 +132,19 @@ describe('rejected network messages', () => {
     expect(codes.length).toBeGreaterThan(14);
   });
 
-  test.each(codes)('docs/alarms.md lists the rejection code %s', (code) => {
+  test.each(codes)('docs/reference/alarms.md lists the rejection code %s', (code) => {
     expect(section).toContain(`\`${code}\``);
   });
 
   test.each([...Object.values(AUTHENTICATION_FAULT_TEXTS), UNEXPECTED_MAC_TEXT])(
-    'docs/alarms.md quotes the authentication error "%s"',
+    'docs/reference/alarms.md quotes the authentication error "%s"',
     (text) => {
       expect(section).toContain(`\`${text}\``);
     },
   );
 });
 
-describe('docs/operations.md', () => {
+describe('docs/operate/installation.md', () => {
   // Matches command lines in systemd units (`ExecStart=greenwave …`), code blocks and code spans.
   const commandLines = [
     ...[operationsPage, networksPage, ...units]

@@ -1,4 +1,4 @@
-/** Runs the commands in docs/add-an-intersection.md with real processes. */
+/** Runs the commands in docs/operate/intersections.md with real processes. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ afterAll(() => sandbox.clear());
 const six = readFileSync(new URL('../../districts/arterial.json', import.meta.url), 'utf8');
 
 /** The arguments of each `npx greenwave` command in the document. */
-const commands = blocksOf('docs/add-an-intersection.md', 'sh')
+const commands = blocksOf('docs/operate/intersections.md', 'sh')
   .flatMap((block) => block.split('\n'))
   .filter((line) => line.startsWith('npx greenwave '))
   .map((line) => line.split(' ').slice(2));
@@ -20,8 +20,8 @@ const commands = blocksOf('docs/add-an-intersection.md', 'sh')
 test('the merged district file with seven intersections passes a one-minute simulation with heavy faults', async () => {
   mkdirSync(sandbox.path('districts'), { recursive: true });
   sandbox.file(join('districts', 'arterial.json'), six);
-  sandbox.file('seventh.json', blocksOf('docs/add-an-intersection.md', 'json')[0] ?? '');
-  const merge = blocksOf('docs/add-an-intersection.md', 'sh').find((text) =>
+  sandbox.file('seventh.json', blocksOf('docs/operate/intersections.md', 'json')[0] ?? '');
+  const merge = blocksOf('docs/operate/intersections.md', 'sh').find((text) =>
     text.startsWith('node '),
   );
   execFileSync('sh', ['-c', merge ?? ''], { cwd: sandbox.folder });
@@ -41,7 +41,7 @@ test('a seventh node joins six running nodes, and all seven appear in one member
   sandbox.file(join('districts', 'arterial.json'), withTestPort(six));
   sandbox.file(
     'seventh.json',
-    withTestPort(blocksOf('docs/add-an-intersection.md', 'json')[0] ?? ''),
+    withTestPort(blocksOf('docs/operate/intersections.md', 'json')[0] ?? ''),
   );
   const running = sandbox.start(...up, '--no-ui', '--no-traffic', '--json');
   await running.fact('election.elected');

@@ -1,4 +1,4 @@
-/** Changes an intersection with real processes and keys, as `docs/change-an-intersection.md` says. */
+/** Changes an intersection with real processes and keys, as `docs/operate/intersections.md` says. */
 import { renameSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -90,7 +90,7 @@ describe.each([
   ['in a browser bundle', runBundled],
 ])('%s', (_, run) => {
   test('the example in the documentation runs', async () => {
-    const [example = ''] = blocksOf('docs/compiled-machines.md', 'ts');
+    const [example = ''] = blocksOf('docs/reference/xstate.md', 'ts');
     expect(await run(createProject(example))).toEqual({ logs: ['on'], warnings: [] });
   });
 

@@ -1,6 +1,6 @@
 /**
- * Checks that the commands for a running district in README.md and docs/traffic-control.md work as
- * documented. The commands in docs/commands.md and docs/add-an-intersection.md are tested
+ * Checks that the commands for a running district in README.md and docs/operate/traffic-control.md work as
+ * documented. The commands in docs/reference/commands.md and docs/operate/intersections.md are tested
  * separately.
  */
 import { readFileSync } from 'node:fs';
@@ -26,9 +26,9 @@ const nameOf = (commandLine: string): string => commandLine.split(' ')[0] ?? '';
  * The documented commands without duplicates. They are sorted so that `priority` runs before
  * `preempt`, because a priority call has no effect during a preemption.
  */
-const commands = [...new Set(['README.md', 'docs/traffic-control.md'].flatMap(commandsOf))].sort(
-  (one, other) => nameOf(other).localeCompare(nameOf(one)),
-);
+const commands = [
+  ...new Set(['README.md', 'docs/operate/traffic-control.md'].flatMap(commandsOf)),
+].sort((one, other) => nameOf(other).localeCompare(nameOf(one)));
 const simulations = commands.filter((commandLine) => commandLine.startsWith('simulate'));
 
 beforeAll(async () => {

@@ -1,5 +1,5 @@
 /**
- * Checks that every example in a command's help, and therefore in docs/commands.md, works as
+ * Checks that every example in a command's help, and therefore in docs/reference/commands.md, works as
  * documented. The examples run in a copy of the package whose district has its own ports, which
  * isolates it from other districts.
  */

@@ -78,7 +78,7 @@ test('the package contains the runtime files, but no tests, benchmarks or source
     'protocol/schema/district.json',
     'docs/metrics/alerts.yml',
     'docs/metrics/dashboard.json',
-    'docs/operations.md',
+    'docs/operate/installation.md',
     'examples/project/node.ts',
     'systemd/greenwave-lamps@.service',
     'systemd/greenwave-metrics@.service',
@@ -212,7 +212,7 @@ test("the README's example prints one leader and two followers", async () => {
 });
 
 /**
- * Helper programs from the example project that must run alongside an example from docs/library.md,
+ * Helper programs from the example project that must run alongside an example from docs/reference/library.md,
  * keyed by the example's title.
  */
 const PREREQUISITES: Readonly<Record<string, readonly string[]>> = {
@@ -221,7 +221,7 @@ const PREREQUISITES: Readonly<Record<string, readonly string[]>> = {
 };
 
 test.each(libraryExamples.map((example, index) => ({ ...example, index })))(
-  'the example $title of docs/library.md prints the documented output',
+  'the example $title of docs/reference/library.md prints the documented output',
   async ({ title, name, output, index }) => {
     const folder = home(name, index);
     const prerequisites = (PREREQUISITES[title] ?? []).map((program) => start(program, folder));

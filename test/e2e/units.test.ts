@@ -223,7 +223,7 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
         driver.lines.some((line) => line.kind === 'error' && line.message.startsWith('latched')),
       );
       writeFileSync(sandbox.path('bulbs/crossing/north/green/value'), '0\n', { flag: 'r+' });
-      const [printed = ''] = blocksOf('docs/operations.md', 'sh').filter((block) =>
+      const [printed = ''] = blocksOf('docs/operate/installation.md', 'sh').filter((block) =>
         block.includes('greenwave clear'),
       );
       const command = printed

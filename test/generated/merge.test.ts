@@ -377,19 +377,19 @@ given('a node with too much to hand over; genesis.formed; membership.sighted', `
   in asking
   merge.invite → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.invite, from c, store sc → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.invite, district other → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.invite, store other → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 20000}
 `);
 
@@ -502,19 +502,19 @@ given('a node with too much to hand over; genesis.formed; membership.sighted; st
     says clock.wake {id: merge:unblock, atMs: 30000}
   merge.invite → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 30000}
   merge.invite, from c, store sc → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 30000}
   merge.invite, district other → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 30000}
   merge.invite, store other → stays
     says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/merges.md describes"}
+      the two clusters, as docs/operate/networks.md describes"}
     says clock.wake {id: merge:unblock, atMs: 30000}
   merge.refuse → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}

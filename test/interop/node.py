@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A minimal Greenwave node without lamps, implemented from docs/protocol.md.
+"""A minimal Greenwave node without lamps, implemented from docs/reference/protocol.md.
 
 It joins an existing cluster, appears in its membership, acknowledges log entries, votes, and leaves
 gracefully. It never becomes leader and persists nothing. It uses a new store id at every start, so

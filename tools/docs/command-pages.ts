@@ -1,4 +1,4 @@
-/** Generates the command reference in docs/commands.md from the CLI's command definitions. */
+/** Generates the command reference in docs/reference/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
 import {

@@ -176,7 +176,7 @@ const charts = (): string =>
 
 /**
  * Generates the table of conformance requirements, in the order of the sections of
- * docs/protocol.md.
+ * docs/reference/protocol.md.
  */
 const conformanceTable = (): string =>
   [
@@ -236,15 +236,15 @@ const CHARTS_FILE = 'visualizer/views/statecharts/charts.json';
 
 export const GENERATED_FILES: readonly string[] = [
   CHARTS_FILE,
-  'docs/district-file.md',
-  'docs/protocol.md',
-  'docs/journal.md',
-  'docs/machines.md',
-  'docs/testing.md',
+  'docs/reference/district-file.md',
+  'docs/reference/protocol.md',
+  'docs/reference/journal.md',
+  'docs/reference/machines.md',
+  'docs/design/testing.md',
   'test/generated/mutants.md',
-  'docs/commands.md',
-  'docs/rsmp.md',
-  'docs/city.md',
+  'docs/reference/commands.md',
+  'docs/connect/rsmp.md',
+  'docs/operate/cities.md',
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */

@@ -1,5 +1,5 @@
 /**
- * Generates the tables of docs/journal.md and of the replicated log commands, and defines the topic
+ * Generates the tables of docs/reference/journal.md and of the replicated log commands, and defines the topic
  * order of all reference pages. Fields come from the schemas and descriptions from their doc
  * comments, so that each description is written only once.
  */

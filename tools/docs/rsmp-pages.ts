@@ -1,5 +1,5 @@
 /**
- * Generates the tables of docs/rsmp.md: every status, command and alarm of the signal exchange list
+ * Generates the tables of docs/connect/rsmp.md: every status, command and alarm of the signal exchange list
  * (SXL).
  */
 import { alarms } from '../../integrations/rsmp/exchange-list/alarms.ts';

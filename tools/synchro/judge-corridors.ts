@@ -1,6 +1,6 @@
 /**
  * `node dist/tools/synchro/judge-corridors.js DATA`: runs `greenwave retime --verify` on the listed
- * corridors, and prints the table of docs/figures.md. Exits with 1 if a corridor is significantly
+ * corridors, and prints the table of docs/design/benchmarks.md. Exits with 1 if a corridor is significantly
  * more than 3 % worse, or if its simulation does not reproduce the counts.
  */
 import { spawnSync } from 'node:child_process';

@@ -127,7 +127,7 @@ export class DeliveryMonitor {
       this.#set(
         'logsNotCopied',
         'the hub does not copy the district’s event logs, and events arrive late; ' +
-          'check the log of the hub, and see docs/city.md#faults',
+          'check the log of the hub, and see docs/operate/cities.md#faults',
       );
     }
     return true;

@@ -1,6 +1,6 @@
 /**
  * The alarms of the signal exchange list (SXL) for traffic light controllers, each with the
- * condition that raises it or the reason why it is never raised. The alarm table in docs/rsmp.md is
+ * condition that raises it or the reason why it is never raised. The alarm table in docs/connect/rsmp.md is
  * generated from this file.
  */
 import type { ComponentKind } from './statuses.ts';

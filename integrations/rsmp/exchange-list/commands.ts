@@ -1,6 +1,6 @@
 /**
  * The commands of the signal exchange list (SXL) for traffic light controllers, with their
- * arguments and effects. The command table in docs/rsmp.md is generated from this file.
+ * arguments and effects. The command table in docs/connect/rsmp.md is generated from this file.
  */
 import type { ComponentKind } from './statuses.ts';
 import { isInVersionRange, type SxlVersion, type VersionRange } from './versions.ts';

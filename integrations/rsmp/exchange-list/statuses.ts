@@ -1,6 +1,6 @@
 /**
  * The statuses of the signal exchange list (SXL) for traffic light controllers, with functions that
- * read their values. The status table in docs/rsmp.md is generated from this file.
+ * read their values. The status table in docs/connect/rsmp.md is generated from this file.
  */
 import type {
   BinarySignal,

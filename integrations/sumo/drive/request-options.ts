@@ -21,7 +21,7 @@ export const CONTROLLER_TIMEOUT_S = { default: 2, min: 0.01, max: 86_400 };
 export interface RequestOptions {
   /**
    * Your own controller, which takes the place of the adaptive planner: a shell command that
-   * exchanges JSON lines, or a function. See `docs/own-controller.md`.
+   * exchanges JSON lines, or a function. See `docs/study/own-controller.md`.
    */
   readonly controller?: string | CreateController | undefined;
   /** The wall-clock time that a controller command may take for one answer. Default: 2. */

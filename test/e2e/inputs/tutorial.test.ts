@@ -1,4 +1,4 @@
-/** Runs the commands of docs/crossing-tutorial.md in one shell, with files in place of the pins. */
+/** Runs the commands of docs/start/first-crossing.md in one shell, with files in place of the pins. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -70,7 +70,7 @@ test('the tutorial leads to a crossing that serves its button, also after a rebo
     text.replaceAll(/(?<=^|[ :=])\/(etc|var|run)\//g, `${folder}$&`);
   const isLit = (line: number) => readFileSync(valueFile(line), 'utf8') === '1\n';
   const run = startShell(folder);
-  const blocks = blocksOf('docs/crossing-tutorial.md', 'sh').map((block) =>
+  const blocks = blocksOf('docs/start/first-crossing.md', 'sh').map((block) =>
     relocate(block)
       .replace('"$(npm root -g)"/greenwave', ROOT)
       .replaceAll('/sys/class/gpio', gpio)

@@ -11,10 +11,10 @@ import { retold } from '../../../simulation/test-generator/table.ts';
 import { sourceOf } from '../../../simulation/test-generator/test-source.ts';
 import { ROOT } from '../../source-text.ts';
 
-const page = readFileSync(join(ROOT, 'docs/generated-tests.md'), 'utf8');
+const page = readFileSync(join(ROOT, 'docs/reference/xstate.md'), 'utf8');
 const BARRIER = join(ROOT, 'examples/barrier.js');
 
-describe('the example of docs/generated-tests.md', () => {
+describe('the example of docs/reference/xstate.md', () => {
   test('is fully covered, and yields the tests that the page shows, which pass', async () => {
     const [origin] = listMachines(await import(BARRIER), {
       path: BARRIER,
@@ -35,10 +35,10 @@ describe('the example of docs/generated-tests.md', () => {
   });
 });
 
-test('the code of docs/model-based-tests.md is taken from the district model', () => {
+test('the code of docs/reference/xstate.md is taken from the district model', () => {
   const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
   const source = ['model', 'simulated.test'].map((name) => read(`test/district-model/${name}.ts`));
-  const blocks = [...read('docs/model-based-tests.md').matchAll(/```ts\n(.*?)```/gs)];
+  const blocks = [...read('docs/reference/xstate.md').matchAll(/```ts\n(.*?)```/gs)];
   expect(blocks).toHaveLength(3);
   for (const [, block] of blocks) expect(source.join('')).toContain(block);
 });

@@ -1,6 +1,6 @@
 /**
  * Checks the alert rules and the dashboard in `docs/metrics`: they use only existing metrics, every
- * alarm in `docs/alarms.md` that requires a site visit has an alert, and each alert fires as
+ * alarm in `docs/reference/alarms.md` that requires a site visit has an alert, and each alert fires as
  * expected under `promtool`.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -35,7 +35,7 @@ test.each(['metrics/alerts.yml', 'metrics/dashboard.json'])(
 );
 
 test('every alarm that requires a site visit refers to an existing alert', () => {
-  const [, part = ''] = read('alarms.md').split('## On-site action required');
+  const [, part = ''] = read('reference/alarms.md').split('## On-site action required');
   const rows = (part.split('\n#')[0] ?? '').split('\n').filter((line) => line.startsWith('| `'));
   expect(rows.length).toBeGreaterThan(5);
   const named = rows.map((row) => /`(Greenwave\w+)` \|$/.exec(row)?.[1] ?? row);

@@ -101,8 +101,8 @@ test.skipIf(!promtool)('promtool reports no problems with the metrics', () => {
   expect(runPromtool(['check', 'metrics'], output)).toBe('');
 });
 
-test('docs/metrics.md has a row for each metric and each alarm type', () => {
-  const page = readFileSync(join(ROOT, 'docs/metrics.md'), 'utf8');
+test('docs/operate/monitoring.md has a row for each metric and each alarm type', () => {
+  const page = readFileSync(join(ROOT, 'docs/operate/monitoring.md'), 'utf8');
   const common = ['district', 'node', 'intersection'];
   const rows = Object.entries(metricTable).map(([name, { labels, help }]) => {
     const further = labels.filter((label) => !common.includes(label)).map((one) => `\`${one}\``);

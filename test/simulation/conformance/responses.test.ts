@@ -160,8 +160,11 @@ test('a requirement fails on its first violation, even if other checks of it pas
   expect(of('again')).toMatchObject({ verdict: 'not reached', times: 0 });
 });
 
-test('every requirement refers to an existing section of docs/protocol.md', () => {
-  const text = readFileSync(new URL('../../../docs/protocol.md', import.meta.url), 'utf8');
+test('every requirement refers to an existing section of docs/reference/protocol.md', () => {
+  const text = readFileSync(
+    new URL('../../../docs/reference/protocol.md', import.meta.url),
+    'utf8',
+  );
   const lifeCycle = text.slice(
     text.indexOf('\n## Life cycle\n'),
     text.indexOf('\n## Conformance testing\n'),

@@ -1,6 +1,6 @@
 /**
  * An attacker with the node key can impersonate any node. These tests verify the claims of
- * docs/security.md with complete nodes. While forged messages are being sent, the log may be
+ * docs/operate/security.md with complete nodes. While forged messages are being sent, the log may be
  * corrupted and there may be no leader, but the lamps stay safe and no node fails. Once the
  * messages stop, the nodes converge again.
  * @module-tag long

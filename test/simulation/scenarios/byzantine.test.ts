@@ -1,6 +1,6 @@
 /**
  * Tests a node with a valid key that sends false terms, log indices, leadership claims and
- * snapshots under its own id. docs/security.md states the mitigation for each attack, and these
+ * snapshots under its own id. docs/operate/security.md states the mitigation for each attack, and these
  * tests verify it with complete nodes. Conflicting greens are never shown, and the cluster
  * converges once the messages stop.
  * @module-tag long
