@@ -14,6 +14,11 @@ import type {
   VehicleReading,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import {
+  PARKED_AFTER_S,
+  PARKED_AT_LINE_AFTER_S,
+  START_WAVE_MPS,
+} from '../intersection-model/tuning.ts';
+import {
   type GroupState,
   MAX_WAIT_AT_RED_S,
   NEAR_LINE_M,
@@ -25,13 +30,6 @@ export interface Standstill {
   readonly id: string;
   readonly greenS: number;
 }
-
-/** Unused green after which a vehicle with a free lane ahead counts as parked. */
-const PARKED_AFTER_S = 15;
-/** The same at the stop line, where a blocked exit is the more likely cause. */
-const PARKED_AT_LINE_AFTER_S = 45;
-/** Speed at which the start of a queue travels upstream. The queue may be undetected. */
-const START_WAVE_MPS = 5;
 
 /** The first stopped vehicle that one reading shows. */
 interface Stopped {
