@@ -1,13 +1,13 @@
 /** Checks that every command and option used in the documentation exists. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
+import { manualPages } from './pages.ts';
 
-const inDocs = readdirSync(join(ROOT, 'docs')).filter((name) => name.endsWith('.md'));
-const pages = ['README.md', 'CONTRIBUTING.md', ...inDocs.map((name) => join('docs', name))];
+const pages = ['README.md', 'CONTRIBUTING.md', ...manualPages];
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   readonly scripts: Readonly<Record<string, string>>;
 };

@@ -9,22 +9,15 @@ import * as library from '../../index.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 import { libraryExamples, libraryPage } from './library-examples.ts';
+import { manualPages } from './pages.ts';
 
 const projectSources = readdirSync(join(ROOT, 'examples/project'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => readFileSync(join(ROOT, 'examples/project', file), 'utf8'));
 const testedSources = [...libraryExamples.map(({ source }) => source), ...projectSources];
 
-/**
- * Excludes compiled-machines.md, whose example is covered by the tests in
- * `test/simulation/stepper`.
- */
-const pages = readdirSync(join(ROOT, 'docs'))
-  .filter((file) => file.endsWith('.md') && file !== 'compiled-machines.md')
-  .map((file) => `docs/${file}`);
-
 test("every code block that imports 'greenwave' is a tested program", () => {
-  const blocks = pages
+  const blocks = manualPages
     .flatMap((page) => blocksOf(page, '(?:ts|js)'))
     .filter((block) => block.includes("from 'greenwave'"));
   expect(blocks.length).toBeGreaterThan(8);

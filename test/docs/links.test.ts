@@ -1,11 +1,13 @@
 /**
- * Checks that the relative links in the documentation resolve, both in a Git clone and in the npm
- * package.
+ * Checks that every reference to the manual leads somewhere: links between pages, both in a Git
+ * clone and in the npm package, and paths in comments, messages, systemd units and alert rules.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { LAYERS } from '../layers.ts';
 import { ROOT } from '../source-text.ts';
+import { listFiles, manualPages, readAnchors, readLinks } from './pages.ts';
 
 /**
  * Paths included in the npm package. Source files are not included, so the documentation must refer
@@ -14,35 +16,43 @@ import { ROOT } from '../source-text.ts';
 const PACKED =
   /^(README|CHANGELOG|CONTRIBUTING|LICENSE)|^(docs|districts|examples|systemd|protocol\/schema)(\/|$)/;
 
-const pages = [
-  ...readdirSync(ROOT).filter((name) => name.endsWith('.md')),
-  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.md'))
-    .map((name) => join('docs', name)),
-];
+const INDEX = 'docs/README.md';
+const TEXT_FILE = /\.(tsx?|m?js|py|md|jsonc?|ya?ml|service|html|sh)$|file$/;
+/** Matches `docs/…`, unless it continues a URL or another path, such as `tools/docs/`. */
+const MANUAL_PATH = /(?<![\w-]|(?<!greenwave|\.\.)\/)docs\/[\w/-]*(?:\.\w+)?(?:#[\w-]+)?/g;
 
-/** Returns the anchor that GitHub generates for a heading. */
-const anchorOf = (heading: string): string =>
-  heading
-    .trim()
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N} _-]/gu, '')
-    .replaceAll(' ', '-');
+const rootFiles = readdirSync(ROOT).filter((name) => TEXT_FILE.test(name));
+const pages = [...rootFiles.filter((name) => name.endsWith('.md')), ...manualPages];
 
-const anchorsIn = (file: string): string[] =>
-  [...readFileSync(file, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) =>
-    anchorOf(heading),
-  );
+const exists = (target: string): boolean => {
+  const [path = '', anchor] = target.split('#');
+  if (!existsSync(join(ROOT, path))) return false;
+  return anchor === undefined || !path.endsWith('.md') || readAnchors(path).includes(anchor);
+};
 
 test.each(pages)('every relative link in %s resolves', (page) => {
-  const text = readFileSync(join(ROOT, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
-  const links = [...text.matchAll(/\]\(([^)\s]+)\)/g)].map(([, link = '']) => link);
-  const broken = links.filter((link) => {
-    if (/^[a-z]+:/.test(link)) return false;
-    const [path = '', anchor] = link.split('#');
-    const file = path === '' ? join(ROOT, page) : join(ROOT, dirname(page), path);
-    if (!existsSync(file) || !PACKED.test(relative(ROOT, file).replaceAll('\\', '/'))) return true;
-    return anchor !== undefined && file.endsWith('.md') && !anchorsIn(file).includes(anchor);
-  });
-  expect(broken).toEqual([]);
+  expect(readLinks(page).filter((target) => !PACKED.test(target) || !exists(target))).toEqual([]);
+});
+
+test('the index links to every page', () => {
+  const linked = [INDEX, ...readLinks(INDEX).map((target) => target.split('#')[0])];
+  expect(manualPages.length).toBeGreaterThan(30);
+  expect(manualPages.filter((page) => !linked.includes(page))).toEqual([]);
+});
+
+test('every path and anchor of the manual in sources, units and alert rules exists', () => {
+  const folders = [...Object.keys(LAYERS), 'container', 'districts', 'docs', 'examples', 'systemd'];
+  const references = [...rootFiles, ...folders.flatMap(listFiles)]
+    .filter((file) => TEXT_FILE.test(file) && !file.includes('/node_modules/'))
+    .flatMap((file) => {
+      const targets = readFileSync(join(ROOT, file), 'utf8').match(MANUAL_PATH) ?? [];
+      return targets.map((target) => ({ file, target }));
+    });
+  for (const start of ['cli/', 'tools/', 'systemd/', 'docs/metrics/alerts.yml']) {
+    expect(
+      references.some(({ file }) => file.startsWith(start)),
+      start,
+    ).toBe(true);
+  }
+  expect(references.filter(({ target }) => !exists(target))).toEqual([]);
 });
