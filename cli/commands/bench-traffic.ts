@@ -71,6 +71,7 @@ interface Options extends RequestArguments {
   readonly teleport: number;
   readonly reach?: string;
   readonly heldOut?: string;
+  readonly joined?: true;
   readonly towns: number;
   readonly report?: string;
   readonly json?: true;
@@ -105,6 +106,10 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
     '--held-out <seed>',
     'generate congested scenarios in the directory before the benchmark, using any ' +
       'string as the random seed',
+  )
+  .option(
+    '--joined',
+    'with --held-out, generate saturated towns in which each traffic light controls two junctions with crossings',
   )
   .option('--towns <number>', 'number of scenarios to generate', integerInRange(1, 99), 30)
   .addOption(
@@ -187,6 +192,7 @@ const run = async (folder: string, options: Options, command: Command): Promise<
       ? await findScenarios(folder)
       : await generateScenarios(folder, {
           seed: heldOut,
+          kind: options.joined ? 'joined' : 'mixed',
           count: options.towns,
           onGenerated: (name) => process.stderr.write(`generated ${name}\n`),
         });

@@ -4,15 +4,13 @@
  * and pedestrians. The same seed generates the same scenarios on every host with the same SUMO
  * version.
  */
-import { execFile } from 'node:child_process';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { SumoError } from '../../integrations/sumo/error.ts';
-import { findSumo } from '../../integrations/sumo/executables.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { createRandom, type Random } from '../../simulation/district/random.ts';
 import { runBaselinePrograms } from './baseline-run.ts';
+import { generateNetwork, type NetworkKind } from './random-network.ts';
 
 /**
  * Length of the period in which vehicles depart. The rest of the simulation, until `END_S`, gives
@@ -24,7 +22,7 @@ const END_S = 1800;
  * Range of the target mean delay. The generator increases demand until the delay under fixed-time
  * control reaches the target.
  */
-const TARGET_DELAY_S = { least: 90, most: 240 };
+const TARGET_DELAY_S = { mixed: { min: 90, max: 240 }, joined: { min: 180, max: 240 } };
 const GROWTH_FACTOR = 1.3;
 const GROWTH_STEPS_MAX = 20;
 /**
@@ -38,14 +36,6 @@ const LIGHTS_MIN = 4;
 const FRINGE_FACTOR = 10;
 const OD_PAIR_COUNT = 40;
 const WALKS_PER_LIGHT = 30;
-/** SUMO's default limit for sidewalks is 13.89 m/s, just below the speed of these streets. */
-const CROSSING_OPTIONS = [
-  '--sidewalks.guess',
-  '--sidewalks.guess.max-speed=14',
-  '--crossings.guess',
-  // Otherwise SUMO refuses the baseline programs at some junctions.
-  '--tls.ignore-internal-junction-jam',
-];
 /** Maximum number of attempts to generate a network, and to sample each origin-destination pair. */
 const ATTEMPTS_MAX = 100;
 
@@ -54,14 +44,15 @@ export const generateScenario = async (
   folder: string,
   seed: string,
   name: string,
+  kind: NetworkKind = 'mixed',
 ): Promise<string> => {
   const rng = createRandom(0, `${seed} ${name}`);
   const path = (extension: string) => join(folder, `${name}.${extension}`);
   await mkdir(folder, { recursive: true });
   await writeFile(path('rou.xml'), '<routes/>\n');
   await writeFile(path('sumocfg'), formatConfiguration(name));
-  const { scenario, lights, ways } = await generateSignalisedNetwork(path, rng);
-  const targetDelayS = rng.between(TARGET_DELAY_S.least, TARGET_DELAY_S.most);
+  const { scenario, lights, ways } = await generateSignalisedNetwork(path, kind, rng);
+  const targetDelayS = rng.between(TARGET_DELAY_S[kind].min, TARGET_DELAY_S[kind].max);
   const departureFractions = Array.from({ length: 10_000 }, () => rng.next());
   const walks = sampleWalks(scenario, lights * WALKS_PER_LIGHT, rng);
   let vehicles = Math.round(100 * Math.sqrt(lights));
@@ -83,9 +74,13 @@ export const generateScenario = async (
   return path('sumocfg');
 };
 
-const generateSignalisedNetwork = async (path: (extension: string) => string, rng: Random) => {
+const generateSignalisedNetwork = async (
+  path: (extension: string) => string,
+  kind: NetworkKind,
+  rng: Random,
+) => {
   for (let k = 0; k < ATTEMPTS_MAX; k += 1) {
-    await runNetgenerate(path('net.xml'), rng);
+    await generateNetwork(path('net.xml'), kind, rng);
     const scenario = await readScenario(path('sumocfg'));
     const lights = new Set(scenario.roads.programs.map(({ light }) => light)).size;
     const ways = lights < LIGHTS_MIN ? [] : sampleOdPairs(scenario, rng);
@@ -104,62 +99,6 @@ const formatConfiguration = (name: string): string => `<configuration>
   <end value="${END_S}"/>
 </configuration>
 `;
-
-const runNetgenerate = async (file: string, rng: Random): Promise<void> => {
-  const lengthM = Math.round(rng.between(120, 300));
-  const shape = rng.chance(0.5)
-    ? [
-        '--grid',
-        '--grid.length',
-        `${lengthM}`,
-        '--grid.attach-length',
-        '250',
-        '--grid.x-number',
-        `${2 + rng.below(3)}`,
-        '--grid.y-number',
-        `${2 + rng.below(2)}`,
-        '--default-junction-type',
-        'traffic_light',
-      ]
-    : [
-        '--rand',
-        '--rand.iterations',
-        `${12 + rng.below(15)}`,
-        '--rand.min-angle',
-        '50',
-        '--rand.min-distance',
-        `${lengthM}`,
-        '--rand.max-distance',
-        `${lengthM + 150}`,
-        '--tls.guess',
-        '--tls.guess.threshold',
-        '50',
-      ];
-  const options = [
-    '--default.lanenumber',
-    `${1 + rng.below(3)}`,
-    '--default.speed',
-    '13.9',
-    ...(rng.chance(0.4) ? ['--random-lanenumber'] : []),
-    ...(rng.chance(0.5) ? ['--turn-lanes', '1', '--turn-lanes.length', '50'] : []),
-    ...(rng.chance(0.3) ? CROSSING_OPTIONS : []),
-    '--tls.layout',
-    rng.pick(['opposites', 'incoming']),
-    '--tls.cycle.time',
-    `${rng.pick([60, 90, 120])}`,
-    '--no-turnarounds',
-    '--seed',
-    `${rng.below(1e6)}`,
-    '--xml-validation',
-    'never',
-  ];
-  const program = findSumo('netgenerate', process.env);
-  try {
-    await promisify(execFile)(program, [...shape, ...options, '--output-file', file]);
-  } catch (error) {
-    throw new SumoError(`netgenerate failed:\n${(error as { stderr?: string }).stderr?.trim()}`);
-  }
-};
 
 interface OdPair {
   readonly from: string;

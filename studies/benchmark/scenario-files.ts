@@ -4,10 +4,12 @@ import { join } from 'node:path';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatReadError } from '../../runtime/files/system-errors.ts';
+import type { NetworkKind } from './random-network.ts';
 import { generateScenario } from './random-scenario.ts';
 
 export interface GenerateOptions {
   readonly seed: string;
+  readonly kind: NetworkKind;
   readonly count: number;
   readonly onGenerated: (name: string) => void;
 }
@@ -15,7 +17,7 @@ export interface GenerateOptions {
 /** Generates scenarios in a new or empty directory, and returns their paths. */
 export const generateScenarios = async (
   folder: string,
-  { seed, count, onGenerated }: GenerateOptions,
+  { seed, kind, count, onGenerated }: GenerateOptions,
 ): Promise<string[]> => {
   const entries = await readdir(folder).catch((error) => {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
@@ -31,7 +33,7 @@ export const generateScenarios = async (
   const files: string[] = [];
   for (let k = 1; k <= count; k += 1) {
     const name = `town-${`${k}`.padStart(2, '0')}`;
-    files.push(await asOperatorError(() => generateScenario(folder, seed, name)));
+    files.push(await asOperatorError(() => generateScenario(folder, seed, name, kind)));
     onGenerated(name);
   }
   return files;
