@@ -10,6 +10,11 @@
 
 // Congestion
 
+/** Storage ratio from which a link is close to spillback. */
+export const CRITICAL_STORAGE_RATIO = 0.7;
+/** Storage ratio below which a link has room to spare. */
+export const SPARE_STORAGE_RATIO = 0.5;
+
 // Control mode
 
 // Parked vehicles

@@ -9,11 +9,13 @@
  * intersection with six saturated approaches, greens that all max out would cause waits of five
  * minutes.
  */
+
 import type { Group, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { DEFAULT_PASSAGE_S } from '../../protocol/district/signal-rules.ts';
 import { findContinuingGroups } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { listBlockedGroups } from './congestion-policy.ts';
 import type { TrafficView } from './planner-input.ts';
 
 /** Returns the elapsed green time of a signal group, in milliseconds. */
@@ -57,7 +59,7 @@ export const hasActuation = (
 
 /** True if a vehicle extends the green of a signal group. A blocked queue does not. */
 const isExtended = (expected: TrafficEstimate, group: Group): boolean =>
-  !expected.stuck.includes(group.id) &&
+  !listBlockedGroups(expected).includes(group.id) &&
   !expected.barred.includes(group.id) &&
   hasActuation(expected, group);
 

@@ -8,7 +8,9 @@
  * Predictions are discarded when an exit is blocked. The model is not at fault then, and a fixed-time
  * program would go on feeding the full links.
  */
+
 import { predictResidualQueue } from './adaptive-planner.ts';
+import { listBlockedGroups } from './congestion-policy.ts';
 import type { TrafficView } from './planner-input.ts';
 
 /** Prediction horizon, and the interval at which predictions are recorded, in milliseconds. */
@@ -56,7 +58,7 @@ export const checkForecast = (
   view: TrafficView,
   at: number,
 ): ForecastCheck => {
-  if (view.expected.stuck.length > 0)
+  if (listBlockedGroups(view.expected).length > 0)
     return check.forecasts.length === 0 ? check : { ...check, forecasts: [] };
   const last = check.forecasts.at(-1);
   if (isInFallback(check, at) || (last && at - last.atMs < SAMPLE_INTERVAL_MS)) return check;

@@ -38,6 +38,7 @@
  * green ends. A planner in a separate machine would plan from a stale stage instead of the current
  * one.
  */
+
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
@@ -71,6 +72,7 @@ import {
   computeTakeoverRedMs,
 } from '../intersection-model/start-up.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { findEstimateDefect } from './estimate-quality.ts';
 import { keepsFiledTimetable } from './filed-timing.ts';
 import {
   checkForecast,
@@ -225,7 +227,9 @@ export const controllerStateOf = (context: Context, at: number): ControllerState
   };
   const isFixed = orders.some(({ order }) => order === 'fixed');
   const isUnplanned = isFixed && !findPlan(state);
-  const isUnreliable = context.expected?.isUnreliable === true || isInFallback(forecasts, at);
+  const isUnreliable =
+    (context.expected && findEstimateDefect(intersection, context.expected)) ||
+    isInFallback(forecasts, at);
   const isDoubted = isUnreliable && !findRequestedStage(state);
   const isLeftOnProgram =
     (isFixed || !sensorControlMode(state)) && keepsFiledTimetable(intersection, state.plan);

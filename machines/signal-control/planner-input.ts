@@ -15,6 +15,7 @@ import {
 } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { listBlockedGroups } from './congestion-policy.ts';
 import {
   type TransitArrival,
   type WeightedLane,
@@ -199,16 +200,18 @@ const findNonDominatedStages = (
  */
 const excludeBlockedGroups = (
   { serves, groups }: StageTable,
-  { stuck, barred }: TrafficEstimate,
+  expected: TrafficEstimate,
 ): readonly Uint8Array[] => {
-  if (stuck.length + barred.length === 0) return serves;
+  const { barred } = expected;
+  const blocked = listBlockedGroups(expected);
+  if (blocked.length + barred.length === 0) return serves;
   return serves.map((row) => {
     const filtered = row.slice();
     for (const id of barred) {
       const group = groups.get(id);
       if (group !== undefined && filtered[group] === PERMISSIVE) filtered[group] = NOT_SERVED;
     }
-    for (const id of stuck) {
+    for (const id of blocked) {
       const group = groups.get(id);
       if (group !== undefined) filtered[group] = NOT_SERVED;
     }

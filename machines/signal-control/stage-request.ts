@@ -6,11 +6,13 @@
  * any decision of the planner, so the controller need not be trusted. A request expires with its
  * frame: the planner resumes at the first frame without one, and the plan if the frames stop.
  */
+
 import type { Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import { findNextCalledStage } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
+import { listHeldGroups } from './congestion-policy.ts';
 import { stageTableOf, type TrafficView } from './planner-input.ts';
 import { applyStageOrder } from './stage-order.ts';
 
@@ -38,7 +40,9 @@ export const chooseAdaptiveStage = (view: TrafficView, greenMs: number): Stage |
   if (!requested) {
     const planned = planNextStage(view);
     const next = planned && applyStageOrder(view, planned);
-    const isCut = next && expected.discharging?.some((id) => !greenGroupsOf(next).includes(id));
+    const isCut =
+      next &&
+      listHeldGroups(intersection, expected).some((id) => !greenGroupsOf(next).includes(id));
     return isCut ? null : next;
   }
   if (requested.id !== stage.id) return requested;

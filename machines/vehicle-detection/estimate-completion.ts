@@ -1,11 +1,7 @@
 /**
- * Completes the detected traffic with what the sensors cannot report, and with the rules for
- * congestion. Pure helper functions for `arrivals.ts`.
- *
- * For adaptive control, the estimate also has the vehicles that the sensors probably miss
- * (`unseen-demand.ts`, `loop-demand.ts`). With loops, it protects the green of saturated lanes
- * (`standing-queues.ts`). In congestion, it marks the links that are filling up (`queue-storage.ts`)
- * and shares blocked exits (`shared-exits.ts`).
+ * Completes the detected traffic with the vehicles that the sensors probably miss, the quality of
+ * detection, and the signs of congestion. It reports only facts: signal control decides what follows
+ * from them (`estimate-quality.ts`, `congestion-policy.ts`). Pure helper functions for `arrivals.ts`.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -13,18 +9,18 @@ import type { GreenUtilisation } from './green-utilisation.ts';
 import { addUnseenVehicles, type LoopDemand, withoutDischarging } from './loop-demand.ts';
 import { pedestrianLanes } from './pedestrian-demand.ts';
 import { expectedFromNeighbours, type Neighbourhood, type Platoon } from './platoon-forecast.ts';
-import { addStorageRatios, limitDischarging } from './queue-storage.ts';
+import { addStorageRatios, findLinkStorageRatio } from './queue-storage.ts';
 import { recallVehicles } from './recall.ts';
-import { findHeldBackGroups, type SharedExits, updateSharedExits } from './shared-exits.ts';
+import { findCompetingGroups, type SharedExits, updateSharedExits } from './shared-exits.ts';
 import { type FullStreet, findBlockedGroups, findInternallyBlockedGroups } from './spillback.ts';
 import {
   findDischargingGroups,
-  prefersProgram,
+  lacksSpareCapacity,
   type StandingQueues,
   updateStandingQueues,
 } from './standing-queues.ts';
 import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
-import { estimateUnseenDemand, isUnreliable, type UnseenDemand } from './unseen-demand.ts';
+import { describeDetection, estimateUnseenDemand, type UnseenDemand } from './unseen-demand.ts';
 
 /** The state that carries over between sensor updates. */
 export interface CompletionState {
@@ -80,21 +76,18 @@ export const completeEstimate = (
   const standing = updateStandingQueues(intersection, previous.standing, { read, lamps });
   const tracks = estimator.lanes;
   const exits = updateSharedExits(intersection, previous.exits, { read, tracks, lamps });
-  const fallsBack = isUnreliable(intersection, unseen) || prefersProgram(standing);
   const lanes = [
     ...addStorageRatios(completed.lanes, neighbourhood, standing),
     ...crossings,
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
-  const heldBack = findHeldBackGroups(intersection, exits);
-  const discharging = limitDischarging(
-    findDischargingGroups(intersection, standing, estimator),
-    neighbourhood,
-    lanes,
-  ).filter((group) => !heldBack.includes(group));
-  const blocked = [
-    ...heldBack,
-    ...withoutDischarging(expected.stuck, loopDemand, { tracks, lamps }),
+  const competing = findCompetingGroups(intersection, exits);
+  const discharges = findDischargingGroups(standing, estimator).map(({ group, greenS }) => ({
+    group,
+    greenS,
+    storageRatio: findLinkStorageRatio(group, neighbourhood, lanes),
+  }));
+  const spillback = [
     ...findBlockedGroups(observation.fullStreets, neighbourhood, at),
     ...findInternallyBlockedGroups(intersection, expected, lamps),
   ];
@@ -102,10 +95,13 @@ export const completeEstimate = (
     ...expected,
     lanes,
     inside: expected.inside + completed.inside,
-    stuck: [...new Set(blocked)],
+    stuck: [...withoutDischarging(expected.stuck, loopDemand, { tracks, lamps })],
     ...(coming.length > 0 && { coming }),
-    ...(discharging.length > 0 && { discharging }),
-    ...(fallsBack && { isUnreliable: true }),
+    ...(spillback.length > 0 && { spillback }),
+    ...(competing.length > 0 && { competing }),
+    ...(discharges.length > 0 && { discharges, discharging: discharges.map(({ group }) => group) }),
+    ...(lacksSpareCapacity(standing) && { isSaturated: true }),
+    ...describeDetection(unseen),
   };
   return { estimate, state: { unseen, standing, exits } };
 };

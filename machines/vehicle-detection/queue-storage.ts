@@ -22,9 +22,6 @@ const STORAGE_M_MIN = 60;
  * gap, as many vehicles again are assumed behind those that are counted.
  */
 const QUEUE_GROWTH_S = 70;
-/** Storage ratios from which a link is close to spillback, and below which it has room to spare. */
-const CRITICAL_RATIO = 0.7;
-const SPARE_RATIO = 0.5;
 
 /** Adds `storageRatio` to the lanes that a neighbouring intersection feeds. */
 export const addStorageRatios = (
@@ -44,21 +41,15 @@ export const addStorageRatios = (
   });
 };
 
-/**
- * Returns those of the discharging signal groups that may keep their green. While a link is close to
- * spillback, approaches with room to spare may not.
- */
-export const limitDischarging = (
-  discharging: readonly string[],
+/** Returns the highest storage ratio on the links that lead to a signal group. */
+export const findLinkStorageRatio = (
+  group: string,
   { intersection: { id }, links }: Neighbourhood,
   lanes: Lanes,
-): readonly string[] => {
-  if (lanes.every(({ storageRatio = 0 }) => storageRatio < CRITICAL_RATIO)) return discharging;
-  const queued = lanes.flatMap(({ storageRatio = 0, vehicles }) =>
-    storageRatio < SPARE_RATIO ? [] : (vehicles[0]?.groups ?? []),
+): number => {
+  const fed = links.flatMap(({ to, toGroups = [] }) =>
+    to === id && toGroups.includes(group) ? toGroups : [],
   );
-  const congested = links.flatMap(({ to, toGroups = [] }) =>
-    to === id && toGroups.some((group) => queued.includes(group)) ? toGroups : [],
-  );
-  return discharging.filter((group) => congested.includes(group));
+  const own = lanes.filter(({ vehicles }) => vehicles[0]?.groups.some((it) => fed.includes(it)));
+  return Math.max(0, ...own.map(({ storageRatio = 0 }) => storageRatio));
 };

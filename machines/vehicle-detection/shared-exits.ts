@@ -1,8 +1,8 @@
 /**
  * Shares a congested exit between the approaches that feed it. Space in such an exit opens in waves.
  * One approach can happen to have green at every wave, so that another never moves although it gets
- * its greens. The first is then held back until the second has moved. Pure helper functions for
- * `arrivals.ts`.
+ * its greens. The first is then reported, and signal control holds it back until the second has
+ * moved. Pure helper functions for `arrivals.ts`.
  *
  * An approach is held back only if it has been blocked during green itself, because otherwise the
  * vehicle that does not move may have broken down. Long waits at red still take precedence.
@@ -82,8 +82,8 @@ const findStoppedVehicles = ({
     .map(({ lane, group }) => ({ lane, groups: [group] }));
 };
 
-/** Returns the signal groups that must leave their exit to the vehicle that has stood longest. */
-export const findHeldBackGroups = (
+/** Returns the signal groups that fill the exit of the vehicle that has stood longest. */
+export const findCompetingGroups = (
   { groups }: Intersection,
   { stopped, blocked }: SharedExits,
 ): string[] => {

@@ -16,7 +16,6 @@ import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { hasSlowChanges } from '../intersection-model/slow-changes.ts';
-import { filedCapacitiesOf } from './filed-capacity.ts';
 import { COVERED_OCCUPANCY } from './loop-counts.ts';
 import type { EstimatorState } from './traffic-estimate.ts';
 
@@ -52,8 +51,8 @@ const SLOW_INTERGREEN_S = 10;
 /** This time without a saturated lane shows spare capacity. */
 const SPARE_AFTER_S = 900;
 
-/** True if the program should run instead of adaptive control. */
-export const prefersProgram = ({ spareS = SPARE_AFTER_S }: StandingQueues): boolean =>
+/** True until the loops have shown spare capacity. */
+export const lacksSpareCapacity = ({ spareS = SPARE_AFTER_S }: StandingQueues): boolean =>
   spareS < SPARE_AFTER_S;
 
 /** Returns the state after one sensor update. */
@@ -106,22 +105,15 @@ const advanceQueue = (
   };
 };
 
-/** Returns the signal groups whose green must continue for a discharging queue. */
+/** Returns the green signal groups that are discharging a long queue. */
 export const findDischargingGroups = (
-  intersection: Intersection,
   { queues }: StandingQueues,
   { groups: states }: EstimatorState,
-): string[] => {
+): EstimatorState['groups'] => {
   const discharging = queues.flatMap(({ groups, ageS, discharged, stalledS }) =>
     ageS >= LONG_AFTER_S && discharged >= DISCHARGING.vehicles && stalledS < DISCHARGING.withinS
       ? groups
       : [],
   );
-  return filedCapacitiesOf(intersection)
-    .filter(({ group, greenS: filedGreenS }) => {
-      if (!discharging.includes(group)) return false;
-      const greenS = states.find((one) => one.group === group)?.greenS ?? 0;
-      return greenS > 0 && greenS < filedGreenS;
-    })
-    .map(({ group }) => group);
+  return states.filter(({ group, greenS }) => greenS > 0 && discharging.includes(group));
 };

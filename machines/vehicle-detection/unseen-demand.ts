@@ -167,19 +167,15 @@ const assessDetection = (
     : detection;
 };
 
-/**
- * True if the sensors detect too little for adaptive control, so that the program should run. Even
- * a poor estimate does better than the nominal times of an actuated program, and than an overloaded
- * program, which never clears the queues that it takes over. With connected vehicles, the program
- * runs from the start and takes over no queues, so it never counts as overloaded.
- */
-export const isUnreliable = (
-  intersection: Intersection,
-  { detection, activity, overloadedS }: UnseenDemand,
-): boolean => {
-  const prefersEstimate = intersection.programs?.[0]?.actuated && detection.level !== 'complete';
-  if (!hasProgram(intersection) || prefersEstimate) return false;
-  return (detection.level === 'poor' && overloadedS === 0) || isAllSilent(activity);
+/** Returns the fields of an estimate that report poor detection. */
+export const describeDetection = ({
+  detection: { level },
+  activity,
+  overloadedS,
+}: UnseenDemand): Pick<TrafficEstimate, 'isUnreliable' | 'detection'> => {
+  const isSilent = isAllSilent(activity);
+  if (level !== 'poor' && !isSilent) return {};
+  return { isUnreliable: true, detection: { level, isSilent, isOverloaded: overloadedS > 0 } };
 };
 
 /** Without a program, nothing says how much traffic to expect, so silence is no cause for doubt. */

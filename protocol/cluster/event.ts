@@ -824,12 +824,32 @@ export const facts = {
     coming: Type.Optional(expectedLanes),
     /** The stage that an external controller has requested in the sensor frame. */
     requestedStage: Type.Optional(text),
-    /** True if the program should run: the sensors detect too little, or capacity is short. */
+    /** True if the sensors detect few of the vehicles, or none. `detection` has the details. */
     isUnreliable: Type.Optional(Type.Boolean()),
+    detection: Type.Optional(
+      Type.Object({
+        /** How many of the vehicles the sensors detect. */
+        level: Type.Enum(['unproven', 'complete', 'partial', 'poor']),
+        /** True if no approach has reported a vehicle for minutes. */
+        isSilent: Type.Boolean(),
+        /** True if a recent queue was much longer than the program serves in a cycle. */
+        isOverloaded: Type.Boolean(),
+      }),
+    ),
+    /** True until the loops have shown spare capacity. Measured where stage changes are slow. */
+    isSaturated: Type.Optional(Type.Boolean()),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
-    /** The signal groups whose green the planner must not end, because a queue still discharges. */
+    /** The green signal groups that are discharging a long queue. */
     discharging: Type.Optional(Type.Array(text)),
+    /** For each of them, the green time so far and the highest storage ratio on its link. */
+    discharges: Type.Optional(
+      Type.Array(Type.Object({ group: text, greenS: Type.Number(), storageRatio: Type.Number() })),
+    ),
+    /** The signal groups that lead only into full links. */
+    spillback: Type.Optional(Type.Array(text)),
+    /** The signal groups that fill an exit for which another approach has waited for minutes. */
+    competing: Type.Optional(Type.Array(text)),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,
     stuck: Type.Array(text),

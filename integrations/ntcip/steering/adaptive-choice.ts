@@ -6,7 +6,9 @@
  * queue nor whether it moves, so a phase without advance detectors stays green until its queue has
  * cleared. The planner then chooses what follows.
  */
+
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { listBlockedGroups } from '../../../machines/signal-control/congestion-policy.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { areConflicting, type MappedStage } from '../controller/phase-map.ts';
@@ -146,7 +148,9 @@ const runPlanner = (
     ...estimate,
     lanes: [...lanes, ...listUnseenCalls(situation, estimate)],
     // A moving queue keeps a presence detector occupied, just as a blocked one does.
-    stuck: estimate.stuck.filter((id) => !hasPresenceOnly(id)),
+    stuck: listBlockedGroups(estimate).filter((id) => !hasPresenceOnly(id)),
+    spillback: [],
+    competing: [],
     // A crossing of the green stage is red for as long as nobody calls it.
     overdue: estimate.overdue.filter((id) => !stage.green.includes(id) && !uncalled.includes(id)),
   };

@@ -2,7 +2,9 @@
  * Tests how the `arrivals` machine estimates traffic from sensor readings, which messages it sends
  * to the leader and to neighbours, and that it reports sensor loss.
  */
+
 import { describe, expect, test } from 'vitest';
+import { listBlockedGroups } from '../../../machines/signal-control/congestion-policy.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
@@ -225,7 +227,7 @@ describe('a full street reported by a neighbour', () => {
     [undefined, ['a']],
     [false, []],
   ] as const)(
-    'marks the signal groups that lead into it as stuck, unless disabled (forecasts: %s)',
+    'marks the signal groups that lead into it as blocked, unless disabled (forecasts: %s)',
     (forecasts, stuck) => {
       const runner = new MachineRunner(arrivalsMachine, {
         id: 'n1',
@@ -234,9 +236,10 @@ describe('a full street reported by a neighbour', () => {
       });
       runner.send(receivedFrom('n2', full));
       steps(runner, 1, car('x', 5));
-      expect(expected(runner)?.stuck).toEqual(stuck);
+      const estimate = expected(runner);
+      expect(estimate && listBlockedGroups(estimate)).toEqual(stuck);
       steps(runner, 6, car('x', 5));
-      expect(expected(runner)?.stuck).toEqual([]);
+      expect(expected(runner)).not.toHaveProperty('spillback');
     },
   );
 });

@@ -1,10 +1,12 @@
 /** Tests that adaptive control empties a link before its queue blocks the intersection upstream. */
+
 import { describe, expect, test } from 'vitest';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { listHeldGroups } from '../../../machines/signal-control/congestion-policy.ts';
 import { weighLane, weighVehicles } from '../../../machines/signal-control/vehicle-weights.ts';
 import {
   addStorageRatios,
-  limitDischarging,
+  findLinkStorageRatio,
 } from '../../../machines/vehicle-detection/queue-storage.ts';
 import { initialStandingQueues } from '../../../machines/vehicle-detection/standing-queues.ts';
 import type { Link, Stage } from '../../../protocol/district/district.ts';
@@ -71,8 +73,14 @@ describe('a discharging queue', () => {
     ['keeps it if its own link is half full', 10, 15, ['a']],
   ])('%s', (_, a, b, kept) => {
     const links = [linkTo('a'), linkTo('b')];
-    expect(
-      limitDischarging(['a'], { intersection: junction, links }, estimate(a, b, links)),
-    ).toEqual(kept);
+    const lanes = estimate(a, b, links);
+    const storageRatio = findLinkStorageRatio('a', { intersection: junction, links }, lanes);
+    const discharges = [{ group: 'a', greenS: 0.5, storageRatio }];
+    const groups = junction.groups.map((one) => ({
+      ...one,
+      movements: [{ link: 0, from: one.id, to: 'exit' }],
+    }));
+    const expected = traffic([], [], { lanes, discharging: ['a'], discharges });
+    expect(listHeldGroups({ ...junction, groups }, expected)).toEqual(kept);
   });
 });

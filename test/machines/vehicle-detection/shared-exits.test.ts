@@ -1,5 +1,7 @@
 /** Tests that two approaches take turns at a congested exit. */
+
 import { describe, expect, test } from 'vitest';
+import { listBlockedGroups } from '../../../machines/signal-control/congestion-policy.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -53,7 +55,7 @@ describe.each(['loops', 'vehicles'] as const)('with %s, an approach that moves',
       }
     }
     const events = runner.emitted.map(({ event }) => event);
-    return only(events, 'arrivals.expected').at(-1)?.stuck.includes('b');
+    return only(events, 'arrivals.expected').map(listBlockedGroups).at(-1)?.includes('b');
   };
   /** Both approaches are blocked at first, and then only `b` moves. */
   const starveFor = (seconds: number): Period[] => [

@@ -1,5 +1,7 @@
 /** Tests how adaptive control with loops protects the green of a saturated lane. */
+
 import { describe, expect, test } from 'vitest';
+import { listHeldGroups } from '../../../machines/signal-control/congestion-policy.ts';
 import { chooseAdaptiveStage } from '../../../machines/signal-control/stage-request.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
@@ -62,6 +64,10 @@ class Lane {
     return this;
   }
 
+  get held() {
+    return this.expected && listHeldGroups(timed, this.expected);
+  }
+
   get events() {
     return this.#runner.emitted.map(({ event }) => event);
   }
@@ -76,26 +82,26 @@ describe('a queue that discharges', () => {
     new Lane().run(redS, 'red', STANDING).run(10, 'green', FLOWING);
 
   test('is left to the planner if it formed recently', () => {
-    expect(discharging(30).expected?.discharging).toBeUndefined();
+    expect(discharging(30).held).toEqual([]);
   });
 
   test('keeps its green until the green of the program is over', () => {
     const lane = discharging();
-    expect(lane.run(16, 'green', FLOWING).expected?.discharging).toEqual(['a']);
-    expect(lane.run(1, 'green', FLOWING).expected?.discharging).toBeUndefined();
+    expect(lane.run(16, 'green', FLOWING).held).toEqual(['a']);
+    expect(lane.run(1, 'green', FLOWING).held).toEqual([]);
   });
 
   test('keeps it across one missed vehicle', () => {
-    expect(discharging().run(4, 'green', EMPTY).expected?.discharging).toEqual(['a']);
+    expect(discharging().run(4, 'green', EMPTY).held).toEqual(['a']);
   });
 
   test('ends with a gap, and later arrivals do not renew it', () => {
     const lane = discharging().run(5, 'green', EMPTY).run(6, 'green', FLOWING);
-    expect(lane.expected?.discharging).toBeUndefined();
+    expect(lane.held).toEqual([]);
   });
 
   test('loses its green when it is blocked', () => {
-    expect(discharging().run(5, 'green', STANDING).expected?.discharging).toBeUndefined();
+    expect(discharging().run(5, 'green', STANDING).held).toEqual([]);
   });
 
   test.each([
@@ -113,7 +119,7 @@ describe('a queue that discharges', () => {
 test('a queue that never clears starts no fallback, because the program may be overloaded too', () => {
   const { expected } = new Lane().cycle(16);
   expect(expected).toBeDefined();
-  expect(expected?.isUnreliable).toBeUndefined();
+  expect(expected?.isSaturated).toBeUndefined();
 });
 
 describe('an intersection with slow stage changes', () => {
@@ -123,16 +129,16 @@ describe('an intersection with slow stage changes', () => {
 
   test('runs its program for the first 15 minutes, without an alarm', () => {
     const lane = new Lane(slow).run(899, 'green', FLOWING);
-    expect(lane.expected?.isUnreliable).toBe(true);
-    expect(lane.run(1, 'green', FLOWING).expected?.isUnreliable).toBeUndefined();
+    expect(lane.expected?.isSaturated).toBe(true);
+    expect(lane.run(1, 'green', FLOWING).expected?.isSaturated).toBeUndefined();
     expect(only(lane.events, 'phases.doubted')).toEqual([]);
   });
 
   test('returns to it at a saturated lane, until 15 minutes after that has cleared', () => {
     const lane = new Lane(slow).run(900, 'green', FLOWING).cycle(26);
-    expect(lane.expected?.isUnreliable).toBe(true);
-    expect(lane.run(900, 'green', EMPTY).expected?.isUnreliable).toBe(true);
-    expect(lane.run(10, 'green', EMPTY).expected?.isUnreliable).toBeUndefined();
+    expect(lane.expected?.isSaturated).toBe(true);
+    expect(lane.run(900, 'green', EMPTY).expected?.isSaturated).toBe(true);
+    expect(lane.run(10, 'green', EMPTY).expected?.isSaturated).toBeUndefined();
   });
 
   test.each<[string, Partial<Intersection>, Partial<SensorFrame>]>([
@@ -150,6 +156,6 @@ describe('an intersection with slow stage changes', () => {
   ])('does not start on its program if it has %s', (_, changes, source) => {
     const { expected } = new Lane({ ...slow, ...changes }, source).run(10, 'green', FLOWING);
     expect(expected).toBeDefined();
-    expect(expected?.isUnreliable).toBeUndefined();
+    expect(expected?.isSaturated).toBeUndefined();
   });
 });

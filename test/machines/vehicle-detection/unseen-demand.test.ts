@@ -2,7 +2,9 @@
  * Tests what the `arrivals` machine makes of poor sensors: few connected vehicles, a blind camera,
  * and a vehicle that is parked before the stop line.
  */
+
 import { describe, expect, test } from 'vitest';
+import { findEstimateDefect } from '../../../machines/signal-control/estimate-quality.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Reading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
@@ -58,10 +60,12 @@ const zone = (lane: string, vehicles: number, queue: number): Reading => ({
 class Site {
   readonly #runner;
   readonly #source;
+  readonly #intersection;
   #second = 0;
 
   constructor(intersection: Intersection, source: Partial<SensorFrame> = {}, links: Link[] = []) {
     this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links });
+    this.#intersection = intersection;
     this.#source = { sensing: 'vehicles' as const, ...source };
   }
 
@@ -96,6 +100,11 @@ class Site {
     return this;
   }
 
+  /** True if signal control rejects the estimate, otherwise undefined. */
+  get fallsBack() {
+    return this.expected && findEstimateDefect(this.#intersection, this.expected) && true;
+  }
+
   get events() {
     return this.#runner.emitted.map(({ event }) => event);
   }
@@ -122,7 +131,7 @@ describe('a vehicle tracker', () => {
   test('that sees whole queues gets no estimated vehicles', () => {
     const site = new Site(tee).queue(2, [1, 8.5, 16]).run(30, () => []);
     expect(site.expected?.lanes).toEqual([]);
-    expect(site.expected?.isUnreliable).toBeUndefined();
+    expect(site.fallsBack).toBeUndefined();
   });
 
   test('that has proved nothing gets estimated vehicles, but only while it sees none', () => {
@@ -134,29 +143,29 @@ describe('a vehicle tracker', () => {
 
   test('is unreliable if vehicles stop far back alone, and trusted again after whole queues', () => {
     const site = new Site(tee).queue(1, [1]).queue(2, [61]);
-    expect(site.expected?.isUnreliable).toBe(true);
-    expect(site.queue(3, [1, 8.5, 16, 23.5]).expected?.isUnreliable).toBeUndefined();
+    expect(site.fallsBack).toBe(true);
+    expect(site.queue(3, [1, 8.5, 16, 23.5]).fallsBack).toBeUndefined();
   });
 
   test('is not doubted for two lone stops far back among many at the stop line', () => {
-    expect(new Site(tee).queue(15, [1]).queue(2, [61]).expected?.isUnreliable).toBeUndefined();
+    expect(new Site(tee).queue(15, [1]).queue(2, [61]).fallsBack).toBeUndefined();
   });
 
   test('that sees little controls the signals while the program is overloaded', () => {
     const site = new Site(tee).queue(1, [1]).queue(2, [61]);
-    expect(site.queue(1, [195]).expected?.isUnreliable).toBeUndefined();
+    expect(site.queue(1, [195]).fallsBack).toBeUndefined();
   });
 
   test('that sees little still controls the signals if the program is actuated', () => {
     const programs = (tee.programs ?? []).map((program) => ({ ...program, actuated: true }));
     const site = new Site({ ...tee, programs }).queue(1, [1]).queue(2, [61]);
-    expect(site.expected?.isUnreliable).toBeUndefined();
+    expect(site.fallsBack).toBeUndefined();
     expect(site.waiting('W')).toBeGreaterThanOrEqual(9);
   });
 
   test('that sees part of each queue gets the vehicles in the gaps', () => {
     const site = new Site(tee).queue(4, [1, 8.5, 46]).queue(1, [61]);
-    expect(site.expected?.isUnreliable).toBeUndefined();
+    expect(site.fallsBack).toBeUndefined();
     expect(site.waiting('W')).toBeGreaterThanOrEqual(9);
   });
 
@@ -166,15 +175,15 @@ describe('a vehicle tracker', () => {
     ['a side road far upstream', [150]],
   ])('is not doubted because of %s', (_, distancesM) => {
     const site = new Site(tee).run(1, mainStreet).queue(6, distancesM);
-    expect(site.expected?.isUnreliable).toBeUndefined();
+    expect(site.fallsBack).toBeUndefined();
   });
 
   test.each(['vehicles', 'lanes'] as const)(
     'or camera (%s) that never reports anything is unreliable after a minute',
     (sensing) => {
       const site = new Site(tee, { sensing }).run(59, () => []);
-      expect(site.expected?.isUnreliable).toBeUndefined();
-      expect(site.run(1, () => []).expected?.isUnreliable).toBe(true);
+      expect(site.fallsBack).toBeUndefined();
+      expect(site.run(1, () => []).fallsBack).toBe(true);
     },
   );
 });
@@ -185,17 +194,17 @@ describe('a source of connected vehicles', () => {
   const PART_OF_A_QUEUE = [1, 8.5, 46];
 
   test('leaves the signals to the program from its first frame', () => {
-    expect(new Site(tee, CONNECTED).run(1, mainStreet).expected?.isUnreliable).toBe(true);
+    expect(new Site(tee, CONNECTED).run(1, mainStreet).fallsBack).toBe(true);
   });
 
   test('is not trusted for a few lucky samples, but for many', () => {
     const site = new Site(tee, CONNECTED).queue(2, [1, 8.5, 16]);
-    expect(site.expected?.isUnreliable).toBe(true);
-    expect(site.queue(3, [1, 8.5, 16]).expected?.isUnreliable).toBeUndefined();
+    expect(site.fallsBack).toBe(true);
+    expect(site.queue(3, [1, 8.5, 16]).fallsBack).toBeUndefined();
   });
 
   test('does not take over from the program because of a long queue', () => {
-    expect(new Site(tee, CONNECTED).queue(1, [195]).expected?.isUnreliable).toBe(true);
+    expect(new Site(tee, CONNECTED).queue(1, [195]).fallsBack).toBe(true);
   });
 
   test.each([
@@ -204,14 +213,14 @@ describe('a source of connected vehicles', () => {
   ])('that sees part of each queue %s', (_, pauseS, isUnreliable) => {
     const site = new Site(tee, CONNECTED).run(1, mainStreet);
     for (let k = 0; k < 10; k += 1) site.run(pauseS, () => []).queue(1, PART_OF_A_QUEUE);
-    expect(site.expected?.isUnreliable).toBe(isUnreliable);
+    expect(site.fallsBack).toBe(isUnreliable);
   });
 
   test('returns the signals to the program when the traffic reaches its capacity', () => {
     const site = new Site(tee, CONNECTED).run(1, mainStreet);
     for (let k = 0; k < 10; k += 1) site.run(120, () => []).queue(1, PART_OF_A_QUEUE);
-    expect(site.expected?.isUnreliable).toBeUndefined();
-    expect(site.run(300, mainStreet).expected?.isUnreliable).toBe(true);
+    expect(site.fallsBack).toBeUndefined();
+    expect(site.run(300, mainStreet).fallsBack).toBe(true);
   });
 });
 
