@@ -1,4 +1,4 @@
-/** Checks the examples of docs/connect/inputs.md and docs/connect/inputs.md. */
+/** Checks the examples of docs/connect/inputs.md. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,13 +9,15 @@ import { readDistrict, shippedDistrict } from '../../runtime/files/district-file
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { blocksOf } from './blocks.ts';
 
+const [wiringJson = '', frameJson = ''] = blocksOf('docs/connect/inputs.md', 'json');
+
 test('the documented wiring table is valid', () => {
   const file = join(temporaryFolder(), 'wiring.json');
-  writeFileSync(file, blocksOf('docs/connect/inputs.md', 'json').join(''));
+  writeFileSync(file, wiringJson);
   expect(readWiring(file, readDistrict(shippedDistrict).intersections).channels).toHaveLength(5);
 });
 
 test('the documented sensor frame is valid', () => {
-  const frame: unknown = JSON.parse(blocksOf('docs/connect/inputs.md', 'json').join(''));
+  const frame: unknown = JSON.parse(frameJson);
   expect(schemaCheck(sensorFrameSchema).errors(frame)).toEqual([]);
 });
