@@ -8,7 +8,7 @@ import type { Measure } from './measure.ts';
 
 export const splits: Measure = {
   name: 'splits',
-  title: 'mean splits in seconds (MAXTIME; code 301 is phase 1, 316 is the cycle length)',
+  title: 'mean splits in seconds (MAXTIME; code 300 is phase 1, 316 is the cycle length)',
   columns: ['TimeStamp', 'DeviceId', 'EventId', 'Services', 'Average_Split'],
   codes: Array.from({ length: SPLIT_LAST - SPLIT_FIRST + 1 }, (_, k) => SPLIT_FIRST + k),
   isBinned: true,
