@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { expect, test } from 'vitest';
+import { commandReference } from '../../tools/docs/command-pages.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
 import { manualPages } from './pages.ts';
@@ -48,6 +49,19 @@ test('every command has an npm script and is listed in docs/reference/commands.m
   const names = commands.map((command) => command.name());
   expect(names.filter((name) => !scripts[name]?.includes('dist/bin/greenwave.js '))).toEqual([]);
   expect(names.filter((name) => !manual.includes(`greenwave ${name}`))).toEqual([]);
+});
+
+test('the reference names every option under its command, and describes common ones once', () => {
+  const reference = commandReference();
+  const [common = '', ...sections] = reference.split('\n### greenwave ');
+  for (const command of commands) {
+    const section = sections.find((text) => text.startsWith(`${command.name()}\n`)) ?? '';
+    const named = /^\[Common options\].*/m.exec(section)?.[0] ?? '';
+    for (const { flags, long } of command.options.filter(({ hidden }) => !hidden)) {
+      expect(named.includes(`\`${long}\``) ? common : section).toContain(`| \`${flags}\` |`);
+    }
+  }
+  expect(reference.match(/^\| `--nats-ca /gm)).toHaveLength(1);
 });
 
 test('every command and option used in the documentation exists', () => {

@@ -1,4 +1,4 @@
-/** Generates the command reference in docs/reference/commands.md from the CLI's command definitions. */
+/** Generates docs/reference/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
 import {
@@ -46,10 +46,49 @@ export const commandList = (): string => {
 
 const formatDescription = (command: Command): string => escapeCell(command.description());
 
+/** An option is common if this many commands have it with the same description and default. */
+const COMMON_USES_MIN = 3;
+
+/** Returns the table rows of a command's options, with the same text as `--help`. */
+const listOptions = (command: Command) => {
+  const help = command.createHelp();
+  return help
+    .visibleOptions(command)
+    .filter(({ long }) => long !== '--help')
+    .map((option) => ({
+      flag: option.long ?? option.flags,
+      row: [`\`${help.optionTerm(option)}\``, escapeCell(help.optionDescription(option))],
+    }));
+};
+
+/** Returns the rows of the common options by flag. Of a flag's meanings, the most used one counts. */
+const findCommonOptions = (): ReadonlyMap<string, readonly string[]> => {
+  const options = Object.values(commandGroups).flat().flatMap(listOptions);
+  const keys = options.map(({ row }) => row.join());
+  return new Map(
+    options
+      .map((option, index) => ({
+        ...option,
+        uses: keys.filter((key) => key === keys[index]).length,
+      }))
+      .filter(({ uses }) => uses >= COMMON_USES_MIN)
+      .sort((one, other) => one.flag.localeCompare(other.flag, 'en') || one.uses - other.uses)
+      .map(({ flag, row }) => [flag, row]),
+  );
+};
+
+const commonOptions = findCommonOptions();
+
 export const commandReference = (): string =>
-  Object.entries(commandGroups)
-    .flatMap(([group, commands]) => [`## ${group}`, ...commands.map(formatSection)])
-    .join('\n\n');
+  [
+    '## Common options',
+    'The section of each command names the common options that it accepts.',
+    formatTable(['Option', 'Description'], [...commonOptions.values()]),
+    ...Object.entries(commandGroups).flatMap(([group, commands]) => [
+      `## ${group}`,
+      ...commands.map(formatSection),
+    ]),
+  ].join('\n\n');
 
 const formatSection = (command: DocumentedCommand): string => {
   const { notes = [], examples } = command.documentation;
@@ -64,7 +103,7 @@ const formatSection = (command: DocumentedCommand): string => {
     `\`\`\`\n${formatUsage(command)}\n\`\`\``,
     ...notes.map(escapeCell),
     ...exampleBlocks,
-    formatOptionTable(command),
+    ...formatOptions(command),
     formatTable(
       ['Exit code', 'Meaning'],
       command.exits().map(([code, meaning]) => [code, escapeCell(meaning)]),
@@ -80,23 +119,21 @@ const formatUsage = (command: Command): string =>
     })
     .join('\n');
 
-/**
- * Generates the table of a command's arguments and options, with the same descriptions and defaults
- * as `--help`.
- */
-const formatOptionTable = (command: Command): string => {
+/** Generates the table of a command's arguments and own options, and names its common options. */
+const formatOptions = (command: Command): string[] => {
   const help = command.createHelp();
-  const rows = [
-    ...help
-      .visibleArguments(command)
-      .map((one) => [help.argumentTerm(one), help.argumentDescription(one)]),
-    ...help
-      .visibleOptions(command)
-      .filter(({ long }) => long !== '--help')
-      .map((one) => [help.optionTerm(one), help.optionDescription(one)]),
+  const rows = help
+    .visibleArguments(command)
+    .map((one) => [`\`${help.argumentTerm(one)}\``, escapeCell(help.argumentDescription(one))]);
+  const commonFlags: string[] = [];
+  for (const { flag, row } of listOptions(command)) {
+    if (commonOptions.get(flag)?.join() === row.join()) commonFlags.push(`\`${flag}\``);
+    else rows.push(row);
+  }
+  return [
+    ...(rows.length > 0 ? [formatTable(['Argument or option', 'Description'], rows)] : []),
+    ...(commonFlags.length > 0
+      ? [`[Common options](#common-options): ${commonFlags.join(', ')}.`]
+      : []),
   ];
-  return formatTable(
-    ['Argument or option', 'Description'],
-    rows.map(([term = '', meaning = '']) => [`\`${term}\``, escapeCell(meaning)]),
-  );
 };
