@@ -1,5 +1,5 @@
 /**
- * Checks that docs/design/safety.md lists tests for every step of the safety argument, and that those
+ * Checks that safety-index.md lists tests for every step of docs/design/safety.md, and that those
  * tests exist.
  */
 import { existsSync, readFileSync } from 'node:fs';
@@ -7,14 +7,12 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ROOT } from './source-text.ts';
 
-/**
- * Matches a row of the test table in docs/design/safety.md and captures the step, the file and the test
- * name.
- */
+/** Matches a row of the index, and captures the step, the file and the test name. */
 const ROW = /^\| (\d+) \| `(test\/[^`]+\.test\.ts)` \| "([^"]+)" \|$/gm;
 
 const page = readFileSync(join(ROOT, 'docs/design/safety.md'), 'utf8');
-const listedTests = [...page.matchAll(ROW)].map(([, step = '', file = '', name = '']) => ({
+const testIndex = readFileSync(join(ROOT, 'test/safety-index.md'), 'utf8');
+const listedTests = [...testIndex.matchAll(ROW)].map(([, step = '', file = '', name = '']) => ({
   step: Number(step),
   file,
   name,
@@ -35,7 +33,9 @@ test.each(listedTests)('$file has the test "$name"', ({ file, name }) => {
   expect(["'", '"', '`'].some((quote) => text.includes(`${quote}${name}${quote}`))).toBe(true);
 });
 
-test('every test file mentioned in docs/design/safety.md has a row in the test table', () => {
-  const mentioned = [...page.matchAll(/`(test\/[^`]+)`/g)].map(([, file]) => file);
+test('every test file mentioned in the argument or the index has a well-formed row', () => {
+  const mentioned = [...(page + testIndex).matchAll(/`(test\/[^`]+)(?<!\.md)`/g)].map(
+    ([, file]) => file,
+  );
   expect(mentioned.filter((file) => !listedTests.some((one) => one.file === file))).toEqual([]);
 });

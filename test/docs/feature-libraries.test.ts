@@ -1,7 +1,7 @@
 /**
- * Checks that the examples in docs/reference/feature-libraries.md type-check and print the documented output.
- * They run in a directory inside the package, so that `greenwave/…` resolves to the build through
- * `exports`.
+ * Checks that the examples in docs/reference/feature-libraries.md type-check and print the
+ * documented output. They run in a directory inside the package, so that `greenwave/…` resolves to
+ * the build through `exports`.
  *
  * @module-tag long
  */

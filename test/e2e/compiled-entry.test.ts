@@ -90,7 +90,9 @@ describe.each([
   ['in a browser bundle', runBundled],
 ])('%s', (_, run) => {
   test('the example in the documentation runs', async () => {
-    const [example = ''] = blocksOf('docs/reference/xstate.md', 'ts');
+    const [example = ''] = blocksOf('docs/reference/xstate.md', 'ts').filter((block) =>
+      block.includes('greenwave/compiled'),
+    );
     expect(await run(createProject(example))).toEqual({ logs: ['on'], warnings: [] });
   });
 
