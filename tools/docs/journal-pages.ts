@@ -1,7 +1,7 @@
 /**
- * Generates the tables of docs/reference/journal.md and of the replicated log commands, and defines the topic
- * order of all reference pages. Fields come from the schemas and descriptions from their doc
- * comments, so that each description is written only once.
+ * Generates the tables of docs/reference/journal.md and of the replicated log commands, and defines
+ * the topic order of all reference pages. Fields come from the schemas and descriptions from their
+ * doc comments, so that each description is written only once.
  */
 
 import { readFileSync } from 'node:fs';

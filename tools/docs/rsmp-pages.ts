@@ -1,6 +1,6 @@
 /**
- * Generates the tables of docs/connect/rsmp.md: every status, command and alarm of the signal exchange list
- * (SXL).
+ * Generates the tables of docs/connect/rsmp.md: every status, command and alarm of the signal
+ * exchange list (SXL).
  */
 import { alarms } from '../../integrations/rsmp/exchange-list/alarms.ts';
 import { commands } from '../../integrations/rsmp/exchange-list/commands.ts';
