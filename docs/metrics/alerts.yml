@@ -72,7 +72,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} has committed entries that the leader lacks, because a store was restored from an old backup"
-          action: "Discard or restore the lost entries, as described under Back up in docs/operate/installation.md"
+          action: "Discard or restore the lost entries, as described in docs/operate/installation.md#back-up"
 
   # These conditions may resolve on their own, so the alerts fire only if they persist.
   - name: greenwave-lasting

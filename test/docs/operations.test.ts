@@ -1,9 +1,9 @@
 /**
- * Checks that `docs/reference/alarms.md` documents every error and warning message of nodes, lamp drivers and
- * `greenwave status`. Also checks that the commands, ports and systemd settings in
- * `docs/operate/installation.md` match the code.
- * The messages are extracted from the source code. A registry of numbered alarms would need manual
- * maintenance, and a number means nothing to a technician on site.
+ * Checks that `docs/reference/alarms.md` documents every error and warning message of nodes, lamp
+ * drivers and `greenwave status`. Also checks that the commands, ports and systemd settings in
+ * `docs/operate/installation.md` match the code. The messages are extracted from the source code. A
+ * registry of numbered alarms would need manual maintenance, and a number means nothing to a
+ * technician on site.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,6 +22,9 @@ import { argumentsAt, stringLiteralsIn } from './string-literals.ts';
 const operationsPage = readFileSync(join(ROOT, 'docs/operate/installation.md'), 'utf8');
 const networksPage = readFileSync(join(ROOT, 'docs/operate/networks.md'), 'utf8');
 const alarmsPage = readFileSync(join(ROOT, 'docs/reference/alarms.md'), 'utf8');
+const taskPages = ['monitoring', 'overrides', 'intersections'].map((name) =>
+  readFileSync(join(ROOT, `docs/operate/${name}.md`), 'utf8'),
+);
 const units = ['lamps', 'node'].map((name) =>
   readFileSync(join(ROOT, `systemd/greenwave-${name}@.service`), 'utf8'),
 );
@@ -147,7 +150,7 @@ describe('rejected network messages', () => {
 describe('docs/operate/installation.md', () => {
   // Matches command lines in systemd units (`ExecStart=greenwave …`), code blocks and code spans.
   const commandLines = [
-    ...[operationsPage, networksPage, ...units]
+    ...[operationsPage, networksPage, ...taskPages, ...units]
       .join('\n')
       .matchAll(/(?<!-u )\bgreenwave ((?!greenwave )[a-z]+(?:-[a-z]+)*)((?: [^\s`|#,;)]+)*)/g),
   ].map(([line, name = '', rest = '']) => ({

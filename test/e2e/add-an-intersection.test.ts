@@ -11,11 +11,12 @@ afterAll(() => sandbox.clear());
 
 const six = readFileSync(new URL('../../districts/arterial.json', import.meta.url), 'utf8');
 
-/** The arguments of each `npx greenwave` command in the document. */
+/** The arguments of each `npx greenwave` command under "Add an intersection". */
 const commands = blocksOf('docs/operate/intersections.md', 'sh')
   .flatMap((block) => block.split('\n'))
   .filter((line) => line.startsWith('npx greenwave '))
-  .map((line) => line.split(' ').slice(2));
+  .map((line) => line.split(' ').slice(2))
+  .filter(([name]) => name !== 'new');
 
 test('the merged district file with seven intersections passes a one-minute simulation with heavy faults', async () => {
   mkdirSync(sandbox.path('districts'), { recursive: true });

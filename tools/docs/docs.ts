@@ -50,6 +50,7 @@ import {
   journalKinds,
 } from './journal-pages.ts';
 import { formatMermaid } from './mermaid.ts';
+import { metrics } from './metric-page.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
 import { fieldsOf, formatType } from './schema-text.ts';
 
@@ -214,6 +215,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   journalFields,
   factTables,
   journalCommands,
+  metrics,
   rsmpStatuses,
   rsmpCommands,
   rsmpAlarms,
@@ -245,6 +247,7 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/reference/commands.md',
   'docs/connect/rsmp.md',
   'docs/operate/cities.md',
+  'docs/operate/monitoring.md',
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */

@@ -1,7 +1,7 @@
 /**
  * Checks the alert rules and the dashboard in `docs/metrics`: they use only existing metrics, every
- * alarm in `docs/reference/alarms.md` that requires a site visit has an alert, and each alert fires as
- * expected under `promtool`.
+ * alarm in `docs/reference/alarms.md` that requires a site visit has an alert, and each alert fires
+ * as expected under `promtool`.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
