@@ -164,12 +164,12 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
         needs: 'SUMO',
       },
       {
-        does: 'Compare adaptive control with the filed program under three kinds of detection',
+        does: 'Compare adaptive control with the existing program under three kinds of detection',
         run: 'greenwave bench-traffic scenarios --controls filed,adaptive --detection vehicles --detection loops,stop-line-only --detection vehicles,connected=20%',
         needs: 'SUMO',
       },
       {
-        does: 'Write one report that compares two control modes with the filed programs',
+        does: 'Write one report that compares two control modes with the existing programs',
         run: 'greenwave bench-traffic scenarios --controls filed,actuated,adaptive --report study.html',
         needs: 'SUMO',
       },

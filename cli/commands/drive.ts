@@ -110,7 +110,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .addOption(
     new Option(
       '--seeds <range>',
-      'compare with the filed program over a range of seeds, such as 1..5 (the default with --report)',
+      'compare with the existing program over a range of seeds, such as 1..5 (the default with --report)',
     )
       .argParser(parseSeedRange)
       .conflicts(SINGLE_RUN_OPTIONS),
@@ -220,7 +220,7 @@ greenwave drive town.sumocfg --district edited.json`,
         needs: 'SUMO',
       },
       {
-        does: 'Compare with the filed program over five seeds',
+        does: 'Compare with the existing program over five seeds',
         run: 'greenwave drive town.sumocfg --seeds 1..5',
         needs: 'SUMO',
       },

@@ -166,7 +166,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
     ],
     exits: {
       0: 'a better timing was written, or none was found',
-      1: 'the time budget was too short; the filed timing was written. With --verify: SUMO finds the new timing worse',
+      1: 'the time budget was too short; the existing timing was written. With --verify: SUMO finds the new timing worse',
     },
   })
   .action(async (file: string, options: Options) => {

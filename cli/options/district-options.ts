@@ -1,4 +1,7 @@
-/** The options that select the district of `drive` and `bench-traffic`: edited, partial or as filed. */
+/**
+ * The options that select the district of `drive` and `bench-traffic`: edited, partial or
+ * unchanged.
+ */
 import { type Command, Option } from 'commander';
 import type { DriveOptions } from '../../integrations/sumo/drive/drive-options.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -32,7 +35,7 @@ export const asFiledOption = (): Option =>
   new Option(
     '--as-filed',
     'keep the network’s pedestrian clearances and minimum reds even if they are too short, so ' +
-      'that a comparison with the filed program has equal conditions',
+      'that a comparison with the existing program has equal conditions',
   );
 
 const isGiven = (command: Command, name: string): boolean =>

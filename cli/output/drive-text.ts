@@ -35,7 +35,7 @@ interface DistrictSettings {
 }
 
 export const formatAsFiled = ({ asFiled }: Pick<DistrictSettings, 'asFiled'>): string =>
-  asFiled ? ', pedestrian clearance and minimum red as filed' : '';
+  asFiled ? ', pedestrian clearance and minimum red as in the network' : '';
 
 export const formatTimeSetting = (seconds: number | string): string =>
   typeof seconds === 'number' ? `${seconds} s` : `from the ${seconds}`;

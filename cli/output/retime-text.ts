@@ -104,8 +104,8 @@ export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): s
   const cycles = listCycles(retimed.map(({ after }) => after));
   const headline = {
     improved: `retimed ${retimed.length} of ${pluralise(intersections.length, 'intersection')}; cycle ${cycles} s`,
-    'nothing-better': `found nothing better, and kept the filed programs: ${reason}`,
-    'out-of-time': `kept the filed programs: ${reason}`,
+    'nothing-better': `found nothing better, and kept the existing programs: ${reason}`,
+    'out-of-time': `kept the existing programs: ${reason}`,
   }[outcome];
   const kept = intersections.flatMap(({ id, keptBecause }) =>
     keptBecause ? [{ location: id, message: keptBecause }] : [],
@@ -152,9 +152,9 @@ const formatEstimate = (estimate: Estimate | undefined, digits: number, plus = '
 
 export const formatRetimeProgress = (progress: RetimeProgress): string => {
   const { step, searchRuns, filedDelayS, bestDelayS } = progress;
-  if (filedDelayS === undefined) return 'measuring the filed programs';
+  if (filedDelayS === undefined) return 'measuring the existing programs';
   const best = bestDelayS === undefined ? '' : `, best ${bestDelayS.toFixed(1)} s`;
-  return `${step}: ${pluralise(searchRuns, 'run')}, filed ${filedDelayS.toFixed(1)} s${best}`;
+  return `${step}: ${pluralise(searchRuns, 'run')}, existing ${filedDelayS.toFixed(1)} s${best}`;
 };
 
 export const formatTimingSheet = (rows: readonly SheetRow[]): string =>

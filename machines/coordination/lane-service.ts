@@ -192,7 +192,9 @@ export const computeIncrementalDelayS = (
   return 900 * PERIOD_H * (excess + Math.sqrt(excess ** 2 + random));
 };
 
-/** A lane group's effective green as a share of the cycle, and that share under the filed timing. */
+/**
+ * A lane group's effective green as a share of the cycle, and that share under the existing timing.
+ */
 interface Shares {
   readonly share: number;
   readonly filedShare: number;
@@ -200,8 +202,8 @@ interface Shares {
 
 /**
  * Returns the delay per vehicle from queues that a green does not clear, in seconds. This term is
- * large and sensitive to the flow, so a departure from the filed timing is judged with caution: more
- * green partly as if traffic were quiet, and less green partly as if it were busy.
+ * large and sensitive to the flow, so a departure from the existing timing is judged with caution:
+ * more green partly as if traffic were quiet, and less green partly as if it were busy.
  */
 export const computeOverflowDelayS = (
   { perHour, ratio, quietRatio, busyRatio }: ServedLanes,
@@ -279,7 +281,9 @@ export const dischargeQueue = (
   return { waitS: waited / length, stopped: stopped / length, departures };
 };
 
-/** Returns the share of green that a lane group has among the lane groups of the filed timing. */
+/**
+ * Returns the share of green that a lane group has among the lane groups of the existing timing.
+ */
 export const findFiledShare = (laneGroup: ServedLanes, filed: readonly ServedLanes[]): number =>
   computeGreenShare(
     (filed.find(({ groups }) => groups[0] === laneGroup.groups[0]) ?? laneGroup).capacity,

@@ -3,9 +3,9 @@
  * functions for `plan-selection.ts`.
  *
  * Linked intersections with the same cycle form a region. Each region tries its own cycle, a
- * shorter and a longer one, with adjusted splits and offsets, and its filed timing. An intersection
- * takes part in a change only if that saves clearly more delay than the change costs; all others
- * keep their entries.
+ * shorter and a longer one, with adjusted splits and offsets, and its existing timing. An
+ * intersection takes part in a change only if that saves clearly more delay than the change costs;
+ * all others keep their entries.
  *
  * Rejected alternative: a new plan from Webster's formulas (`plan-builder.ts`). Measurements are
  * valid only near the timing under which they were taken, one common cycle suits few intersections,
@@ -43,9 +43,11 @@ const STOP_S = 5;
 const CYCLES_S = [40, 48, 60, 72, 90, 108, 120];
 /** A step to another cycle changes it by at least this share. */
 const CYCLE_STEP_MIN = 0.08;
-/** The share by which a cycle may differ from the filed one while measurements are few. */
+/** The share by which a cycle may differ from the existing one while measurements are few. */
 const EARLY_CYCLE_CHANGE_MAX = 0.25;
-/** How much of its filed share of the spare time a stage keeps, for traffic that is yet to come. */
+/**
+ * How much of its existing share of the spare time a stage keeps, for traffic that is yet to come.
+ */
 const FILED_SHARE_MIN = { early: 0.8, later: 0.6 };
 /** The shifts of an offset to try, as shares of the cycle. */
 const OFFSET_SHIFTS = [-0.15, -0.07, 0.07, 0.15];
@@ -58,9 +60,11 @@ const REVIEW_INTERVAL_S = 60;
 interface RefinementOptions {
   readonly id: string;
   readonly measured: MeasuredFlows;
-  /** The intersections that have been measured for long enough to move far from the filed timing. */
+  /**
+   * The intersections that have been measured for long enough to move far from the existing timing.
+   */
   readonly wellMeasured: ReadonlySet<string>;
-  /** The plan of the district file, whose timings count as filed in place of the programs. */
+  /** The plan of the district file, whose timings replace the existing programs. */
   readonly configured: Plan | undefined;
   /** The cluster time at which the new plan would start. */
   readonly nowS: number;

@@ -3,9 +3,9 @@
  *
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
- * times, the leader starts with the configured plan that has no schedule, or else with the filed
+ * times, the leader starts with the configured plan that has no schedule, or else with the existing
  * programs (`signal-control/filed-timing.ts`). Other intersections get a computed timing. It
- * switches to another plan once measured flows promise clearly less delay. A district with filed
+ * switches to another plan once measured flows promise clearly less delay. A district with existing
  * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
  *
  * Plans are compared by content, because several configured plans may be identical, and the active
@@ -236,8 +236,8 @@ const isSupported = (state: State, plan: Plan): boolean =>
   findUnsupported(state, { kind: 'plan.adopt', plan }).length === 0;
 
 /**
- * Gives each intersection of a computed plan its filed timing, if it has one. An intersection with
- * actuated coordination keeps its entry, which comes from a configured plan.
+ * Gives each intersection of a computed plan its existing timing, if it has one. An intersection
+ * with actuated coordination keeps its entry, which comes from a configured plan.
  */
 const withFiledTimings = ({ state, needsCommonCycle }: PlanningState, computed: Plan): Plan => {
   const filed = new Map(intersectionsOf(state).map((one) => [one.id, filedTimingOf(one)]));
@@ -304,7 +304,7 @@ export const findBetterPlan = (
     : null;
 };
 
-/** Adjusts a plan that started from filed timings, as far as every member can run the result. */
+/** Adjusts a plan that started from existing timings, as far as every member can run the result. */
 const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan | null => {
   const { state } = planning;
   const reports = listRecentReports(planning);

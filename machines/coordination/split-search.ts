@@ -29,7 +29,7 @@ interface SplitSearchOptions {
   /** The time that a vehicle loses by stopping, in addition to its wait. */
   readonly stopS: number;
   readonly filed: SignalTiming;
-  /** How much of its filed share of the time above the minimum splits a stage keeps. */
+  /** How much of its existing share of the time above the minimum splits a stage keeps. */
   readonly filedShareMin: number;
 }
 
@@ -60,7 +60,7 @@ export const searchSplits = (
       (start[k]?.splitS ?? 0) * (1 - SPLIT_CUT_MAX),
     ),
   );
-  // An offset that no filed program has makes the profile follow the stages, not the timetable.
+  // An offset that no existing program has makes the profile follow the stages, not the timetable.
   const scaled = { ...timing, cycleS, offsetS: -1, splits: start };
   const filedLanes = serveLanes(intersection, filed, flows);
   const laneGroups = serveLanes(intersection, scaled, flows).map((laneGroup) => ({

@@ -83,7 +83,9 @@ const computeCycle = (described: Intersection, plan: Plan | null): FallbackCycle
   return null;
 };
 
-/** Lists the timings in order of preference: the plan, the filed program, then free operation. */
+/**
+ * Lists the timings in order of preference: the plan, the existing program, then free operation.
+ */
 const listSources = (intersection: Intersection, plan: Plan | null): Source[] => {
   const planned = plan && listTimings(plan).find(({ id }) => id === intersection.id);
   const program = ownProgramOf(intersection);

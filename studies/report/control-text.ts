@@ -6,8 +6,8 @@ import type { StudyOptions } from '../comparison/study-run.ts';
 import type { Condition } from './study.ts';
 
 const CONTROL_NAMES: Readonly<Record<string, string>> = {
-  filed: 'Filed program',
-  'sumo-fixed': 'Filed program with fixed times',
+  filed: 'Existing program',
+  'sumo-fixed': 'Existing program with fixed times',
   'sumo-actuated': 'SUMO’s actuated control',
   fixed: 'Fixed-time control',
   controller: 'External controller',
@@ -32,10 +32,10 @@ export const describeControl = (
 ): Condition[] => {
   const { amberS, redClearanceS, districtFile, killNodes = [], cutLinks = [] } = options;
   const times = [
-    amberS === undefined ? 'Amber as filed' : `Amber ${amberS} s`,
+    amberS === undefined ? 'Amber as in the network' : `Amber ${amberS} s`,
     typeof redClearanceS === 'number'
       ? `red clearance ${redClearanceS} s`
-      : 'red clearance as filed',
+      : 'red clearance as in the network',
   ];
   if (sense === undefined) return [['Signal times', times.join(', ')]];
   const [level = '', ...modifiers] = sense.split(',');
@@ -44,12 +44,12 @@ export const describeControl = (
     'Signal times':
       districtFile === undefined
         ? [...times, minGreen].join(', ')
-        : `As filed before, and as in ${basename(districtFile)} after`,
+        : `As in the network before, and as in ${basename(districtFile)} after`,
     'Pedestrian clearance and minimum red':
       districtFile === undefined &&
       (options.keepClearanceTimes || options.control === 'fixed'
-        ? 'As filed'
-        : 'Lengthened where too short, but not in the filed program'),
+        ? 'As in the network'
+        : 'Lengthened where too short, but not in the existing program'),
     Detection: `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`,
     'Controlled lights': options.lights?.join(', '),
     Controller: options.controller,
@@ -75,12 +75,12 @@ export const listCaveats = ({ sense }: ConfigurationName, options: StudyOptions)
   if (sense === undefined) return [];
   if (options.districtFile !== undefined) {
     return [
-      'The district file has its own safety times. If they differ from those of the filed program, that difference is part of the result.',
+      'The district file has its own safety times. If they differ from those of the existing program, that difference is part of the result.',
     ];
   }
   return typeof options.redClearanceS === 'number'
     ? [
-        'Where the filed program has a red clearance, it keeps it. If that differs from the red clearance of this study, the difference is part of the result.',
+        'Where the existing program has a red clearance, it keeps it. If that differs from the red clearance of this study, the difference is part of the result.',
       ]
     : [];
 };

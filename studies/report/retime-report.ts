@@ -22,7 +22,7 @@ export interface StudyOptions {
 /** The number of SUMO runs that the diagrams need. */
 export const DIAGRAM_RUNS = 2;
 
-/** The retiming must have runs of the filed programs, measured by intersection. */
+/** The retiming must have runs of the existing programs, measured by intersection. */
 export const buildRetimingStudy = async (
   scenario: SumoScenario,
   retiming: Retiming,
@@ -39,12 +39,12 @@ export const buildRetimingStudy = async (
       },
     );
   const isImproved = outcome === 'improved';
-  const before = { name: 'Filed programs', runs: filedRuns, timeSpace: await record() };
+  const before = { name: 'Existing programs', runs: filedRuns, timeSpace: await record() };
   const after = isImproved
     ? { name: 'Retimed', runs: candidateRuns, timeSpace: await record(retiming.programs) }
     : candidateRuns.length > 0
       ? { name: 'Best candidate (rejected)', runs: candidateRuns }
-      : { ...before, name: 'Filed programs (kept)' };
+      : { ...before, name: 'Existing programs (kept)' };
   const kept = lights.flatMap(({ light: { id, keptBecause } }) =>
     keptBecause ? [{ location: id, message: `the program is kept, because ${keptBecause}` }] : [],
   );
@@ -63,7 +63,7 @@ export const buildRetimingStudy = async (
       ['Search', `${searchRuns} runs on the seeds ${searchSeeds.join(', ')}`],
     ],
     notes: [
-      ...(isImproved ? [] : [`The filed programs are kept: ${reason}.`]),
+      ...(isImproved ? [] : [`The existing programs are kept: ${reason}.`]),
       ...retiming.warnings,
       ...groupByMessage([...kept, ...lights.flatMap(listSheetWarnings).map(toImportWarning)]),
       ...(signal.aborted ? ['The time budget ended before all diagrams were recorded.'] : []),

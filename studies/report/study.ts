@@ -13,7 +13,7 @@ export interface ReportRun extends RunFigures {
 
 /** One way to control the signals of a scenario. */
 export interface Variant {
-  /** Such as `Filed program` or `Adaptive control, loops`. */
+  /** Such as `Existing program` or `Adaptive control, loops`. */
   readonly name: string;
   /** One run for each of the study's seeds, in the same order, measured `byIntersection`. */
   readonly runs: readonly ReportRun[];

@@ -1,5 +1,5 @@
 /**
- * Lists the traffic lights of a scenario with their filed programs, the signal timing rules that
+ * Lists the traffic lights of a scenario with their existing programs, the signal timing rules that
  * the import derives from them, and the limits within which each may be retimed.
  */
 
@@ -30,12 +30,12 @@ export interface FiledLight extends PhaseLimits {
   /** The phases whose durations a timing lists. They are in execution order, unless it has `rings`. */
   readonly program: SumoProgram;
   readonly filed: LightTiming;
-  /** The signal groups and timing rules of the filed program. */
+  /** The signal groups and timing rules of the existing program. */
   readonly rules: TimingRules;
   /** The import of the existing program, with its intergreens as inferred. */
   readonly imported: ConvertedLight;
   readonly rings?: RingTiming['rings'];
-  /** The import's warnings about the filed program, such as a yellow trap. */
+  /** The import's warnings about the existing program, such as a yellow trap. */
   readonly faults: readonly string[];
   /** Why the program must stay as it is. Undefined if it may be retimed. */
   readonly keptBecause: string | undefined;
@@ -43,7 +43,7 @@ export interface FiledLight extends PhaseLimits {
   toFixedTime(timing: LightTiming): SumoProgram;
   /** Returns the program that SUMO runs for a timing. */
   toSumo(timing: LightTiming): SumoProgram;
-  /** Converts a timing to a program for a district, and checks it against the filed rules. */
+  /** Converts a timing to a program for a district, and checks it against the existing rules. */
   convert(timing: LightTiming): { readonly program: Program } | { readonly problem: string };
 }
 

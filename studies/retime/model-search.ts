@@ -75,9 +75,9 @@ export class ModelSearch {
 
   /**
    * Refines several starting points: Webster's greens with offsets from the bandwidth search at each
-   * common cycle, Webster's own cycle at each light, and the filed timing. Returns the best result,
-   * and an alternative with longer cycles if there is room, because the model omits disturbances
-   * from which short cycles do not recover.
+   * common cycle, Webster's own cycle at each light, and the existing timing. Returns the best
+   * result, and an alternative with longer cycles if there is room, because the model omits
+   * disturbances from which short cycles do not recover.
    */
   async findStarts(): Promise<Timing[]> {
     const starts: Estimated[] = [];

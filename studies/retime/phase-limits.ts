@@ -163,7 +163,7 @@ const listNeeds = ({ phases, stated }: SumoProgram, groups: readonly Group[]) =>
   ].sort((a, b) => a.phases.length - b.phases.length);
 };
 
-/** Shortens one filed phase after another towards its minimum, as far as the rules allow. */
+/** Shortens one existing phase after another towards its minimum, as far as the rules allow. */
 const shortenInTurn = (
   filedS: readonly number[],
   minimumsS: readonly number[],

@@ -1,7 +1,7 @@
 /**
  * Retimes the signal programs of a scenario: searches for a better timing, and then judges it
- * against the filed programs on seeds that the search did not use. Only one candidate is judged, so
- * the confidence interval needs no correction for selection.
+ * against the existing programs on seeds that the search did not use. Only one candidate is judged,
+ * so the confidence interval needs no correction for selection.
  */
 
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
@@ -45,15 +45,17 @@ export interface RetimeProgress {
   readonly step: 'measuring' | 'searching' | 'judging';
   readonly searchRuns: number;
   readonly judgingRuns: number;
-  /** The mean delay of the filed programs and of the best candidate, on the first search seed. */
+  /**
+   * The mean delay of the existing programs and of the best candidate, on the first search seed.
+   */
   readonly filedDelayS?: number;
   readonly bestDelayS?: number;
 }
 
 export interface Retiming {
-  /** Unless the outcome is `improved`, all outputs have the filed timing. */
+  /** Unless the outcome is `improved`, all outputs have the existing timing. */
   readonly outcome: 'improved' | 'nothing-better' | 'out-of-time';
-  /** Why the filed programs are kept. */
+  /** Why the existing programs are kept. */
   readonly reason: string | undefined;
   /** The time at the start of the demand that the figures leave out. */
   readonly warmUpS: number;
@@ -156,7 +158,8 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
           runWithTrips(scenario, { seed: first, teleportS, measuredFromS, signal }),
         );
       const measuring = measure();
-      // The filed programs are judged while the model, which needs only one processor, is searched.
+      // The existing programs are judged while the model, which needs only one processor, is
+      // searched.
       let judging = isShort(scenario) ? [] : judge();
       let filedRun = await measuring;
       if (filedRun.results.vehicles === 0)

@@ -1,7 +1,8 @@
 /**
- * Builds the district file of a retiming. Its signal groups and timing rules are those of the filed
- * programs, and only its programs are new, so validating it checks the new timing against the old
- * rules. It also has a plan with the same cycles, splits and offsets, for `coordinated` control.
+ * Builds the district file of a retiming. Its signal groups and timing rules are those of the
+ * existing programs, and only its programs are new, so validating it checks the new timing against
+ * the old rules. It also has a plan with the same cycles, splits and offsets, for `coordinated`
+ * control.
  */
 
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';

@@ -34,7 +34,7 @@ export interface SearchOptions {
   readonly demand: Period;
   /** The end of the warm-up. */
   readonly measuredFromS: number | undefined;
-  /** The run of the filed programs on the first seed. */
+  /** The run of the existing programs on the first seed. */
   readonly filedRun: { readonly results: RunFigures; readonly trips: readonly MeasuredTrip[] };
   /** Called with the mean delay on the first seed whenever a candidate takes the lead. */
   readonly onLeader: (meanDelayS: number) => void;

@@ -29,7 +29,9 @@ export interface SheetRow {
   readonly note: string;
 }
 
-/** A traffic light with its new timing, and its intersection in the filed and the new district. */
+/**
+ * A traffic light with its new timing, and its intersection in the existing and the new district.
+ */
 export interface RetimedLight {
   readonly light: FiledLight;
   readonly timing: LightTiming;
@@ -81,10 +83,10 @@ export const listSheetWarnings = (retimed: RetimedLight): Warning[] => {
   const messages = [
     light.keptBecause === undefined &&
       light.faults.length > 0 &&
-      'the filed program has faults that new times do not correct; the timing sheet lists them',
+      'the existing program has faults that new times do not correct; the timing sheet lists them',
     crossings.length + stated.length === 0 && NO_PEDESTRIAN_TIMES,
     short.length > 0 &&
-      `the filed pedestrian clearance of ${short.map(({ id }) => id).join(', ')} is too short to cross at ${WALK_MPS} m/s`,
+      `the existing pedestrian clearance of ${short.map(({ id }) => id).join(', ')} is too short to cross at ${WALK_MPS} m/s`,
     tight.size > 0 &&
       `the existing green is too short for walk and pedestrian clearance of ${[...tight].join(', ')}; it is not shortened`,
     redsS.includes(0) &&

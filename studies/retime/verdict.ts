@@ -8,7 +8,7 @@ export type JudgedRun = Pick<
   'vehicles' | 'meanDelayS' | 'people' | 'meanPeopleDelayS' | 'teleports' | 'collisions'
 >;
 
-/** The number of teleports that a run may have even if the filed programs have fewer. */
+/** The number of teleports that a run may have even if the existing programs have fewer. */
 const TELEPORTS_TOLERATED = 2;
 /** The fraction by which each further teleport or collision raises the score of a run. */
 const INCIDENT_PENALTY = 0.02;
@@ -27,8 +27,8 @@ export const scoreRun = (run: JudgedRun, filed: JudgedRun): number => {
 };
 
 /**
- * Returns why a timing must not replace the filed programs, or undefined if it is better. Runs with
- * the same index have the same seed.
+ * Returns why a timing must not replace the existing programs, or undefined if it is better. Runs
+ * with the same index have the same seed.
  */
 export const findObjection = (
   filed: readonly JudgedRun[],

@@ -1,4 +1,7 @@
-/** `greenwave drive --seeds`: repeats a run with several seeds, and compares it with the filed program. */
+/**
+ * `greenwave drive --seeds`: repeats a run with several seeds, and compares it with the existing
+ * program.
+ */
 
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { computeMeans } from '../comparison/means.ts';

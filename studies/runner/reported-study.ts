@@ -52,7 +52,7 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRow[]>
   return rows;
 };
 
-/** Adds the filed program if the study has no baseline to serve as "before". */
+/** Adds the existing program if the study has no baseline to serve as "before". */
 const withReference = (configurations: readonly Configuration[]): readonly Configuration[] => {
   const [first] = configurations;
   if (first && findReference(configurations) === undefined) {
@@ -63,7 +63,7 @@ const withReference = (configurations: readonly Configuration[]): readonly Confi
   }
   if (configurations.length > 1) return configurations;
   throw new OperatorError(
-    '--report needs a control mode to compare with the filed program; add one to --controls',
+    '--report needs a control mode to compare with the existing program; add one to --controls',
   );
 };
 

@@ -41,7 +41,7 @@ describe.skipIf(!canRun)('--report', () => {
     expect(await page.locator('pre').textContent()).toBe(`greenwave ${line}`);
     const cell = await page.locator('tr:has-text("Delay per vehicle") td').first().textContent();
     expect(Math.abs(Number.parseFloat(cell ?? '') - means[0].meanDelayS)).toBeLessThan(0.06);
-    // Fixed control runs the filed program, so both recordings must show the same traffic.
+    // Fixed control runs the existing program, so both recordings must show the same traffic.
     const listTrajectories = (k: number) =>
       page
         .locator('figure')
@@ -53,13 +53,13 @@ describe.skipIf(!canRun)('--report', () => {
     expect(await listTrajectories(1)).toEqual(before);
   });
 
-  test('of bench-traffic adds the filed program, and has a section for each control', async () => {
+  test('of bench-traffic adds the existing program, and has a section for each control', async () => {
     const { run, report } = prepare();
     await run(
       'bench-traffic . --controls sumo-actuated,adaptive --seeds 101..101 --jobs 1 --report r.html',
     );
     const page = readFileSync(report, 'utf8');
-    expect(page).toContain('town, compared with: Filed program');
+    expect(page).toContain('town, compared with: Existing program');
     expect(page.match(/<section /g)).toHaveLength(2);
     expect(page.match(/<figure>/g)).toHaveLength(4);
   });

@@ -21,7 +21,9 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
   });
   afterEach(() => sandbox.clear());
 
-  /** Writes a street with two lights, whose filed programs give the side streets half the time. */
+  /**
+   * Writes a street with two lights, whose existing programs give the side streets half the time.
+   */
   const writeStreet = ({ flags = '', endS = 400 } = {}) => {
     const grid = `--grid --grid.x-number 2 --grid.y-number 1 --grid.length 200 --grid.attach-length 150 --tls.set A0,B0 --tls.allred.time 2 --no-turnarounds ${flags} -o town.net.xml`;
     execFileSync(findSumo('netgenerate', process.env), grid.split(/ +/), { cwd: sandbox.folder });
@@ -95,7 +97,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     expect(JSON.stringify(warnings)).not.toContain('no pedestrian times');
   }, 300_000);
 
-  test('if nothing is better, it says so and writes the filed timing', async () => {
+  test('if nothing is better, it says so and writes the existing timing', async () => {
     writeStreet({ endS: 300 });
     const process = start('retime town.sumocfg --runs 2 --cycle 180 --min-green 85');
     expect(await process.ended(LIMIT_MS)).toBe(0);
@@ -104,7 +106,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     expect(read('town-retimed/timing-sheet.csv')).toContain('A0,program,cycle,90,90,');
   }, 300_000);
 
-  test('a budget that is too short stops SUMO and keeps the filed timing', async () => {
+  test('a budget that is too short stops SUMO and keeps the existing timing', async () => {
     writeStreet({ endS: 5_000_000 });
     expect(await runJson('retime town.sumocfg --budget 3', 1)).toMatchObject({
       outcome: 'out-of-time',

@@ -1,5 +1,5 @@
 /**
- * Compares `greenwave retime` with the filed programs and with SUMO's own timing tools, on every
+ * Compares `greenwave retime` with the existing programs and with SUMO's own timing tools, on every
  * scenario in a directory. All three are judged on the same seeds. Needs Python and SUMO's tools
  * (Debian: `sumo-tools`), with `SUMO_HOME` set.
  *
@@ -77,7 +77,7 @@ const compare = async (file: string, folder: string) => {
     basename(file, '.sumocfg'),
     format(estimateMean(filed)),
     tools ? format(estimateMean(tools)) : 'failed',
-    outcome === 'improved' ? format(estimateMean(retimed)) : `filed (${outcome})`,
+    outcome === 'improved' ? format(estimateMean(retimed)) : `existing (${outcome})`,
     format(estimateChangePercent(filed, retimed)),
     overTools ? format(overTools) : '–',
     `${retiming.searchRuns} runs, ${elapsedS.toFixed(0)} s`,
@@ -90,10 +90,10 @@ const files = (await Promise.all(positionals.map(findScenarios))).flat();
 if (files.length === 0) throw new Error('specify a directory with SUMO scenarios');
 const header = [
   'Scenario',
-  'Filed (s)',
+  'Existing (s)',
   'SUMO’s tools (s)',
   '`retime` (s)',
-  'Against filed (%)',
+  'Against existing (%)',
   'Against tools (%)',
   'Search, total time',
   'Tools',

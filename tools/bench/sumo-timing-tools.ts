@@ -7,7 +7,7 @@
  * - They get the file's own amber and all-red times, and the same limits for cycle and green.
  * - Phases that `retime` may not change keep their duration, and so do ramp meters. The first tool
  *   would otherwise rewrite clearance intervals in which some signal is green.
- * - They run with a cycle for each light, a common cycle and the filed cycles. One simulation of
+ * - They run with a cycle for each light, a common cycle and the existing cycles. One simulation of
  *   each selects the best.
  */
 import { execFile } from 'node:child_process';

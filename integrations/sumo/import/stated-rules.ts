@@ -1,7 +1,7 @@
 /**
  * States the rules that the lamp driver enforces only where a district file lists them: opposing
- * pairs, minimum reds and leading intervals. Each rule is stated as far as the filed program keeps
- * it, so that the program still runs and no control mode does worse.
+ * pairs, minimum reds and leading intervals. Each rule is stated as far as the existing program
+ * keeps it, so that the program still runs and no control mode does worse.
  */
 import type {
   Group,

@@ -1,4 +1,6 @@
-/** A district starts from its filed programs, and leaves them only for a timing that is better. */
+/**
+ * A district starts from its existing programs, and leaves them only for a timing that is better.
+ */
 import { describe, expect, test } from 'vitest';
 import { addReport, type TrafficReport } from '../../../machines/coordination/flow-history.ts';
 import {
@@ -214,7 +216,7 @@ describe('a coordinated intersection', () => {
   const intersection = filed('x', 90, 20);
   const plan = selectNextPlan(planningOf([intersection]));
 
-  test('runs its timetable while the plan has its filed timing', () => {
+  test('runs its timetable while the plan has its existing timing', () => {
     expect(lastGreenOfA(intersection, plan)).toMatchObject({
       fromMs: 20_000,
       greenMs: 38_000,
@@ -222,7 +224,7 @@ describe('a coordinated intersection', () => {
     });
   });
 
-  test('runs the stages of a plan that differs from its filed timing', () => {
+  test('runs the stages of a plan that differs from its existing timing', () => {
     const intersections = plan.intersections.map((one) => ({ ...one, offsetS: 22 }));
     expect(lastGreenOfA(intersection, { ...plan, intersections })).toMatchObject({
       fromMs: 22_000,

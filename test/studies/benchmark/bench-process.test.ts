@@ -48,7 +48,7 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
     expect(code).toBe(0);
   });
 
-  test('drive --seeds compares with the filed program, and a reused worker gives the result of a single run', async () => {
+  test('drive --seeds compares with the existing program, and a reused worker gives the result of a single run', async () => {
     const run = async (...args: string[]) => {
       const options = ['--until', '120', '--detection', 'loops,missed=10%', '--json', ...args];
       const process = new Process(['drive', join(square, 'square.sumocfg'), ...options], square);

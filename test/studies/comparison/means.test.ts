@@ -23,7 +23,7 @@ const rows = [
 ];
 
 describe('the means of a study', () => {
-  it('compares each kind of detection with the filed program of its own scenario', () => {
+  it('compares each kind of detection with the existing program of its own scenario', () => {
     const means = computeMeans(rows);
     expect(means.map(({ changePercent }) => changePercent)).toEqual([
       ...[300, undefined, -20, 10],

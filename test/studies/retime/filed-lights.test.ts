@@ -1,4 +1,4 @@
-/** A retiming changes only greens, and never below what the filed program's rules allow. */
+/** A retiming changes only greens, and never below what the existing program's rules allow. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';

@@ -1,4 +1,6 @@
-/** A candidate replaces the filed programs only if it is clearly better and does no other harm. */
+/**
+ * A candidate replaces the existing programs only if it is clearly better and does no other harm.
+ */
 import { expect, test } from 'vitest';
 import { findObjection, type JudgedRun } from '../../../studies/retime/verdict.ts';
 
