@@ -1,7 +1,7 @@
 /**
- * Checks that the commands for a running district in README.md and docs/operate/traffic-control.md work as
- * documented. The commands in docs/reference/commands.md and docs/operate/intersections.md are tested
- * separately.
+ * Checks that the commands for a running district in README.md and docs/operate/traffic-control.md
+ * work as documented. The commands in docs/reference/commands.md and docs/operate/intersections.md
+ * are tested separately.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Names the settings of a controller that have no effect while it is steered. docs/connect/ntcip.md lists
- * what happens to every other column of the MIB's phase and detector tables.
+ * Names the settings of a controller that have no effect while it is steered.
+ * docs/connect/ntcip.md lists what happens to every other column of the MIB's phase and detector
+ * tables.
  */
 import type { Phase } from '../controller/configuration.ts';
 import type { PhaseOption } from '../controller/objects.ts';

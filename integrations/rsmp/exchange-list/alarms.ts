@@ -1,7 +1,7 @@
 /**
  * The alarms of the signal exchange list (SXL) for traffic light controllers, each with the
- * condition that raises it or the reason why it is never raised. The alarm table in docs/connect/rsmp.md is
- * generated from this file.
+ * condition that raises it or the reason why it is never raised. The alarm table in
+ * docs/connect/rsmp.md is generated from this file.
  */
 import type { ComponentKind } from './statuses.ts';
 import { isInVersionRange, type SxlVersion, type VersionRange } from './versions.ts';
@@ -68,7 +68,7 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'group',
     title: 'Deadlock error',
     priority: 2,
-    how: 'Never raised, because no signal group waits longer than one cycle.',
+    how: 'Nodes serve each call within the waiting limit (`maxWaitS`) in normal operation, but have no alarm for a longer wait.',
     isNeverRaised: true,
   },
   A0009: {

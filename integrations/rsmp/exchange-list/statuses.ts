@@ -546,7 +546,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
   S0092: {
     componentKind: 'controller',
     title: 'Web interface login',
-    how: 'Always reports no user, because the web UI of a running district is read-only.',
+    how: 'Always reports no user, because the web UI has no user accounts.',
     values: login,
   },
   S0095: {
