@@ -101,7 +101,7 @@ test.skipIf(!promtool)('promtool reports no problems with the metrics', () => {
   expect(runPromtool(['check', 'metrics'], output)).toBe('');
 });
 
-test('docs/operate/monitoring.md has a row for each metric and each alarm type', () => {
+test('docs/operate/monitoring.md has a row for each metric', () => {
   const page = readFileSync(join(ROOT, 'docs/operate/monitoring.md'), 'utf8');
   const common = ['district', 'node', 'intersection'];
   const rows = Object.entries(metricTable).map(([name, { labels, help }]) => {
@@ -109,5 +109,9 @@ test('docs/operate/monitoring.md has a row for each metric and each alarm type',
     return `| \`${name}\` | ${further.join(', ')} | ${help} |`.replace('|  |', '| |');
   });
   expect(rows.filter((row) => !page.includes(row))).toEqual([]);
+});
+
+test('docs/reference/alarms.md has a row for each alarm type', () => {
+  const page = readFileSync(join(ROOT, 'docs/reference/alarms.md'), 'utf8');
   expect(Object.keys(alarmTable).filter((name) => !page.includes(`| \`${name}\` |`))).toEqual([]);
 });
