@@ -88,6 +88,7 @@ export { demandMachine } from './machines/shared-intersection/demand.ts';
 export { holderMachine } from './machines/shared-intersection/holder.ts';
 export { scheduleMachine } from './machines/shared-intersection/schedule.ts';
 export { witnessMachine } from './machines/shared-intersection/witness.ts';
+export { modeMachine } from './machines/signal-control/mode.ts';
 export { phasesMachine } from './machines/signal-control/phases.ts';
 export { arrivalsMachine } from './machines/vehicle-detection/arrivals.ts';
 export type { FallbackCycle } from './protocol/cabinet/lamp-driver-lines.ts';

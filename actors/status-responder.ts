@@ -52,6 +52,7 @@ export const createStatusResponder = (
       alarms: alarms.standing(),
       ...(ended.length > 0 && { ended }),
       ...intersectionStatus.getOverrides(),
+      ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
       wallMs: wiring.districtClock.read().wallMs,
       ...getQuorum(),
       ...details,
@@ -105,6 +106,7 @@ export const createStatusResponder = (
       if (!event.alarms) return;
       const committed = getCommittedOrders();
       if (
+        event.forecast ||
         committed ||
         getQuorum() ||
         alarms.standing().length > 0 ||

@@ -1,8 +1,9 @@
 /**
  * The root machine of a node: starts the effect actors and the child machines, and enters fail-safe
  * if any of them fails. Only this file imports the child machines; they communicate with each other
- * solely through events.
+ * solely through events. The one exception is explained in `signal-control/mode.ts`.
  */
+
 import { emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import { digestOf } from '../protocol/digest.ts';
@@ -35,6 +36,7 @@ import { demandMachine } from './shared-intersection/demand.ts';
 import { holderMachine } from './shared-intersection/holder.ts';
 import { scheduleMachine } from './shared-intersection/schedule.ts';
 import { witnessMachine } from './shared-intersection/witness.ts';
+import { modeMachine } from './signal-control/mode.ts';
 import { phasesMachine } from './signal-control/phases.ts';
 import type { Stored } from './stored-state.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
@@ -64,6 +66,7 @@ export const concerns = {
   holder: holderMachine,
   arrivals: arrivalsMachine,
   fallback: fallbackMachine,
+  mode: modeMachine,
   phases: phasesMachine,
   witness: witnessMachine,
 } as const;
@@ -357,6 +360,7 @@ export const nodeMachine = setup({
             plan: recoverStoredPlan(context.stored.log, context.intersection),
           }),
         },
+        { src: 'mode', systemId: 'mode' },
         {
           src: 'phases',
           systemId: 'phases',

@@ -43,6 +43,7 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'replica.refused': 'operators: a rejected proposal and the reason',
   'lease.answered': 'the caller of the node’s `read` method',
   'phases.doubted': 'operators: adaptive control is temporarily suspended',
+  'mode.changed': 'operators: the control mode, and why it is not adaptive',
   'holder.changed': 'journal readers: the holder of the right of way at a shared intersection',
   'phases.tell': 'operator commands, which subscribe to the event bus of their observer node',
   'node.alarms': 'greenwave status: the active alarms of each node',
@@ -201,7 +202,10 @@ describe('the layers', () => {
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && from !== 'machines/node.ts',
     );
-    expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+    // The header of mode.ts gives the reason for this exception.
+    expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([
+      'machines/signal-control/phases.ts imports machines/signal-control/mode.ts',
+    ]);
   });
 });
 

@@ -1,6 +1,7 @@
 /**
- * Tracks the overrides and lamp states of a node's intersection, for status reports to operators.
+ * Tracks the overrides, lamp states and control mode of a node's intersection, for status reports.
  */
+import { INITIAL_REPORT } from '../../machines/signal-control/mode.ts';
 import type { SensorState } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
@@ -9,10 +10,12 @@ import {
   SENSOR_CHARS_MAX,
 } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import type { ModeReport } from '../../protocol/control-mode.ts';
 
 export class IntersectionStatus {
   #orders: readonly Order[] = [];
   #lamps: Lamps = {};
+  #control = INITIAL_REPORT;
 
   /** Updates the tracked overrides and lamp states from a bus event. */
   onEvent(event: BusEvent): void {
@@ -20,6 +23,14 @@ export class IntersectionStatus {
     else if (event.type === 'lamps.shown') this.#lamps = event.lamps;
     // The lamp states are unknown while the driver is disconnected.
     else if (event.type === 'lamps.lost' || event.type === 'lamps.leave') this.#lamps = {};
+    else if (event.type === 'mode.changed') {
+      const { mode, reason } = event;
+      this.#control = { mode, ...(reason !== undefined && { reason }) };
+    }
+  }
+
+  getControl(): ModeReport {
+    return this.#control;
   }
 
   /** Returns the active operator overrides, or an empty object if there are none. */

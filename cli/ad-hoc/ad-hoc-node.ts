@@ -20,7 +20,12 @@ import { createNodeDisplay } from './node-display.ts';
 const SIGNAL_ECHO_MS = 500;
 
 /** Events whose result the panel shows. */
-const HIDDEN_EVENTS = new Set(['phases.changed', 'genesis.formed', 'detector.suspected']);
+const HIDDEN_EVENTS = new Set([
+  'phases.changed',
+  'mode.changed',
+  'genesis.formed',
+  'detector.suspected',
+]);
 
 const ENDING_TEXTS: Partial<Record<Ending['why'], string>> = {
   retired: 'retired',

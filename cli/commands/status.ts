@@ -56,8 +56,8 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
     notes: [
       'φ is the failure detector’s suspicion level for a node; peers suspect the node when ' +
         'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
-        'that all nodes of a district share. The table is followed by the times to green, ' +
-        'active alarms and active overrides, if there are any.',
+        'that all nodes of a district share. The table is followed by the control modes, the ' +
+        'times to green, active alarms and active overrides, if there are any.',
     ],
     examples: [
       {

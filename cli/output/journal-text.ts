@@ -2,11 +2,13 @@
  * Formats journal lines as human-readable text. Lines that are only of interest to tools are
  * omitted.
  */
+
 import pc from 'picocolors';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import { formatMode } from '../../protocol/control-mode.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
 const formatOrderWithEnd = (order: Order): string => {
@@ -48,6 +50,8 @@ const formatLocalEvent = (event: Fact): string | undefined => {
       );
     case 'phases.changed':
       return pc.green(`stage ${event.stage} for ${event.greenS} s (${event.mode})`);
+    case 'mode.changed':
+      return pc.cyan(`control mode: ${formatMode(event)}`);
     case 'phases.doubted':
       return pc.yellow(
         'traffic is waiting longer than predicted; falling back to ' +

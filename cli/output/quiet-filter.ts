@@ -23,6 +23,7 @@ const NOTABLE_FACTS: ReadonlySet<string> = new Set<Fact['type']>([
   'membership.left',
   'membership.outlived',
   'merge.yielded',
+  'mode.changed',
   'orders.changed',
   'orders.checked',
   'phases.doubted',

@@ -3,6 +3,7 @@
 import Table from 'cli-table3';
 import pc from 'picocolors';
 import { isUrgent, type MergedAlarm } from '../../protocol/alarm-rows.ts';
+import { formatMode } from '../../protocol/control-mode.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import type {
@@ -26,6 +27,7 @@ export const formatStatusLines = (
   { district, isRejected }: { district: District; isRejected: boolean },
 ): string[] => [
   ...formatClusterTables(status, { isRejected, district }),
+  ...formatModes(status.nodes),
   ...formatForecasts(status.forecasts, district),
   ...formatAlarms(status.alarms),
   ...formatOrders(status.orders, district),
@@ -87,6 +89,19 @@ const formatContract = ({ contract, nextContract }: ClusterStatus) => {
     ([digest, nodes]) => `; pending change to ${digest}, accepted by ${nodes.length} nodes`,
   );
   return result.length > 0 ? `contract ${result.join(', ')}${pending.join('')}\n` : '';
+};
+
+/** Formats one row for each combination of control mode and reason, with its intersections. */
+const formatModes = (nodes: readonly NodeStatus[]): string[] => {
+  const byText = new Map<string, Set<string>>();
+  for (const { intersection, mode, modeReason: reason } of nodes) {
+    if (intersection === null) continue;
+    const text =
+      mode === undefined ? 'not reported' : formatMode({ mode, ...(reason && { reason }) });
+    byText.set(text, (byText.get(text) ?? new Set<string>()).add(intersection));
+  }
+  const rows = [...byText].map(([text, ids]) => `${text}: ${[...ids].join(', ')}`);
+  return rows.length > 0 ? [`\nControl mode\n${rows.join('\n')}`] : [];
 };
 
 /**

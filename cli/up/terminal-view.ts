@@ -2,6 +2,7 @@
  * Terminal view of a running district: a table that is redrawn in place, or plain log lines if the
  * output is not a terminal.
  */
+
 import Table from 'cli-table3';
 import type { createLogUpdate } from 'log-update';
 import pc from 'picocolors';
@@ -9,7 +10,7 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Screen } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
-import { type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
+import { describeControl, type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
 import { formatJournalLine, formatLogTime } from '../output/journal-text.ts';
 import {
   isRunning,
@@ -142,6 +143,7 @@ const createLiveView = (state: TerminalState): TerminalView => {
 /** Routine event types, which the terminal output omits. */
 const HIDDEN_EVENTS = new Set([
   'phases.changed',
+  'mode.changed',
   'membership.joined',
   'wire.opened',
   'genesis.formed',
@@ -213,7 +215,7 @@ const formatNodeRow = (state: TerminalState, node: NodeView): string[] => {
     `${node.commit}`,
     `${node.view.size + 1}`,
     node.plan ?? '',
-    node.stage ? `${node.stage} (${node.mode})` : '',
+    node.stage ? `${node.stage} (${describeControl(node)?.mode})` : '',
     state
       .lampsOf(intersection)
       .map((lamp) => LAMP_SYMBOLS[lamp])

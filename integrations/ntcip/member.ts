@@ -4,6 +4,7 @@
  * replacement passes the plan, cluster time and the traffic estimate on to the steering statechart,
  * and reports the controller's stages. The node has no lamp driver.
  */
+
 import { fromCallback } from 'xstate';
 import type { LampHandlers, OpenLamps } from '../../actors/lamps.ts';
 import type { OpenSensors, SensorListener } from '../../actors/sensors.ts';
@@ -18,6 +19,7 @@ import {
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { ModeReport } from '../../protocol/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { DistrictInputs } from './steering/steering.ts';
@@ -41,6 +43,8 @@ export class Member {
   #emit: ((event: Emitted) => void) | undefined;
   #subscribers: readonly Subscriber[] = [];
   #mode: ControlMode = 'monitoring';
+  #suspensionCause: string | undefined;
+  #prefersPlan = false;
   #lamps: Lamps = {};
   #hasShownLamps = false;
   #isDescribed = false;
@@ -77,6 +81,8 @@ export class Member {
       this.#isDescribed = digestOf(input.intersection) === this.#options.digest;
       this.#options.onDescription(!this.#isDescribed);
       this.#storePlan(input.plan ?? null);
+      this.#prefersPlan = input.intersection?.control === 'coordinated';
+      emit({ type: 'mode.changed', ...this.#buildReport() });
       receive((event) => this.#handle(event));
       return () => {
         this.#emit = undefined;
@@ -97,8 +103,10 @@ export class Member {
     this.#sensorListener?.(frame);
   };
 
-  readonly onMode = (mode: ControlMode): void => {
+  readonly onMode = (mode: ControlMode, suspensionCause?: string): void => {
     this.#mode = mode;
+    this.#suspensionCause = suspensionCause;
+    this.#emit?.({ type: 'mode.changed', ...this.#buildReport() });
     this.#notify(this.#subscribers, { moment: 'asked', ...this.#describe() });
   };
 
@@ -140,6 +148,14 @@ export class Member {
     this.#update({ plan: plan?.intersections.find(({ id }) => id === intersection) ?? null });
   }
 
+  #buildReport(): ModeReport {
+    const mode = this.#mode;
+    if (mode === 'adaptive') return { mode };
+    if (mode === 'coordinated')
+      return { mode, reason: this.#prefersPlan ? 'configured' : 'noSensors' };
+    return { mode, reason: this.#suspensionCause ?? 'notSteering' };
+  }
+
   #describe() {
     return {
       ...(this.#plan !== undefined && { plan: this.#plan }),
@@ -152,7 +168,7 @@ export class Member {
     fields: Omit<StatusMessage, 'type' | 'intersection' | 'mode'>,
     at = this.#options.now(),
   ): void {
-    const status = { intersection: this.#options.intersection, mode: this.#mode, ...fields };
+    const status = { intersection: this.#options.intersection, ...this.#buildReport(), ...fields };
     for (const message of statusMessages(subscribers, at, status)) this.#emit?.(message);
   }
 }

@@ -122,7 +122,7 @@ export const runNtcip = async (options: NtcipOptions): Promise<RunningNtcip> => 
     mode = changed;
     const value = suspension ? { suspended: suspension.cause } : mode;
     journal({ t: Date.now(), node, kind: 'state', machine: 'steering', value });
-    member?.onMode(mode);
+    member?.onMode(mode, suspension?.cause);
     const isFault = suspension !== null && !ROUTINE_CAUSES.includes(suspension.cause);
     alarms.set('steeringSuspended', intersection.id, undefined);
     if (isFault) alarms.set('steeringSuspended', intersection.id, suspension.reason);

@@ -135,6 +135,7 @@ const createReports = (
   statusMessages(context.subscribers, at, {
     intersection: context.intersection?.id ?? '',
     mode: 'shared',
+    reason: 'sharedIntersection',
     ...fields,
   });
 

@@ -34,6 +34,9 @@
  * per command, so the override survives a node restart. A stage requested by an operator is held
  * like a preemption stage, but has lower priority than all preemptions.
  *
+ * *Control mode.* `mode.ts` decides how the greens are timed. Every action that can change one of its
+ * conditions calls `assignWithMode`, and everything else reads the stored decision.
+ *
  * *Sensors.* At every sensor update, this machine calls `sensor-control.ts` to decide whether the
  * green ends. A planner in a separate machine would plan from a stale stage instead of the current
  * one.
@@ -72,14 +75,14 @@ import {
   computeTakeoverRedMs,
 } from '../intersection-model/start-up.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
-import { findEstimateDefect } from './estimate-quality.ts';
-import { keepsFiledTimetable } from './filed-timing.ts';
 import {
   checkForecast,
   type ForecastCheck,
   initialForecastCheck,
   isInFallback,
 } from './forecast-check.ts';
+import { INITIAL_REPORT, isSameReport, type ModeDecision, selectMode } from './mode.ts';
+import { areSameConditions, assessConditions, type Conditions } from './mode-conditions.ts';
 import { ownProgramOf } from './own-program.ts';
 import {
   activePreemption,
@@ -91,16 +94,9 @@ import {
   serveTransitCalls,
 } from './preemption-calls.ts';
 import { canServe, redirectChange } from './preemption-stage.ts';
-import {
-  adaptGreen,
-  advanceChange,
-  delayForClearance,
-  isSensorDriven,
-  sensorControlMode,
-} from './sensor-control.ts';
+import { adaptGreen, advanceChange, delayForClearance, isSensorDriven } from './sensor-control.ts';
 import {
   type ControllerState,
-  findPlan,
   followsPlan,
   planFromProgram,
   plannedMinGreenMs,
@@ -108,7 +104,6 @@ import {
 } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
 import { applyPriority, decideNext, firstGreen } from './stage-choice.ts';
-import { findRequestedStage } from './stage-request.ts';
 import {
   acknowledgementOf,
   createSubscriber,
@@ -181,6 +176,13 @@ export interface Context extends PhasesInput {
   readonly expected: TrafficEstimate | null;
   /** Tracks the prediction accuracy of the adaptive planner. */
   readonly forecasts: ForecastCheck;
+  /** True once vehicle detection has failed, as opposed to never having worked. */
+  readonly hasLostSensors: boolean;
+  /** How far this node controls the lamps. */
+  readonly lampControl: Conditions['lampControl'];
+  /** The selected control mode, and the conditions from which it was selected. */
+  readonly mode: ModeDecision;
+  readonly conditions: Conditions | null;
   /** Operators who have subscribed to the lamp status. */
   readonly subscribers: readonly Subscriber[];
 }
@@ -216,28 +218,57 @@ const confirmedGreen = (context: Context, at: number): Green | null => {
   return withLateStart(current, findUnconfirmedGroups(context, current), at);
 };
 
+const activePlanOf = (intersection: Intersection, plan: Plan | null): Plan | null =>
+  followsPlan(intersection) ? plan : planFromProgram(intersection);
+
 export const controllerStateOf = (context: Context, at: number): ControllerState | null => {
-  const { intersection, plan, forecasts, orders } = context;
+  const { intersection, plan, mode } = context;
   if (!intersection) return null;
-  const state = {
+  return {
     ...context,
     intersection,
-    plan: followsPlan(intersection) ? plan : planFromProgram(intersection),
+    plan: activePlanOf(intersection, plan),
     current: confirmedGreen(context, at),
+    sensorMode: mode.sensorMode,
+    program: mode.runsProgram ? ownProgramOf(intersection) : null,
+    expected: mode.ignoresSensors ? null : context.expected,
   };
-  const isFixed = orders.some(({ order }) => order === 'fixed');
-  const isUnplanned = isFixed && !findPlan(state);
-  const isUnreliable =
-    (context.expected && findEstimateDefect(intersection, context.expected)) ||
-    isInFallback(forecasts, at);
-  const isDoubted = isUnreliable && !findRequestedStage(state);
-  const isLeftOnProgram =
-    (isFixed || !sensorControlMode(state)) && keepsFiledTimetable(intersection, state.plan);
-  const runsOwnProgram =
-    intersection.control === 'fixed' || isDoubted || isUnplanned || isLeftOnProgram;
-  const program = runsOwnProgram ? ownProgramOf(intersection) : null;
-  const ignoresSensors = isFixed || (isDoubted && !program);
-  return { ...state, program, ...(ignoresSensors && { expected: null }) };
+};
+
+/** Selects the control mode again if one of its conditions has changed. */
+const withMode = (context: Context, at: number): Context => {
+  const { intersection } = context;
+  if (!intersection) return context;
+  const plan = activePlanOf(intersection, context.plan);
+  const conditions = assessConditions({ ...context, intersection, plan }, at);
+  if (context.conditions && areSameConditions(conditions, context.conditions)) return context;
+  return {
+    ...context,
+    conditions,
+    mode: selectMode({ type: 'phases.assessed', ...conditions, at }),
+  };
+};
+
+interface ActionArguments {
+  readonly context: Context;
+  readonly event: { readonly at: number };
+  readonly enqueue: { assign(changes: Partial<Context>): void; emit(event: Emitted): void };
+}
+
+/** Assigns changes with the control mode that follows from them, and returns the new context. */
+const assignWithMode = (
+  { context, event: { at }, enqueue }: ActionArguments,
+  changes: Partial<Context>,
+): Context => {
+  const updated = withMode({ ...context, ...changes }, at);
+  const { conditions, mode } = updated;
+  enqueue.assign({ ...changes, conditions, mode });
+  if (conditions && conditions !== context.conditions)
+    enqueue.emit({ type: 'phases.assessed', ...conditions });
+  if (!isSameReport(mode.report, context.mode.report))
+    for (const message of buildStatusMessages(updated, at, currentFields(updated)))
+      enqueue.emit(message);
+  return updated;
 };
 
 /** True if the node has seen the greens of a fallback cycle end, so that no amber remains to run. */
@@ -279,29 +310,11 @@ const isReplaceable = ({ current }: Context, at: number): boolean =>
 const callsToServe = (context: Context, at: number) => {
   const { calls, current } = context;
   const preemption = activePreemption(calls, at) ?? null;
-  const state = calls.length > 0 ? controllerStateOf(context, at) : null;
-  const isAdaptive = state !== null && sensorControlMode(state) === 'adaptive';
+  const isAdaptive = context.mode.sensorMode === 'adaptive';
   const transit =
     isAdaptive && current ? findAdaptiveExtension(calls, current, at) : activePriority(calls, at);
   const isDue = !preemption && current !== null && transit?.adjustedGreenStartMs !== current.fromMs;
   return { preemption, priority: (isDue && transit) || null };
-};
-
-/** Returns the control mode that is reported to operators. */
-export const controlMode = (context: Context, at: number): string => {
-  const lamps = orderedLamps(context.orders);
-  if (lamps) return lamps === 'amber' ? 'flash' : 'dark';
-  const state = controllerStateOf(context, at);
-  const preemption = activePreemption(context.calls, at);
-  if (isServing(context, preemption)) return preemption?.kind === 'manual' ? 'manual' : 'preempted';
-  const sensing = state && sensorControlMode(state);
-  if (sensing === 'adaptive' && state && findRequestedStage(state)) return 'external';
-  if (sensing) return sensing;
-  if (!state || (!state.program && !findPlan(state))) return 'free';
-  const isPlanned = findPlan(state) && keepsFiledTimetable(state.intersection, state.plan);
-  const isOwn = state.program && !(isPlanned && !sensorControlMode({ ...state, program: null }));
-  if (isOwn || !followsPlan(state.intersection)) return 'fixed';
-  return context.offsetMs === null ? 'fixed' : 'coordinated';
 };
 
 /**
@@ -314,18 +327,19 @@ const buildStatusMessages = (
   status: Partial<StatusMessage>,
 ): Emitted[] => {
   const { intersection, subscribers } = context;
-  // Return early if there are no subscribers. Otherwise computing the control mode would be the
-  // most expensive part of handling every committed log entry.
-  if (subscribers.length === 0) return [];
   if (!intersection || isShared(intersection)) return [];
-  const mode = controlMode(context, at);
   return statusMessages(subscribers, at, {
     intersection: intersection.id,
     moment: 'asked',
-    mode,
+    ...context.mode.report,
     ...status,
   });
 };
+
+const currentFields = ({ plan, current }: Context) => ({
+  ...(plan && { plan: plan.id }),
+  ...(current && { stage: current.stage.id }),
+});
 
 /** Returns the stage, plan and call of a green interval, for use in a status message. */
 const greenFields = ({ stage, plan, call }: Green) => ({
@@ -393,40 +407,58 @@ export const phasesMachine = setup({
      */
     isSensorControlled: ({ context, event }) => {
       assertEvent(event, 'arrivals.expected');
-      const state = controllerStateOf({ ...context, expected: event }, event.at);
+      const state = controllerStateOf(
+        withMode({ ...context, expected: event }, event.at),
+        event.at,
+      );
       if (!state || activePreemption(context.calls, event.at)) return false;
-      if (sensorControlMode(state) === 'adaptive') return true;
+      if (state.sensorMode === 'adaptive') return true;
       return isSensorDriven(state) && !activePriority(context.calls, event.at);
     },
     hasNext: ({ context }) => context.next !== null,
     mustExtendHold: and(['isDecisionTimer', 'isPreemptionServed']),
   },
   actions: {
-    storePlan: assign(({ context, event }) => {
+    storeLampControl: enqueueActions((args, { lampControl }: Pick<Context, 'lampControl'>) => {
+      assignWithMode(args, { lampControl });
+    }),
+    /** Selects the first control mode, or ends a suspension that no sensor update has ended. */
+    refreshMode: enqueueActions((args) => {
+      assignWithMode(args, {});
+    }),
+    storePlan: enqueueActions((args) => {
+      const { context, event } = args;
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      if (event.type === 'replica.restored') return { plan: event.state.plan ?? context.plan };
-      if (event.command.kind !== 'plan.adopt') return {};
-      return { plan: event.command.plan };
+      if (event.type === 'replica.restored')
+        assignWithMode(args, { plan: event.state.plan ?? context.plan });
+      else if (event.command.kind === 'plan.adopt')
+        assignWithMode(args, { plan: event.command.plan });
     }),
     /** Stores a traffic estimate. A detected vehicle calls a signal group that is served on call. */
-    storeEstimate: assign(({ context, event }) => {
+    storeEstimate: enqueueActions((args) => {
+      const { context, event } = args;
       assertEvent(event, ['arrivals.expected', 'arrivals.lost']);
-      if (event.type === 'arrivals.lost') return { expected: null };
+      if (event.type === 'arrivals.lost') {
+        assignWithMode(args, { expected: null, hasLostSensors: true });
+        return;
+      }
       const detected = (context.intersection?.groups ?? [])
         .filter(({ kind, onCall }) => onCall && kind !== 'pedestrian')
         .map(({ id }) => id)
         .filter((id) =>
           event.lanes.some(({ vehicles }) => vehicles.some(({ groups }) => groups.includes(id))),
         );
-      return { expected: event, ...addCalls(context, detected, event.at) };
+      assignWithMode(args, { expected: event, ...addCalls(context, detected, event.at) });
     }),
-    storeClockOffset: assign(({ event }) => {
+    storeClockOffset: enqueueActions((args) => {
+      const { event } = args;
       assertEvent(event, 'timekeeper.synced');
-      return { offsetMs: event.offsetMs };
+      assignWithMode(args, { offsetMs: event.offsetMs });
     }),
-    storeOrders: assign(({ event }) => {
+    storeOrders: enqueueActions((args) => {
+      const { event } = args;
       assertEvent(event, 'orders.changed');
-      return { orders: event.orders };
+      assignWithMode(args, { orders: event.orders });
     }),
     /**
      * Commands flashing or dark lamps. The lamp driver ends all greens first. Calls are not served,
@@ -435,7 +467,10 @@ export const phasesMachine = setup({
     flashLamps: enqueueActions(({ context, event, enqueue }) => {
       const lamps = orderedLamps(context.orders);
       if (!lamps) return;
-      enqueue.assign({ current: null, next: null });
+      assignWithMode(
+        { context, event, enqueue },
+        { current: null, next: null, lampControl: 'starting' },
+      );
       const flash = { lamps, untilMs: event.at + FLASH_VALIDITY_MS };
       enqueue.emit({ type: 'lamps.show', notAfterMs: flash.untilMs, timelines: {}, flash });
       enqueue.emit({
@@ -469,7 +504,8 @@ export const phasesMachine = setup({
     selectCalls: enqueueActions(({ context, event, enqueue }) => {
       const expired = findExpiredCalls(context.calls, event.at);
       const calls = context.calls.filter((call) => !expired.includes(call));
-      enqueue.assign({ calls, ...callsToServe({ ...context, calls }, event.at) });
+      const updated = assignWithMode({ context, event, enqueue }, { calls });
+      enqueue.assign(callsToServe(updated, event.at));
       for (const { id, kind } of expired) {
         // Clear the expired preemption from the replicated state, because the caller may never
         // cancel it.
@@ -485,10 +521,7 @@ export const phasesMachine = setup({
       const { at } = event;
       const subscriber = createSubscriber(event);
       enqueue.assign({ subscribers: withSubscriber(context.subscribers, subscriber, at) });
-      const fields = {
-        ...(context.plan && { plan: context.plan.id }),
-        ...(context.current && { stage: context.current.stage.id }),
-      };
+      const fields = currentFields(context);
       for (const message of buildStatusMessages(
         { ...context, subscribers: [subscriber] },
         at,
@@ -605,13 +638,13 @@ export const phasesMachine = setup({
      */
     checkForecast: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, current, expected, walks } = context;
-      const state = controllerStateOf(context, event.at);
-      if (!state || sensorControlMode(state) !== 'adaptive' || findRequestedStage(state)) return;
+      if (context.mode.sensorMode !== 'adaptive' || context.conditions?.detection === 'external')
+        return;
       if (!intersection || !current || !expected || !ownProgramOf(intersection)) return;
       const view = { intersection, stage: current.stage, expected, walks };
       const forecasts = checkForecast(context.forecasts, view, event.at);
       if (forecasts === context.forecasts) return;
-      enqueue.assign({ forecasts });
+      assignWithMode({ context, event, enqueue }, { forecasts });
       const { fallbackUntilMs } = forecasts;
       if (fallbackUntilMs === null || !isInFallback(forecasts, event.at)) return;
       const forS = (fallbackUntilMs - event.at) / 1000;
@@ -648,7 +681,7 @@ export const phasesMachine = setup({
       // without extension.
       if (next.step !== undefined && next.call === undefined) return;
       const isCalled = next.call !== undefined || activePreemption(calls, event.at) !== undefined;
-      const isCoordinated = !isCalled && isSensorDriven(state) && !sensorControlMode(state);
+      const isCoordinated = !isCalled && isSensorDriven(state) && !state.sensorMode;
       const adjusted = isCoordinated
         ? advanceChange(state, next, { at: event.at, leadMs: timing.sequenceLeadMs })
         : delayForClearance(state, next, event);
@@ -734,25 +767,25 @@ export const phasesMachine = setup({
       const waiting = Object.entries(context.walkCallsMs).filter(
         ([group, callMs]) => !hasGreenAfter(next.times, group, callMs),
       );
-      enqueue.assign({
-        current: { ...next, times: pruneGreenTimes(intersection, next.times, event.at) },
-        next: null,
-        walks: waiting.map(([group]) => group).sort(),
-        walkCallsMs: Object.fromEntries(waiting),
-        calls: remaining,
-        ...callsToServe({ ...context, calls: remaining, current: next }, event.at),
-      });
+      const updated = assignWithMode(
+        { context, event, enqueue },
+        {
+          lampControl: 'running',
+          current: { ...next, times: pruneGreenTimes(intersection, next.times, event.at) },
+          next: null,
+          walks: waiting.map(([group]) => group).sort(),
+          walkCallsMs: Object.fromEntries(waiting),
+          calls: remaining,
+          ...callsToServe({ ...context, calls: remaining, current: next }, event.at),
+        },
+      );
       const greenS = Math.round(next.untilMs - next.fromMs) / 1000;
       const call = next.call ?? calls.find(isServed)?.id;
       const fields = { ...greenFields(next), ...(call !== undefined && { call }) };
-      const mode = controlMode({ ...context, current: next }, event.at);
+      const { mode } = updated.mode.report;
       const ended = next.endedBy !== undefined && { endedBy: next.endedBy };
       enqueue.emit({ type: 'phases.changed', mode, greenS, ...fields, ...ended });
-      for (const message of buildStatusMessages(context, event.at, {
-        moment: 'lit',
-        ...fields,
-        mode,
-      })) {
+      for (const message of buildStatusMessages(updated, event.at, { moment: 'lit', ...fields })) {
         enqueue.emit(message);
       }
       const atMs = next.untilMs - timing.sequenceLeadMs;
@@ -779,9 +812,14 @@ export const phasesMachine = setup({
     startedMs: 0,
     expected: null,
     forecasts: initialForecastCheck,
+    hasLostSensors: false,
+    lampControl: 'waiting',
+    mode: { report: INITIAL_REPORT },
+    conditions: null,
     subscribers: [],
     orders: [],
   }),
+  entry: 'refreshMode',
   initial: 'dark',
   on: {
     'contract.changed': {
@@ -816,11 +854,12 @@ export const phasesMachine = setup({
     'lamps.lost': {
       description: 'The lamp driver has disconnected.',
       target: '.dark',
-      actions: 'updateCalls',
+      actions: ['updateCalls', { type: 'storeLampControl', params: { lampControl: 'lost' } }],
     },
     'lamps.refused': {
       description: 'The lamp driver has rejected a sequence: restarts from all-red.',
       target: '.startUp',
+      actions: { type: 'storeLampControl', params: { lampControl: 'rejected' } },
     },
     'orders.changed': [
       {
@@ -846,7 +885,7 @@ export const phasesMachine = setup({
     'node.stopping': {
       description: 'The node is stopping: releases the lamp driver.',
       target: '.stopped',
-      actions: 'releaseLamps',
+      actions: ['releaseLamps', { type: 'storeLampControl', params: { lampControl: 'released' } }],
     },
   },
   states: {
@@ -863,7 +902,10 @@ export const phasesMachine = setup({
           {
             description: 'The lamp driver has connected.',
             target: 'startUp',
-            actions: 'storeConnectionTime',
+            actions: [
+              'storeConnectionTime',
+              { type: 'storeLampControl', params: { lampControl: 'starting' } },
+            ],
           },
         ],
         // The lamp driver rejected this node, for example because the driver and the node have
@@ -1111,7 +1153,7 @@ export const phasesMachine = setup({
         },
         decided: {
           description: 'The next stage has been sent to the lamp driver.',
-          entry: 'sendNextStage',
+          entry: ['refreshMode', 'sendNextStage'],
           always: [
             {
               description: 'A preemption needs this green: cancels the change.',

@@ -3,11 +3,6 @@
  * stage follows, and whether the next green must wait for the intersection to clear. Pure helper
  * functions for `phases.ts`.
  *
- * Each decision uses the best control mode that the intersection's configuration allows and the
- * available data supports, in this order: adaptive (needs sensors), coordinated (needs a plan and
- * cluster time), actuated (needs sensors), fixed-time. Rejected alternative: a mode that an
- * operator sets in the log, which would stay in effect after the sensors it depends on have failed.
- *
  * Adaptive control ignores the district's plan as long as sensors report. Following the plan while
  * no vehicle was detected increased delay, because the next vehicle would arrive just after a stage
  * change had started.
@@ -18,7 +13,7 @@
  */
 
 import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Control, Intersection, Stage } from '../../protocol/district/district.ts';
+import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
   type GreenTimes,
@@ -38,9 +33,8 @@ import {
   planFieldOf,
 } from './actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
-import { keepsFiledActuation } from './filed-timing.ts';
 import type { TrafficView } from './planner-input.ts';
-import { type ControllerState, findPlan, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
+import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import {
   COMMAND_LEAD_MS,
   changeStage,
@@ -86,27 +80,9 @@ const DELAY_NOTICE_MS = 100;
  */
 const NOT_POSTPONABLE = { postponedMs: GREEN_DELAY_MS_MAX };
 
-const highestControlOf = ({ control = 'adaptive' }: Intersection): Control => control;
-
-/**
- * Returns the sensor-based control mode to use now (actuated or adaptive), or null if neither is
- * available or coordination takes precedence.
- */
-export const sensorControlMode = (state: ControllerState): 'adaptive' | 'actuated' | null => {
-  const { expected, intersection, offsetMs, program } = state;
-  const highestControl = highestControlOf(intersection);
-  if (!expected || highestControl === 'fixed' || program) return null;
-  if (highestControl === 'adaptive') return 'adaptive';
-  const isCoordinated =
-    findPlan(state) !== undefined &&
-    offsetMs !== null &&
-    !keepsFiledActuation(intersection, state.plan);
-  return highestControl === 'coordinated' && isCoordinated ? null : 'actuated';
-};
-
 /** True if every sensor update decides whether the green is extended or ends. */
 export const isSensorDriven = (state: ControllerState): boolean =>
-  sensorControlMode(state) !== null ||
+  state.sensorMode !== undefined ||
   (state.intersection.control === 'coordinated' && isActuatedCoordination(state));
 
 /**
@@ -159,7 +135,7 @@ export const adaptGreen = (
   if (!update) return null;
   const { current, atMs, view } = update;
   const { intersection } = state;
-  const isCoordinated = sensorControlMode(state) === null;
+  const isCoordinated = state.sensorMode === undefined;
   const isExtended = (current.extendedUntilMs ?? 0) > atMs + TIMER_SLACK_MS;
   const chosen = isExtended ? null : isCoordinated ? followPlan(update) : followTraffic(update);
   const change = keepWaitingLimit(update, chosen);
@@ -208,7 +184,7 @@ export const advanceChange = (
   next: Green,
   { at, leadMs }: { readonly at: number; readonly leadMs: number },
 ): Green | null => {
-  const isCoordinated = isSensorDriven(state) && sensorControlMode(state) === null;
+  const isCoordinated = isSensorDriven(state) && state.sensorMode === undefined;
   const update = isCoordinated ? createUpdate(state, next, at) : null;
   const change = update && followPlan(update);
   if (!change || latenessOf(update, change) > 0) return null;
@@ -236,7 +212,7 @@ const followTraffic = (update: Update): DueChange | null => {
   const isOverdue = own.some((group) => view.expected.overdue[0] === group);
   const chosen = isOverdue
     ? null
-    : sensorControlMode(state) === 'adaptive'
+    : state.sensorMode === 'adaptive'
       ? chooseAdaptiveStage(view, update.atMs - update.current.fromMs)
       : chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
   if (chosen) return timeChange(update, withoutUncalled(state, chosen), state.walks);

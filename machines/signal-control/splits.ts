@@ -80,6 +80,8 @@ export interface ControllerState {
    * timings instead of a coordination plan.
    */
   readonly program?: OwnProgram | null;
+  /** Set if sensors, not a plan, select the stages (`mode.ts`). */
+  readonly sensorMode?: 'adaptive' | 'actuated' | undefined;
 }
 
 export interface Split {

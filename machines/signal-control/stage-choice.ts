@@ -19,7 +19,6 @@ import { keepsFiledTimetable } from './filed-timing.ts';
 import { nextProgramGreen } from './own-program.ts';
 import { activePreemption, activePriority, type Call } from './preemption-calls.ts';
 import { canServe, firstCallGreen, preempt } from './preemption-stage.ts';
-import { sensorControlMode } from './sensor-control.ts';
 import {
   type ControllerState,
   coordinatedGreenMs,
@@ -75,7 +74,7 @@ export const applyPriority = (
   at: number,
 ): Green => {
   const adjusted = adjustForPriority(state, request, at);
-  if (sensorControlMode(state)) return adjusted;
+  if (state.sensorMode) return adjusted;
   return withPlannedWalks(state, adjusted, at + COMMAND_LEAD_MS);
 };
 

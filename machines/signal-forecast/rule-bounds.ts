@@ -9,11 +9,7 @@ import { lampIn, openGreenOf } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
 import { activePreemption } from '../signal-control/preemption-calls.ts';
-import {
-  GREEN_DELAY_MS_MAX,
-  isSensorDriven,
-  sensorControlMode,
-} from '../signal-control/sensor-control.ts';
+import { GREEN_DELAY_MS_MAX, isSensorDriven } from '../signal-control/sensor-control.ts';
 import { TIMER_MARGIN_MS } from '../signal-control/splits.ts';
 import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
 import { findDeadlines } from '../signal-control/waiting-limit.ts';
@@ -63,8 +59,7 @@ export const createRuleBounds = (
       return start && start.fromMs <= untilMs ? start.latestMs + TIMER_MARGIN_MS : [];
     });
     const isCancellable = untilMs - timing.flashingMs > at && lampIn(last.stage, timing.id);
-    const mayRest =
-      isCancellable && sensorControlMode(input) && canRestInWalk(intersection, timing);
+    const mayRest = isCancellable && input.sensorMode && canRestInWalk(intersection, timing);
     return {
       earliestMs: Math.min(untilMs, computeEarliestEndMs(outlook, timing)),
       latestMs: mayRest ? findLatestEndMs(timing) : Math.max(untilMs, ...turnsMs),

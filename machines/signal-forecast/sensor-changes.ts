@@ -7,7 +7,7 @@ import type { Group } from '../../protocol/district/district.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
 import { activePreemption } from '../signal-control/preemption-calls.ts';
-import { GREEN_DELAY_MS_MAX, sensorControlMode } from '../signal-control/sensor-control.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
 import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
 import {
   blockingGroupsOf,
@@ -55,13 +55,13 @@ export const confidenceOf = (
   edge: 'start' | 'end',
   aheadMs: number,
 ): number =>
-  CONFIDENCES[sensorControlMode(input) ?? 'coordinated'].find(
-    ({ withinS }) => aheadMs <= withinS * 1000,
-  )?.[edge] ?? 0;
+  CONFIDENCES[input.sensorMode ?? 'coordinated'].find(({ withinS }) => aheadMs <= withinS * 1000)?.[
+    edge
+  ] ?? 0;
 
 /** Returns the most likely greens after `last`, which is the last green that was sent. */
 export const predictGreens = (input: ForecastInput, last: Green, at: number) => {
-  if (sensorControlMode(input)) return rollOutSensorControl(input, last, at);
+  if (input.sensorMode) return rollOutSensorControl(input, last, at);
   // Under actuated coordination, assume that every green runs until its force-off.
   const current = { ...last, untilMs: Math.max(at + COMMAND_LEAD_MS, last.fromMs) };
   const assumptions = {

@@ -12,7 +12,8 @@ import { ALARMS_MAX, alarmSchema, ENDED_ALARMS_MAX, endedAlarmSchema } from '../
 import { lampSchema } from '../cabinet/lamp.ts';
 import { fallbackCycleSchema } from '../cabinet/lamp-driver-lines.ts';
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
-import { GROUPS_MAX, intersectionSchema } from '../district/district.ts';
+import { modeReportSchema } from '../control-mode.ts';
+import { CONTROLS, GROUPS_MAX, intersectionSchema } from '../district/district.ts';
 import { configuredPlanSchema } from '../district/plan.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
@@ -204,7 +205,7 @@ export const messages = {
   /**
    * Reports the node's active alarms and operator overrides to an observer (a monitoring client).
    * The node sends this report in response to the observer's announcement only if it has alarms or
-   * overrides.
+   * overrides, or if the observer also requests forecasts.
    */
   'node.alarms': {
     scope: 'open',
@@ -215,6 +216,7 @@ export const messages = {
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
       committedOrders: Type.Optional(Type.Array(orderSchema, { maxItems: REPORTED_ORDERS_MAX })),
       quorum: Type.Optional(quorumStatusSchema),
+      control: Type.Optional(modeReportSchema),
       wallMs: Type.Optional(milliseconds),
       /**
        * The current lamp states and the names of the sensors that have sent readings. Both fields
@@ -661,8 +663,8 @@ export const messages = {
   },
   /**
    * Reports the control status of an intersection. The `moment` field states what triggered the
-   * report: a status request (`asked`), the application of a committed plan or call (`taken`), or
-   * the resulting start of a green (`lit`).
+   * report: a status request or a change of mode (`asked`), the application of a committed plan or
+   * call (`taken`), or the resulting start of a green (`lit`).
    */
   'phases.tell': {
     scope: 'group',
@@ -670,6 +672,7 @@ export const messages = {
       intersection: Type.String({ maxLength: 200 }),
       moment: Type.Enum(['asked', 'taken', 'lit']),
       mode: text,
+      reason: Type.Optional(text),
       stage: Type.Optional(text),
       plan: Type.Optional(nameSchema),
       call: Type.Optional(nameSchema),
@@ -1119,6 +1122,37 @@ export const facts = {
    * falls back to its imported fixed-time program for `forS` seconds.
    */
   'phases.doubted': Type.Object({ forS: Type.Number() }),
+  /** A condition on which the control mode depends has changed. */
+  'phases.assessed': Type.Object({
+    /** The best mode that the district file allows. */
+    control: Type.Enum([...CONTROLS, 'shared']),
+    lampControl: Type.Enum(['waiting', 'starting', 'running', 'rejected', 'lost', 'released']),
+    orderedLamps: Type.Enum(['none', 'amber', 'dark']),
+    hasFixedOrder: Type.Boolean(),
+    call: Type.Enum(['none', 'manual', 'preemption']),
+    isCallServed: Type.Boolean(),
+    detection: Type.Enum([
+      'absent',
+      'lost',
+      'good',
+      'external',
+      'noDetections',
+      'lowDetectionRate',
+      'saturation',
+    ]),
+    hasMispredicted: Type.Boolean(),
+    hasProgram: Type.Boolean(),
+    hasPlan: Type.Boolean(),
+    hasClusterTime: Type.Boolean(),
+    /** True if no plan changes the timetable of a fixed-time program, or an actuated program. */
+    keepsTimetable: Type.Boolean(),
+    keepsActuation: Type.Boolean(),
+  }),
+  /**
+   * The control mode or its reason has changed. `reason` says why the intersection is not under
+   * adaptive control, and is absent if it is.
+   */
+  'mode.changed': modeReportSchema,
 } as const;
 
 export type MessageType = keyof typeof messages;

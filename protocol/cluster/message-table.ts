@@ -78,13 +78,14 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node with active alarms or operator overrides',
     to: 'an observer that requested alarms in its announcement, or an operator who acknowledged an alarm',
     via: 'one',
-    when: 'Sent immediately on request. A node without alarms or operator overrides sends this message only in response to a status request (`phases.ask`). Also sent after each change of an alarm, if the request set `alarmChanges`.',
+    when: 'Sent immediately on request. A node without alarms or operator overrides sends this message only in response to a status request (`phases.ask`), or to an announcement that also requests forecasts. Also sent after each change of an alarm, if the request set `alarmChanges`.',
     fields: {
       district,
       ended:
         'The most recent alarms that have ended, oldest first, each with its end time (`untilMs`).',
       quorum:
         'The voters, and whether each is in the view. Sent by voters and by nodes without a leader.',
+      control: 'The control `mode` of the intersection, and the `reason` why it is not adaptive.',
       committedOrders:
         'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',
       wallMs: 'The time on which most hosts agree, in milliseconds since the Unix epoch.',
@@ -611,12 +612,13 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node that serves an intersection',
     to: 'the reply address given in the request',
     via: 'one',
-    when: 'Sent immediately in response to `phases.ask`. For the next `forMs` milliseconds, the status is also sent whenever a stage turns green or the node applies a committed plan or call for its intersection. Only the eight most recent subscribers receive status updates.',
+    when: 'Sent immediately in response to `phases.ask`. For the next `forMs` milliseconds, the status is also sent whenever a stage turns green, the control mode changes or the node applies a committed plan or call for its intersection. Only the eight most recent subscribers receive status updates.',
     fields: {
       intersection,
       moment:
-        'Trigger of the status report. `asked`: an operator requested the status. `taken`: the node applied a committed plan or call. `lit`: a stage turned green.',
+        'Trigger of the status report. `asked`: an operator requested the status, or the control mode changed. `taken`: the node applied a committed plan or call. `lit`: a stage turned green.',
       mode: 'Control mode of the intersection.',
+      reason: 'Why the intersection is not under adaptive control.',
       stage: 'Stage that is currently green.',
       plan: 'Plan that the intersection follows.',
       call: 'Preemption or priority call that the current green serves.',

@@ -43,6 +43,7 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'lamps.shown',
   'sensors.read',
   'arrivals.expected',
+  'phases.assessed',
   'replica.appended',
 ]);
 
@@ -85,6 +86,9 @@ const observedFields = {
   ),
   stage: Type.Optional(text),
   mode: Type.Optional(text),
+  modeReason: Type.Optional(
+    Type.String({ description: 'Why the intersection is not under adaptive control.' }),
+  ),
   plan: Type.Optional(text),
 };
 const observedSchema = Type.Object(observedFields);

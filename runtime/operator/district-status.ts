@@ -12,7 +12,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { ReceivedStatus, ReceivedStatuses } from './received-statuses.ts';
+import type { ReceivedStatuses } from './received-statuses.ts';
 
 export interface NodeStatus {
   readonly node: string;
@@ -31,6 +31,10 @@ export interface NodeStatus {
    */
   readonly contract: string | null;
   readonly nextContract: string | null;
+  /** The control mode. Absent if the node does not report it, as in earlier releases. */
+  readonly mode?: string;
+  /** Why the intersection is not under adaptive control. */
+  readonly modeReason?: string;
 }
 
 export interface NodeForecast {
@@ -81,7 +85,7 @@ export const computeStatus = (
   only: District | undefined,
 ): DistrictStatus => {
   const { beatMs } = only?.timing ?? lan();
-  const nodes = computeNodeStatuses(received.nodes, beatMs).filter(
+  const nodes = computeNodeStatuses(received, beatMs).filter(
     (node) => !only || node.district === null || node.district === only.name,
   );
   const reports = [...received.alarms.values()].filter(
@@ -105,12 +109,9 @@ export const computeStatus = (
 export const isIsolated = ({ nodes }: DistrictStatus): boolean =>
   nodes.length <= 1 && nodes.every(({ group }) => group === '');
 
-const computeNodeStatuses = (
-  received: ReadonlyMap<string, ReceivedStatus>,
-  beatMs: number,
-): NodeStatus[] => {
+const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number): NodeStatus[] => {
   const now = performance.now();
-  return [...received]
+  return [...nodes]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([node, { announce, beat, lastAt, intervalsMs }]) => {
       const arrivals = computeIntervalStats(intervalsMs, {
@@ -121,6 +122,7 @@ const computeNodeStatuses = (
       // comes from their discovery announcements.
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
+      const control = alarms.get(node)?.control;
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
         node,
@@ -136,6 +138,8 @@ const computeNodeStatuses = (
         phi: beat ? Math.max(0, Math.round(phiAfter(now - lastAt, arrivals) * 10) / 10) : 0,
         contract: announce?.contract ?? null,
         nextContract: announce?.next ?? null,
+        ...(control && { mode: control.mode }),
+        ...(control?.reason !== undefined && { modeReason: control.reason }),
       };
     });
 };

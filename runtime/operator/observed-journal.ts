@@ -122,10 +122,14 @@ export class ObservedJournal {
         return;
       }
       case 'phases.tell': {
-        const { stage, mode, plan } = message;
+        const { stage, mode, reason, plan } = message;
+        const record = this.#recordOf(from);
+        const { modeReason: _, ...rest } = record.seen;
+        record.seen = rest;
         if (mode === 'flash' || mode === 'dark') this.#withdrawForecast(from);
         this.#write(from, {
           mode,
+          ...(reason !== undefined && { modeReason: reason }),
           ...(stage !== undefined && { stage }),
           ...(plan !== undefined && { plan }),
         });

@@ -18,7 +18,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
     'startup',
   ],
   'shared-intersection': ['demand', 'holder', 'schedule', 'witness'],
-  'signal-control': ['phases'],
+  'signal-control': ['mode', 'phases'],
   'vehicle-detection': ['arrivals'],
 };
 

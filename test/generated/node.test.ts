@@ -84,10 +84,11 @@ given('a node', `
     spawns 23.node.running from holder with 1374 characters, digest b687fca28a273881
     spawns 24.node.running from arrivals with 446 characters, digest ee0ee1313a703759
     spawns 25.node.running from fallback with 458 characters, digest 51855d958204d4f5
-    spawns 26.node.running from phases with 907 characters, digest 605cd1719f86b780
-    spawns 27.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 28.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
-    spawns 29.node.running from wire with 1680 characters, digest 5b87daf11efc9940
+    spawns 26.node.running from mode
+    spawns 27.node.running from phases with 907 characters, digest 605cd1719f86b780
+    spawns 28.node.running from witness with 435 characters, digest c188ef3cac11668c
+    spawns 29.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
+    spawns 30.node.running from wire with 1680 characters, digest 5b87daf11efc9940
   node.failed → failSafe
     stops 0.node.running
     stops 1.node.running
@@ -119,6 +120,7 @@ given('a node', `
     stops 27.node.running
     stops 28.node.running
     stops 29.node.running
+    stops 30.node.running
     says node.failed {reason: a reason}
   node.stop → stopped
     stops 0.node.running
@@ -151,6 +153,7 @@ given('a node', `
     stops 27.node.running
     stops 28.node.running
     stops 29.node.running
+    stops 30.node.running
     is done
   xstate.error.actor.wire → failSafe
     stops 0.node.running
@@ -183,6 +186,7 @@ given('a node', `
     stops 27.node.running
     stops 28.node.running
     stops 29.node.running
+    stops 30.node.running
     says node.failed {reason: a reason}
 `);
 

@@ -211,13 +211,31 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in dark
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
-      subscribers = []; orders = []
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}; subscribers = []; orders = []
   contract.changed → stays; timing.retryMs = 500
-  timekeeper.synced → stays; offsetMs = 0
+  timekeeper.synced → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
   arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
   lamps.input → stays
     says clock.wake {id: phases:call, atMs: 0}
     calls = [{id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
@@ -225,53 +243,158 @@ given('a node', `
   lamps.input, active false → stays
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 0
   lamps.lost → stays
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   lamps.refused → stays
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free}}
+      moment: asked, mode: free, reason: awaitingLamps}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
-  node.stopping → stopped; says lamps.leave
-  lamps.ready → startUp.waiting; says clock.wake {id: phases:start, atMs: 600}
-  lamps.ready, canOverride false → startUp.waiting; says clock.wake {id: phases:start, atMs: 600}
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+  lamps.ready → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
+  lamps.ready, canOverride false → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
   lamps.shown → stays; shown = {p: red, q: red}
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 0}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 0, untilMs: 30000,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 0}
+      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
   orders.changed → stays
-  orders.changed, orders x flash → stays; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
 `);
 
 given('a node with fixed-time control', `
   starts in dark
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
-      subscribers = []; orders = []
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = {control: fixed, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}; subscribers = []; orders = []
+  replica.committed → stays
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+  replica.restored → stays
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 0}; conditions.detection = good
 `);
 
 given('a node with a shared intersection', `
   starts in dark
+    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
-      subscribers = []; orders = []
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: shared, reason:
+      sharedIntersection}}; conditions = {control: shared, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}; subscribers = []; orders = []
+  lamps.lost → stays
+    says phases.assessed {control: shared, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; conditions.lampControl = lost
   phases.ask → stays; subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: shared, lampControl: released, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = released; conditions.lampControl = released
   lamps.ready → awaitingRightOfWay
   lamps.ready, canOverride false → awaitingRightOfWay
+  replica.committed → stays
+    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  replica.restored → stays
+    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    conditions.orderedLamps = amber; orders = [{intersection: x, order: flash}]
 `);
 
 given('a node without lamps', `
@@ -279,40 +402,117 @@ given('a node without lamps', `
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
-      subscribers = []; orders = []
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = null; subscribers = []; orders = []
+  timekeeper.synced → stays; offsetMs = 0
+  arrivals.lost → stays; hasLostSensors = true
+  lamps.lost → stays; lampControl = lost
+  node.stopping → stopped; says lamps.leave; lampControl = released
   lamps.ready → stays
   lamps.ready, canOverride false → stays
+  arrivals.expected → stays
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 0}
+  orders.changed, orders x flash → stays; orders = [{intersection: x, order: flash}]
 `);
 
 given('a node; timekeeper.synced', `
   in dark
   timekeeper.synced → stays
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → stays
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: true, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+  lamps.ready → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = coordinated;
+      conditions.hasPlan = true
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = coordinated;
+      conditions.hasPlan = true
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; arrivals.lost', `
+  in dark
+  arrivals.lost → stays
 `);
 
 given('a node; lamps.input', `
   in dark
-  lamps.lost → stays; says clock.wake {id: phases:call, atMs: 0}; calls = []
-  wait → stays
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
-      adjustedGreenStartMs: null}
-`);
-
-given('a node; phases.ask', `
-  in dark
-  phases.ask → stays
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free}}
-  replica.committed → stays
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: taken, mode: fixed, plan: plan}}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-  replica.committed, command preempt.call fire, index 5 → stays
+  lamps.lost → stays
     says clock.wake {id: phases:call, atMs: 0}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: taken, mode: free, call: fire}}
-    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 0, untilMs: 30000,
-      adjustedGreenStartMs: null}]
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
+      lost
+  orders.changed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    conditions.call = preemption
+  wait → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
+      adjustedGreenStartMs: null}; conditions.call = preemption
 `);
 
 given('a node; node.stopping', `
@@ -326,18 +526,84 @@ given('a node; node.stopping', `
 given('a node; lamps.ready', `
   in startUp.waiting
   lamps.lost → dark
-  lamps.refused → stays; says clock.wake {id: phases:start, atMs: 600}
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+  lamps.refused → stays
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
   clock.due → stays
   clock.due, atMs 1 → stays
   orders.changed → stays
-  orders.changed, orders x flash → stays; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
   wait → startUp.clearing
 `);
 
 given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
-  arrivals.lost → stays; expected = null
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
+      conditions.detection = lost
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+`);
+
+given('a node with fixed-time control; lamps.input', `
+  in dark
+  replica.committed → stays
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.call = preemption
+  replica.restored → stays
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.call = preemption
+`);
+
+given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in dark
+  arrivals.lost → stays
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    expected = null; hasLostSensors = true; conditions.detection = lost
+`);
+
+given('a node with a shared intersection; lamps.lost', `
+  in dark
+  lamps.lost → stays
+`);
+
+given('a node with a shared intersection; phases.ask', `
+  in dark
+  phases.ask → stays
 `);
 
 given('a node with a shared intersection; lamps.ready', `
@@ -346,35 +612,93 @@ given('a node with a shared intersection; lamps.ready', `
   orders.changed → stays
 `);
 
-given('a node with a shared intersection; lamps.shown', `
+given('a node without lamps; lamps.shown', `
   in dark
   lamps.shown → stays
 `);
 
-given('a node without lamps; replica.committed', `
+given('a node without lamps; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
-  replica.restored → stays
+  arrivals.lost → stays; expected = null; hasLostSensors = true
+`);
+
+given('a node; timekeeper.synced; lamps.ready', `
+  in startUp.waiting
+  lamps.refused → stays
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in dark
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; mode.sensorMode = null; mode.report.mode = free; conditions.detection = lost
+`);
+
+given('a node; lamps.input; node.stopping', `
+  in stopped
+  wait → stays
+    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
+      adjustedGreenStartMs: null}
 `);
 
 given('a node; lamps.ready; wait', `
   in startUp.clearing
-  timekeeper.synced, isOwn false → stays; offsetMs = 0
-  timekeeper.synced, offsetMs 7000 → stays; offsetMs = 7000
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 7000; conditions.hasClusterTime = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 600, untilMs: null,
       adjustedGreenStartMs: null}]
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
-  lamps.refused → startUp.waiting; says clock.wake {id: phases:start, atMs: 1200}
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
   clock.due, atMs 1 → stays
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free}}
+      moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   phases.ask, from c → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free}}
+      moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   lamps.ready, canOverride false → stays
   lamps.shown → allRed
@@ -388,11 +712,21 @@ given('a node; lamps.ready; wait', `
   lamps.shown, lamps green red → stays; shown = {p: green, q: red}
   lamps.shown, lamps red green → stays; shown = {p: red, q: green}
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 600, untilMs: 30600,
@@ -415,26 +749,57 @@ given('a node; lamps.ready; wait', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 600, untilMs: 20600,
       adjustedGreenStartMs: null}]
   arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 600}
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 600}
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 600}
+      [], barred: [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode =
+      adaptive; conditions.detection = good
   orders.changed → stays
   orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown', `
@@ -459,34 +824,107 @@ given('a node; lamps.ready, no canOverride; lamps.shown, lamps flashingAmber fla
       untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; startedMs = 5800
 `);
 
+given('a node with fixed-time control; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in dark
+  arrivals.lost → stays
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    expected = null; conditions.detection = lost
+`);
+
+given('a node without lamps; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in dark
+  arrivals.lost → stays; expected = null
+`);
+
+given('a node; timekeeper.synced; lamps.ready; wait', `
+  in startUp.clearing
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+`);
+
+given('a node; lamps.ready; wait; lamps.input', `
+  in startUp.clearing
+  orders.changed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    conditions.call = preemption
+`);
+
 given('a node; lamps.ready; wait; lamps.shown', `
   in allRed
   clock.due → stays
   clock.due, atMs 1 → stays
   orders.changed → stays
   orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
-    next = null; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
   wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null
+      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null; lampControl =
+      running; mode.report.reason = noSensors; conditions.lampControl = running
 `);
 
 given('a node; lamps.ready; wait; orders.changed, orders x flash', `
   in ordered
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    lampControl = rejected; conditions.lampControl = rejected
   clock.due → stays
   clock.due, atMs 1 → stays
-  orders.changed → startUp.waiting; says clock.wake {id: phases:start, atMs: 1200}; orders = []
+  orders.changed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
+      []
   orders.changed, orders x flash → stays
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
   orders.changed, orders x fixed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
-    orders = [{intersection: x, order: fixed}]
+    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
+      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
   wait → stays
     says lamps.show {notAfterMs: 270600, timelines: {}, flash: {lamps: amber, untilMs: 270600}}
     says clock.wake {id: phases:flash, atMs: 60600}
@@ -499,18 +937,90 @@ given('a node; lamps.ready, no canOverride; replica.committed, command preempt.c
     calls = []
 `);
 
+given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
+  in allRed
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: free, greenS: 12, stage: P}
+    says clock.wake {id: phases:decide, atMs: 16800}
+    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
+      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null; lampControl =
+      running; mode.report.reason = noSensors; conditions.lampControl = running
+`);
+
+given('a node; timekeeper.synced; lamps.ready; wait; orders.changed, orders x flash', `
+  in ordered
+  orders.changed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
+      []
+  orders.changed, orders x fixed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
+      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
+`);
+
 given('a node; lamps.input, group p, input call; lamps.ready; wait; lamps.shown', `
   in allRed
   wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null; walks = [];
-      walkCallsMs.p = null
+      walkCallsMs.p = null; lampControl = running; mode.report.reason = noSensors;
+      conditions.lampControl = running
+`);
+
+given('a node; lamps.ready; wait; lamps.input; lamps.shown', `
+  in allRed
+  orders.changed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    conditions.call = preemption
 `);
 
 given('a node; lamps.ready; wait; lamps.input; orders.changed, orders x flash', `
   in ordered
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 600}
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    calls = []; lampControl = lost; conditions.lampControl = lost; conditions.call = none
   wait → stays
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs: null,
       adjustedGreenStartMs: null}
@@ -518,8 +1028,24 @@ given('a node; lamps.ready; wait; lamps.input; orders.changed, orders x flash', 
 
 given('a node; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
-  timekeeper.synced, isOwn false → stays; offsetMs = 0
-  timekeeper.synced, offsetMs 7000 → stays; offsetMs = 7000
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 7000; conditions.hasClusterTime = true
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; mode.report.reason = sensorsLost; conditions.detection = lost
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -530,22 +1056,32 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   clock.due, atMs 1 → stays
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, stage: P}}
+      moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, from c → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, stage: P}}
+      moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   lamps.ready, canOverride false → stays
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
   lamps.shown, lamps red green → stays; shown.q = green
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
@@ -568,26 +1104,62 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 5800, untilMs: 25800,
       adjustedGreenStartMs: null}]
   arrivals.expected → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 5800}
+      [], barred: [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason =
+      null; mode.sensorMode = adaptive; conditions.detection = good
   orders.changed → stays
   orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
-    current = null; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; orders = [{intersection:
+      x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
+      orders = [{intersection: x, order: fixed}]
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
@@ -604,39 +1176,113 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2', `
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 5800}
+      [], barred: [], overdue: [], at: 5800}; conditions.detection = good
+`);
+
+given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
+  in green.undecided
+  arrivals.expected → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
+`);
+
+given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait', `
+  in green.undecided
+  arrivals.expected → green.sensing
+    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
+      [{group: p, perS: 0.2}]; expected.at = 5800
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
   in green.undecided
+  timekeeper.synced → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    offsetMs = 0; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.hasClusterTime = true
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = preemption;
+      mode.sensorMode = adaptive; conditions.call = preemption; conditions.detection = good
+  orders.changed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    mode.report.reason = preemption; conditions.call = preemption
   wait → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
       untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: local:q}; preemption = {id:
       local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null, adjustedGreenStartMs:
-      null}
+      null}; mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   in green.sensing
-  timekeeper.synced, isOwn false → stays; offsetMs = 0
-  timekeeper.synced, offsetMs 7000 → stays; offsetMs = 7000
-  arrivals.lost → green.undecided; expected = null
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 7000; conditions.hasClusterTime = true
+  arrivals.lost → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
+      mode.report.reason = sensorsLost; conditions.detection = lost
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -658,11 +1304,19 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   lamps.shown, lamps green red → stays; shown.p = green
   lamps.shown, lamps red green → stays; shown.q = green
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
@@ -694,7 +1348,14 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   arrivals.expected, flows none, lanes none, sensing loops → stays
     expected.sensing = loops; expected.lanes = []; expected.flows = []
   orders.changed → stays
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
+      mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
@@ -705,8 +1366,18 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   in green.decided
-  timekeeper.synced, isOwn false → stays; offsetMs = 0
-  timekeeper.synced, offsetMs 7000 → stays; offsetMs = 7000
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 7000; conditions.hasClusterTime = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 16800}
@@ -717,22 +1388,32 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   clock.due, atMs 1 → stays
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, stage: P}}
+      moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
   phases.ask, from c → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, stage: P}}
+      moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
   lamps.ready, canOverride false → stays
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
   lamps.shown, lamps red green → stays; shown.q = green
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 16800}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 16800, untilMs: 46800,
@@ -755,35 +1436,76 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
     calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 16800, untilMs: 36800,
       adjustedGreenStartMs: null}]
   arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 16800}
+      [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 16800}
+      [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 16800}
+      [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 16800}
+      [], barred: [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason =
+      null; mode.sensorMode = adaptive; conditions.detection = good
   orders.changed → stays
   orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {notAfterMs: 256800, timelines: {}, flash: {lamps: amber, untilMs: 256800}}
     says clock.wake {id: phases:flash, atMs: 46800}
-    current = null; next = null; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+    current = null; next = null; lampControl = starting; mode.report.mode = flash;
+      mode.report.reason = override; conditions.lampControl = starting; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
+      orders = [{intersection: x, order: fixed}]
   wait → amber; says clock.wake {id: phases:change, atMs: 20800}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red', `
   in green.undecided
   arrivals.expected → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
@@ -803,9 +1525,61 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; stall 2000',
       7800}]; shown.p = green
 `);
 
+given('a node with fixed-time control; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
+  in green.undecided
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: true, keepsTimetable: false, keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 5800}; conditions.detection = good
+`);
+
+given('a node with fixed-time control; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait', `
+  in green.undecided
+  arrivals.expected → stays
+    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
+      [{group: p, perS: 0.2}]; expected.at = 5800
+`);
+
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   in green.undecided
   arrivals.expected → stays
+`);
+
+given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
+  in green.sensing
+  arrivals.lost → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
+      mode.report.reason = sensorsLost; conditions.detection = lost
+`);
+
+given('a node; arrivals.lost; lamps.ready; wait; lamps.shown; wait; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in green.sensing
+  arrivals.lost → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; mode.sensorMode = null; mode.report.mode = free; mode.report.reason =
+      sensorsLost; conditions.detection = lost
+`);
+
+given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in green.undecided
+  wait → green.decided
+    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
+    says clock.wake {id: phases:change, atMs: 11000}
+    current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
+      green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
+      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: local:q}; preemption = {id:
+      local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null, adjustedGreenStartMs:
+      null}
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 3', `
@@ -813,19 +1587,29 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 3', `
   clock.due → stays
   clock.due, atMs 1 → stays
   arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 17800}
+      [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   wait → redClearance; says clock.wake {id: phases:change, atMs: 22800}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
-      untilMs: 35800, adjustedGreenStartMs: null}
+      untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason
+      = preemption; conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6', `
@@ -867,8 +1651,23 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; lamps.lost', `
   in dark
   lamps.ready, no canOverride → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 6400}
-    connectedMs = 5800
+    connectedMs = 5800; lampControl = starting; mode.report.reason = startUp; conditions.lampControl
+      = starting
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000', `
+  in green.undecided
+  replica.committed, command preempt.call fire, index 5 → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: taken, mode: free, reason: noSensors, call: fire}}
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x dark', `
@@ -879,13 +1678,59 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x stage Q', `
   in green.undecided
   wait → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: manual, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
       untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: manual:Q}; preemption = {id:
       manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 5800, untilMs: null,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = override; conditions.call = manual
+`);
+
+given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 2; lamps.input', `
+  in green.decided
+  wait → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 16800, untilMs: null,
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+`);
+
+given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3', `
+  in amber
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 17800}; conditions.detection = good
+`);
+
+given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 3', `
+  in amber
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
+`);
+
+given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait × 3', `
+  in amber
+  arrivals.expected → stays
+    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
+      [{group: p, perS: 0.2}]; expected.at = 17800
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
@@ -893,10 +1738,15 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
   clock.due → stays
   clock.due, atMs 1 → stays
   arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:change, atMs: 22800}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 20800}
+      [], overdue: [], at: 20800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
   wait → green.undecided
     says phases.changed {mode: free, greenS: 12, stage: Q}
     says clock.wake {id: phases:decide, atMs: 33800}
@@ -907,8 +1757,30 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
-  timekeeper.synced, isOwn false → stays; offsetMs = 0
-  timekeeper.synced, offsetMs 7000 → stays; offsetMs = 7000
+  timekeeper.synced → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    offsetMs = 7000; conditions.hasClusterTime = true
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -916,27 +1788,58 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       adjustedGreenStartMs: null}, {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
       untilMs: 35800, adjustedGreenStartMs: null}]
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 6400}
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
   clock.due → stays
   clock.due, atMs 1 → stays
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: preempted, stage: P}}
+      moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, from c → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: preempted, stage: P}}
+      moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
+      conditions.lampControl = released
   lamps.ready, canOverride false → stays
   lamps.shown → stays; shown.p = red
   lamps.shown, lamps green red → stays
   lamps.shown, lamps red green → stays; shown.p = red; shown.q = green
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
   replica.committed, command preempt.call fire, index 5 (2) → stays
@@ -961,22 +1864,59 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       adjustedGreenStartMs: null}, {id: bus, kind: transit, group: q, rank: 100, fromMs: 5800,
       untilMs: 25800, adjustedGreenStartMs: null}]
   arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 5800}
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 5800}
+      [], barred: [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection =
+      good
   orders.changed → stays
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
+    says clock.wake {id: phases:flash, atMs: 35800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
   wait → stays
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
@@ -987,32 +1927,89 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5', `
   in green.sensing
+  arrivals.lost → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = preempted;
+      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true;
+      conditions.detection = lost
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:call, atMs: 5800}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true; conditions.hasPlan = true
   arrivals.expected → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: q, perS: 0.2}]
+      [{group: q, perS: 0.2}]; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: q, perS: 0.2}]; expected.inside = 1
+      [{group: q, perS: 0.2}]; expected.inside = 1; mode.report.mode = preempted; mode.report.reason
+      = preemption; conditions.call = preemption; conditions.isCallServed = true
   arrivals.expected, flows none, lanes none, sensing loops → green.undecided
-    expected.sensing = loops; expected.lanes = []; expected.flows = []
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected.sensing = loops; expected.lanes = []; expected.flows = []; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
+  orders.changed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
   wait → green.held
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
-      untilMs: 35800, adjustedGreenStartMs: null}
+      untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason
+      = preemption; conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5 (2)', `
   in green.sensing
   wait → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
       untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: fire}; preemption = {id: fire,
-      kind: district, group: q, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}
+      kind: district, group: q, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null};
+      mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6', `
@@ -1026,13 +2023,19 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait; replica.committed, command preempt.call fire, index 5', `
   in green.decided
   wait → green.held
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 46800}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
       r: [{lamp: red, untilMs: 27800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 18800}
     current.untilMs = 19800; current.call = fire; next = null; preemption = {id: fire, kind:
-      district, group: p, rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null}
+      district, group: p, rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null};
+      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100', `
@@ -1049,7 +2052,20 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait; replica.committed, command preempt.call fire, index 5 (3)', `
   in green.decided
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says clock.wake {id: phases:call, atMs: 16800}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; mode.report.mode = fixed;
+      mode.report.reason = preemption; conditions.call = preemption; conditions.hasPlan = true
   wait → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 46800}
     says lamps.show of 326 characters, digest 18e9ec7f97a85c19
     says clock.wake {id: phases:change, atMs: 17000}
@@ -1057,7 +2073,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       next.times.p = [{lamp: green, fromMs: 5800, untilMs: 17000, sinceMs: 5800}]; next.times.q =
       []; next.times.r = [{lamp: green, fromMs: 22000, untilMs: null, sinceMs: 22000}]; next.untilMs
       = 27200; next.call = fire; preemption = {id: fire, kind: district, group: r, rank: 20, fromMs:
-      16800, untilMs: 46800, adjustedGreenStartMs: null}
+      16800, untilMs: 46800, adjustedGreenStartMs: null}; mode.report.reason = preemption;
+      conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2', `
@@ -1073,37 +2090,97 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: preempted, reason: preemption, stage: P}}
     says clock.wake {id: phases:call, atMs: 35800}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: lit, mode: preempted, stage: P, call: fire}}
+      moment: lit, mode: preempted, reason: preemption, stage: P, call: fire}}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
-      untilMs: 35800, adjustedGreenStartMs: null}
+      untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason
+      = preemption; conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x dark; wait', `
   in ordered
   orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {notAfterMs: 256800, timelines: {}, flash: {lamps: amber, untilMs: 256800}}
     says clock.wake {id: phases:flash, atMs: 46800}
-    orders = [{intersection: x, order: flash}]
+    mode.report.mode = flash; conditions.orderedLamps = amber; orders = [{intersection: x, order:
+      flash}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x stage Q; wait', `
   in green.decided
   orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: manual, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
-    current = null; next = null; calls = []; orders = [{intersection: x, order: flash}]
+    current = null; next = null; calls = []; lampControl = starting; mode.report.mode = flash;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.call = none;
+      orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: manual, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = []; mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders =
+      [{intersection: x, order: fixed}]
 `);
 
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3; lamps.input', `
   in amber
   wait → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:change, atMs: 20800}
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 17800, untilMs: null,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+`);
+
+given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: 22800}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 20800}; conditions.detection = good
+`);
+
+given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 4', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: 22800}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 20800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
 `);
 
 given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 4', `
@@ -1117,16 +2194,28 @@ given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 
       []; walkCallsMs.q = null
 `);
 
+given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait × 4', `
+  in redClearance
+  arrivals.expected → stays
+    says clock.wake {id: phases:change, atMs: 22800}
+    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
+      [{group: p, perS: 0.2}]; expected.at = 20800
+`);
+
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
   in redClearance
   wait → green.held
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says phases.changed {mode: preempted, greenS: 5.2, stage: Q, call: local:q}
     says clock.wake {id: phases:decide, atMs: 20200}
     says clock.wake {id: phases:decide, atMs: 20200}
     current.stage.id = Q; current.stage.green = [q]; current.fromMs = 16000; current.times.p =
       [{lamp: green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}]; current.times.q = [{lamp: green,
       fromMs: 16000, untilMs: null, sinceMs: 16000}]; current.untilMs = 21200; current.call =
-      local:q; next = null
+      local:q; next = null; mode.report.mode = preempted; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6; wait', `
@@ -1137,18 +2226,33 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5 (2)', `
   in green.held
   wait → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
-      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: fire}; preemption.group = q
+      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: fire}; preemption.group = q;
+      mode.report.mode = free; conditions.isCallServed = false
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in green.switching
-  timekeeper.synced, isOwn false → stays; offsetMs = 0
-  timekeeper.synced, offsetMs 7000 → stays; offsetMs = 7000
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.hasClusterTime = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 7000; conditions.hasClusterTime = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 10900}
@@ -1170,11 +2274,19 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.shown, lamps green red → stays
   lamps.shown, lamps red green → stays; shown.p = red; shown.q = green
   replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 10900}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 10900, untilMs: 40900,
@@ -1204,7 +2316,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows none, lanes none, sensing loops → stays
     expected.sensing = loops; expected.lanes = []; expected.flows = []
   orders.changed → stays
-  orders.changed, orders x fixed → stays; orders = [{intersection: x, order: fixed}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
+      mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
   wait → amber; says clock.wake {id: phases:change, atMs: 14100}
 `);
 
@@ -1230,12 +2349,85 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       11600
 `);
 
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5; wait', `
+  in green.held
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: lampDriverLost, stage: P}}
+    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: commandRejected, stage: P}}
+    says clock.wake {id: phases:start, atMs: 6400}
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: stopping, stage: P}}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
+      conditions.lampControl = released
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: taken, mode: preempted, reason: preemption, plan: plan}}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: flash, reason: override, stage: P}}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
+    says clock.wake {id: phases:flash, atMs: 35800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+`);
+
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4; lamps.input', `
   in redClearance
   wait → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:change, atMs: 22800}
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 20800, untilMs: null,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+`);
+
+given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4', `
+  in green.held
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7; wait', `
@@ -1248,49 +2440,152 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       22800}], r: []}, untilMs: 34800}
 `);
 
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input', `
+  in green.switching
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.reason = preemption; conditions.call = preemption
+`);
+
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input, group p', `
   in green.switching
   wait → green.held
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 13900},
       {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
       r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
     says clock.wake {id: phases:decide, atMs: 12900}
     current.untilMs = 13900; current.call = local:p; next = null; preemption = {id: local:p, kind:
-      local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null}
+      local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null};
+      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; phases.ask', `
+  in green.switching
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: sensorsLost, stage: P}}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
+      mode.report.reason = sensorsLost; conditions.detection = lost
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, reason: lampDriverLost, stage: P}}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, reason: commandRejected, stage: P}}
+    says clock.wake {id: phases:start, atMs: 11500}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, reason: stopping, stage: P}}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: taken, mode: adaptive, plan: plan}}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: flash, reason: override, stage: P}}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 250900, timelines: {}, flash: {lamps: amber, untilMs: 250900}}
+    says clock.wake {id: phases:flash, atMs: 40900}
+    current = null; next = null; lampControl = starting; mode.report.mode = flash;
+      mode.report.reason = override; conditions.lampControl = starting; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: override, stage: P}}
+    mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
+      mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5 (3)', `
   in green.switching
   wait → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 40900}
     says lamps.show of 326 characters, digest 1f850d37b55baa2e
     says clock.wake {id: phases:change, atMs: 11100}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
       fromMs: 16100, untilMs: null, sinceMs: 16100}]; next.endedBy = null; next.call = fire;
       preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs: 40900,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; replica.committed, command preempt.call fire, index 5 (3)', `
   in amber
   wait → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 47800}
     says lamps.show of 326 characters, digest b670d22784ea183f
     says clock.wake {id: phases:change, atMs: 20800}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
       fromMs: 22800, untilMs: null, sinceMs: 22800}]; next.untilMs = 28000; next.call = fire;
       preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 17800, untilMs: 47800,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; stall 4200', `
   in amber
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
       23200}]; next.untilMs = 35200; next.postponedMs = 400; expected = arrivals.expected {sensing:
       vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows:
-      [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at: 22000}
+      [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at: 22000};
+      mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait', `
@@ -1306,43 +2601,151 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → redClearance; says clock.wake {id: phases:change, atMs: 19400}
 `);
 
+given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; timekeeper.synced', `
+  in green.held
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 16000}
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: true, keepsTimetable: false, keepsActuation: false}
+    calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 16600}
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
+      conditions.lampControl = released
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 16000}; mode.sensorMode = adaptive; conditions.detection = good
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
+      keepsTimetable: false, keepsActuation: false}
+    says lamps.show {notAfterMs: 256000, timelines: {}, flash: {lamps: amber, untilMs: 256000}}
+    says clock.wake {id: phases:flash, atMs: 46000}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; phases.ask', `
+  in green.held
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 16000}
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
+    calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
+`);
+
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; stall 1200', `
   in redClearance
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     says clock.wake {id: phases:change, atMs: 23200}
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
       23200}]; next.untilMs = 35200; next.postponedMs = 400; expected = arrivals.expected {sensing:
       vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows:
-      [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at: 22000}
+      [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at: 22000};
+      mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; replica.committed, command preempt.call fire, index 5 (3)', `
   in redClearance
   wait → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
+      keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 50800}
     says lamps.show of 326 characters, digest e563ace6f26c46df
     says clock.wake {id: phases:change, atMs: 22800}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
       fromMs: 22800, untilMs: null, sinceMs: 22800}]; next.untilMs = 28000; next.call = fire;
       preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 20800, untilMs: 50800,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000', `
   in green.switching
   wait → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 40900}
     preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 10900, untilMs: 40900,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5 (3); stall 5000', `
   in green.switching
   wait → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 40900}
     preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs: 40900,
-      adjustedGreenStartMs: null}
+      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6 (2); wait × 4', `
@@ -1354,6 +2757,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       [{lamp: green, fromMs: 5800, untilMs: 14400, sinceMs: 5800}]; current.times.q = [{lamp: green,
       fromMs: 19400, untilMs: null, sinceMs: 19400}]; current.untilMs = 31400; next = null; calls =
       []
+`);
+
+given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; phases.ask', `
+  in green.held
+  replica.committed → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: taken, mode: preempted, reason: preemption, plan: plan}}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000; wait', `

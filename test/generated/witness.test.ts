@@ -98,7 +98,7 @@ given('a node', `
   lamps.lost → stays
   phases.ask → present.watched
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
-      shared, moment: asked}}
+      shared, reason: sharedIntersection, moment: asked}}
     says clock.wake {id: witness:over, atMs: 5000}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
   replica.committed → stays
@@ -137,7 +137,7 @@ given('a node; phases.ask', `
   lamps.shown → stays; shown = {p: green, q: red}
   phases.ask → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
-      shared, moment: asked}}
+      shared, reason: sharedIntersection, moment: asked}}
     says clock.wake {id: witness:over, atMs: 5000}
   clock.due, atMs 0 → stays
   clock.due → stays
@@ -146,7 +146,7 @@ given('a node; phases.ask', `
   replica.committed, command right.grant → stays
   replica.committed, command preempt.call fire, index 5 → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
-      shared, moment: taken, call: fire}}
+      shared, reason: sharedIntersection, moment: taken, call: fire}}
   wait → present.unwatched
 `);
 
@@ -167,7 +167,7 @@ given('a node; timekeeper.synced; phases.ask; replica.committed', `
   lamps.shown → stays; says clock.wake {id: witness:turn, atMs: 2000}; shown = {p: green, q: red}
   replica.committed, command preempt.call fire, index 5 → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
-      shared, moment: taken, call: fire}}
+      shared, reason: sharedIntersection, moment: taken, call: fire}}
     says clock.wake {id: witness:turn, atMs: 2000}
   wait → stays
 `);
@@ -176,6 +176,6 @@ given('a node; timekeeper.synced; lamps.shown; phases.ask; replica.committed', `
   in present.watched
   wait → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
-      shared, moment: lit, stage: P}}
+      shared, reason: sharedIntersection, moment: lit, stage: P}}
     stages = [{term: 1, fromMs: 2000, groups: [p], status: {stage: P}, isReported: true}]
 `);

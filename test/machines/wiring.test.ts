@@ -84,7 +84,7 @@ describe.each(MACHINES)('$file', ({ file, machine }) => {
     const asserting = listUses(machine)
       .filter((use) => isRejected(machine, { ...use, eventType: UNKNOWN_EVENT }))
       .map(({ kind, name }) => `${kind}.${name}`);
-    expect(new Set(asserting).size).toBe(source.match(/\bassertEvent\(/g)?.length);
+    expect(new Set(asserting).size).toBe(source.match(/\bassertEvent\(/g)?.length ?? 0);
   });
 
   test('refers to named actions and guards only from its statechart', () => {

@@ -199,6 +199,9 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
     case 'phases.changed':
       updateNode(district, line, () => ({ stage: event.stage, mode: event.mode }));
       return;
+    case 'mode.changed':
+      updateNode(district, line, () => ({ control: event }));
+      return;
     case 'replica.configured':
       district.voters = event.voters;
       return;
@@ -278,12 +281,14 @@ const applyObservation = (
   district: DistrictView,
   { kind: _, by: __, t: ___, ...seen }: LineOf<'seen'>,
 ): void => {
-  const { node, standing, leader, ...reported } = seen;
+  const { node, standing, leader, modeReason: reason, ...reported } = seen;
   if (standing === 'gone') {
     updateNode(district, { node }, (current) => resetNodeView(current, 'down'));
     return;
   }
-  updateNode(district, { node }, () => ({ ...running, ...reported, leader }));
+  const { mode } = reported;
+  const control = mode !== undefined && { control: { mode, ...(reason && { reason }) } };
+  updateNode(district, { node }, () => ({ ...running, ...reported, ...control, leader }));
 };
 
 const applyProcessEvent = (

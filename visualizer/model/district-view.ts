@@ -14,6 +14,7 @@ import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import { describeMode, type ModeReport } from '../../protocol/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -78,7 +79,10 @@ export interface NodeView {
   readonly commit: number;
   readonly plan: string | undefined;
   readonly stage: string | undefined;
+  /** The control mode in which the last green began. */
   readonly mode: string | undefined;
+  /** The current control mode and its reason. Journals of earlier releases do not have it. */
+  readonly control: ModeReport | undefined;
   /** Error bound of the node's estimate of cluster time (the leader's clock), in milliseconds. */
   readonly boundMs: number | undefined;
   /** Injected drift of the host clock, in microseconds per second. */
@@ -194,6 +198,7 @@ export const createNodeView = (node: string, intersection: string | undefined): 
   plan: undefined,
   stage: undefined,
   mode: undefined,
+  control: undefined,
   boundMs: undefined,
   driftPpm: 0,
   groupAheadMs: undefined,
@@ -309,4 +314,10 @@ export const leaderOf = ({ nodes }: Pick<DistrictView, 'nodes'>): NodeView | und
     if (roleOf(node) === 'leader' && node.term >= (leader?.term ?? 0)) leader = node;
   }
   return leader;
+};
+
+/** Returns a node's control mode and the reason for it, in words. */
+export const describeControl = ({ control, mode }: NodeView): ModeReport | undefined => {
+  if (control) return describeMode(control);
+  return mode === undefined ? undefined : { mode };
 };

@@ -3,6 +3,7 @@
 import { OrderList } from '../elements/order-list.tsx';
 import type { Action } from '../model/actions.ts';
 import {
+  describeControl,
   formatIntersection,
   type NodeView,
   roleOf,
@@ -54,13 +55,16 @@ interface NodePanelProps {
 const NodePanel = ({ model, node, streets }: NodePanelProps) => {
   const intersectionLabel = node.intersection && formatIntersection(streets, node.intersection);
   const isRunning = node.standing !== 'down' && node.standing !== 'unknown';
+  const control = describeControl(node);
   const details: (readonly [string, string | number | undefined])[] = [
     ['Role', node.standing === 'stalled' ? 'suspended' : roleOf(node)],
     ['Leader', node.leader],
     ['Term', isRunning ? node.term : undefined],
     ['Commit', isRunning ? node.commit : undefined],
     ['Plan', node.plan],
-    ['Stage', node.stage && `${node.stage} (${node.mode})`],
+    ['Stage', node.stage],
+    ['Mode', control?.mode],
+    ['Reason', control?.reason],
     [
       'Clock error',
       node.boundMs === undefined ? undefined : `± ${formatMilliseconds(node.boundMs)}`,

@@ -3,7 +3,7 @@
  * stage controllers directly, because a journal would slow the run down.
  */
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
-import { controlMode, type Context as Phases } from '../../../machines/signal-control/phases.ts';
+import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
 import { CONTROLS, type Intersection } from '../../../protocol/district/district.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 
@@ -19,7 +19,7 @@ export class FallbackTime {
         const node = simulation.node(intersection.node);
         const phases = node.stateOf('phases');
         const isRunning = phases !== undefined && followsPhases(phases);
-        const mode = isRunning && controlMode(phases.context as Phases, node.clock.now());
+        const mode = isRunning && (phases.context as Phases).mode.report.mode;
         this.#samples += 1;
         if (!mode || isFallback(intersection, mode)) this.#fallbackSamples += 1;
       }

@@ -2,6 +2,7 @@
  * Lists all machines of a node, each with the inputs and events (its event domain) from which its
  * tests are generated.
  */
+
 import type { AnyStateMachine } from 'xstate';
 import { nodeMachine } from '../../../machines/node.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';
@@ -21,6 +22,7 @@ import { holder } from './holder.ts';
 import { lease } from './lease.ts';
 import { membership } from './membership.ts';
 import { merge } from './merge.ts';
+import { mode } from './mode.ts';
 import { node } from './node.ts';
 import { orders } from './orders.ts';
 import { phases } from './phases.ts';
@@ -55,6 +57,7 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   holder,
   arrivals,
   fallback,
+  mode,
   phases,
   witness,
   node,

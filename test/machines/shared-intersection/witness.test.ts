@@ -69,7 +69,13 @@ describe('a subscribed operator', () => {
   test('immediately receives the current stage', () => {
     const runner = startNode();
     expect(reports(runner.send(subscribe()))).toEqual([
-      { type: 'phases.tell', intersection: 'x1', moment: 'asked', mode: 'shared' },
+      {
+        type: 'phases.tell',
+        intersection: 'x1',
+        moment: 'asked',
+        mode: 'shared',
+        reason: 'sharedIntersection',
+      },
     ]);
     runner.send(grant('ns', 11_000, { plan: 'p' }));
     runner.pass(1_000);

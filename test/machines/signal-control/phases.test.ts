@@ -45,7 +45,10 @@ describe('the controller sends no sequence', () => {
   test('after the node starts to shut down, regardless of what the driver reports', () => {
     const runner = ready();
     runner.pass(20_000);
-    expect(typesOf(runner.send({ type: 'node.stopping' }))).toEqual(['lamps.leave']);
+    expect(typesOf(runner.send({ type: 'node.stopping' }))).toEqual([
+      'lamps.leave',
+      'phases.assessed',
+    ]);
     runner.send({ type: 'lamps.refused', reason: 'left' });
     runner.send({ type: 'lamps.lost', reason: 'gone' });
     runner.send({ type: 'lamps.ready' });

@@ -111,6 +111,7 @@ describe('a subscribed operator', () => {
       { to: reply, message: { moment: 'asked', intersection: 'x', mode: 'free', stage: 'A' } },
     ]);
     expect(sent(runner.send(adopt(plan(25, 30))))).toMatchObject([
+      { message: { moment: 'asked', mode: 'fixed', reason: 'noSensors' } },
       { message: { moment: 'taken', plan: 'p' } },
     ]);
     const mark = runner.emitted.length;

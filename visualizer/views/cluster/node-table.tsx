@@ -2,7 +2,13 @@
 
 import { formatVoters } from '../../../protocol/quorum-status.ts';
 import { roleSymbolOf } from '../../elements/badge.ts';
-import { type DistrictView, leaderOf, type NodeView, roleOf } from '../../model/district-view.ts';
+import {
+  type DistrictView,
+  describeControl,
+  leaderOf,
+  type NodeView,
+  roleOf,
+} from '../../model/district-view.ts';
 import { formatByteRate, formatMilliseconds } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { computeSuspicionLevels } from './suspicion-level.ts';
@@ -23,7 +29,7 @@ const COLUMNS: readonly (readonly [string, string])[] = [
   ['Clock', 'Maximum offset between the node’s clock and cluster time'],
   ['Sent', 'Bytes sent per second'],
   ['Received', 'Bytes received per second'],
-  ['Stage', 'The stage that is currently green, and the control mode'],
+  ['Stage', 'The stage that is currently green, the control mode, and why it is not adaptive'],
 ];
 
 const TEXT_COLUMNS = ['Node', 'Role', 'φ', 'Stage'];
@@ -101,6 +107,7 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
   const isSelected = model.selection.value.node === node.node;
   const role = node.standing === 'stalled' ? 'suspended' : roleOf(node);
   const isUp = isRunning(node);
+  const control = isUp ? describeControl(node) : undefined;
   const select = () => {
     const { node: id, intersection } = node;
     model.selection.value = { node: id, ...(intersection !== undefined && { intersection }) };
@@ -140,7 +147,8 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
         {formatByteRate(node.received.perSecond)}
       </td>
       <td>
-        {isUp && node.stage} <span class="faint">{isUp && node.mode}</span>
+        {isUp && node.stage} <span class="faint">{control?.mode}</span>
+        {control?.reason && <div class="faint mode-reason">{control.reason}</div>}
       </td>
     </tr>
   );

@@ -2,12 +2,17 @@
  * The intersection view, for engineers: a drawing, a timing diagram, the state of each signal group,
  * the reasons why greens ended, the intergreen matrix, and the active overrides and alarms.
  */
+
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { isCycling } from '../../../protocol/journal/activity-lines.ts';
-import { type DistrictView, formatIntersection } from '../../model/district-view.ts';
+import {
+  type DistrictView,
+  describeControl,
+  formatIntersection,
+} from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { IntersectionDrawing } from '../map/intersection-drawing.tsx';
@@ -110,13 +115,16 @@ const describeStoppedLamps = (lamps: Lamps): string => {
 };
 
 const ControlSummary = ({ district, intersection }: SummaryProps) => {
-  const { mode, stage, plan } = district.nodes.get(nodesOf(intersection)[0] ?? '') ?? {};
+  const node = district.nodes.get(nodesOf(intersection)[0] ?? '');
+  const { stage, plan } = node ?? {};
+  const control = node && describeControl(node);
+  const reason = node?.standing === 'down' ? 'the node is down' : control?.reason;
   const { lamps } = resolveLamps(district, intersection);
   // The last stage is out of date once the signals have stopped cycling.
   const fields =
     lamps && !isCycling(lamps)
-      ? { Mode: describeStoppedLamps(lamps) }
-      : { Mode: mode, Stage: stage, Plan: plan };
+      ? { Mode: describeStoppedLamps(lamps), Reason: reason }
+      : { Mode: control?.mode, Reason: reason, Stage: stage, Plan: plan };
   return (
     <dl class="control-summary">
       {Object.entries(fields).map(
