@@ -13,7 +13,7 @@ import {
   withImportErrors,
 } from '../../runtime/import/import-result.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
-import { NEMA_LIMIT } from '../../studies/corridor/programs.ts';
+import { describeUndetectedLanes } from '../../studies/corridor/detector-links.ts';
 import { buildScenario, writeScenario } from '../../studies/corridor/scenario.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
@@ -59,9 +59,7 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
       const message = 'actuated controllers run their full splits; --nema simulates actuation';
       all.push({ place: file, message });
     }
-    if (scenario.programs.some(({ type }) => type === 'NEMA')) {
-      all.push({ place: file, message: NEMA_LIMIT });
-    }
+    all.push(...describeUndetectedLanes(scenario).map((message) => ({ place: file, message })));
     // A cell may be read several times, but is reported once.
     const warnings = new Map(all.map((one) => [`warning: ${one.place}: ${one.message}\n`, one]));
     const signals = scenario.programs.map(({ light }) => light);

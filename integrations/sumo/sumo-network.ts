@@ -77,6 +77,8 @@ export interface SumoConnection {
   readonly direction: string;
   /** True if the connection has priority while its traffic light is off. */
   readonly hasPriority: boolean;
+  /** A U-turn that is closed to all vehicles. It only assigns its lane's detector to NEMA phases. */
+  readonly isDetectorLink?: true;
 }
 
 export interface SumoNetwork {
@@ -238,7 +240,7 @@ const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: El
     });
   },
   connection: ({ connections, names }, element) => {
-    const { via, tl: light, dir: direction = '', state = '' } = element.attributes;
+    const { via, tl: light, dir: direction = '', state = '', disallow } = element.attributes;
     const name = (id: string) => intern(names, id, () => id);
     connections.push({
       from: name(readTextAttribute(element, 'from')),
@@ -251,6 +253,7 @@ const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: El
       }),
       direction: name(direction === 'T' ? 't' : direction),
       hasPriority: state === 'O' || state === 'M',
+...(disallow === 'all' && /t/i.test(direction) && { isDetectorLink: true }),
     });
   },
   include: (_, { attributes: { href }, fail }) =>

@@ -9,6 +9,7 @@ import { promisify } from 'node:util';
 import { SumoError } from '../../integrations/sumo/error.ts';
 import { findSumo } from '../../integrations/sumo/executables.ts';
 import { inTemporaryFolder } from '../retime/plain-run.ts';
+import type { DetectorLink } from './detector-links.ts';
 import type { Layout, Road, RoadTurn } from './layout.ts';
 import type { Edge, EdgesOf, RoadEdges } from './road-edges.ts';
 import { formatDocument, formatElement } from './xml-elements.ts';
@@ -18,7 +19,7 @@ const CORNER_RADIUS_M = 9;
 const NETWORK_FILE = 'network.net.xml';
 
 /** Returns the text of the network. Rejects with `SumoError` if netconvert is missing or fails. */
-export const buildNetwork = (layout: Layout, edgesOf: EdgesOf): Promise<string> =>
+export const buildNetwork = (layout: Layout, edgesOf: EdgesOf, detectorLinks: readonly DetectorLink[]): Promise<string> =>
   inTemporaryFolder(async (cwd) => {
     const netconvert = findSumo('netconvert', process.env);
     const edges = layout.roads.flatMap((road) => edgesOf(road).all);
@@ -28,6 +29,7 @@ export const buildNetwork = (layout: Layout, edgesOf: EdgesOf): Promise<string> 
       connection: [
         ...layout.roads.flatMap((road) => connectRoad(road, edgesOf(road))),
         ...layout.turns.flatMap((turn) => connectTurn(turn, edgesOf)),
+...detectorLinks.map((link) => formatElement('connection', { ...link, disallow: 'all' })),
       ],
     };
     const args = ['--no-turnarounds', '--no-warnings', '-X', 'never', '-o', NETWORK_FILE];

@@ -15,9 +15,6 @@ import type { Tables } from '../../integrations/synchro/tables.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Layout } from './layout.ts';
 
-export const NEMA_LIMIT =
-  'SUMO’s NEMA controller extends no green for a lane with only permitted turns, which overstates their delay';
-
 interface ProgramOptions {
   readonly layout: Layout;
   readonly network: SumoNetwork;

@@ -11,6 +11,7 @@ import { SynchroError, type Tables } from '../../integrations/synchro/tables.ts'
 import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import { buildRoutes, type Route } from './demand.ts';
+import { type DetectorLink, listDetectorLinks } from './detector-links.ts';
 import { buildLayout, type Layout } from './layout.ts';
 import { buildNetwork } from './network.ts';
 import { buildPrograms } from './programs.ts';
@@ -51,10 +52,18 @@ export const buildScenario = async (
   const layout = buildLayout(tables, { selected, all }, warn);
   const routes = buildRoutes(layout, warn);
   const edgesOf = divideRoads(layout);
-  const networkText = await buildNetwork(layout, edgesOf);
-  const network = await readSumoNetwork([networkText]);
-  const programs = buildPrograms(tables, { layout, network, actuated: nema ? ids : [] }, warn);
-  return { layout, edgesOf, networkText, network, routes, programs, warnings };
+  const build = async (links: readonly DetectorLink[]): Promise<CorridorScenario> => {
+    const networkText = await buildNetwork(layout, edgesOf, links);
+    const network = await readSumoNetwork([networkText]);
+    const reported = [...warnings];
+    const options = { layout, network, actuated: nema ? ids : [] };
+    const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
+    return { layout, edgesOf, networkText, network, routes, programs, warnings: reported };
+  };
+  // Only the network's right of way tells which lanes need a detector link.
+  const plain = await build([]);
+  const links = listDetectorLinks(plain);
+  return links.length > 0 ? build(links) : plain;
 };
 
 const FILES = {

@@ -1,6 +1,5 @@
 /** Describes a verification in sentences, for the terminal and for the report. */
 import { pluralise } from '../../runtime/pluralise.ts';
-import { NEMA_LIMIT } from './programs.ts';
 import { GEH_LIMIT, MATCHING_SHARE_MIN } from './turning-flows.ts';
 import type { SimulatedTiming, Verification } from './verification.ts';
 
@@ -30,7 +29,7 @@ export const describeVerification = (verification: Verification): string[] => {
     fixed > 0 &&
       `${pluralise(fixed, 'actuated signal')} ran on fixed times, which can overstate a gain; ` +
         '--nema simulates actuation where SUMO supports the phasing.',
-    actuated.length > 0 && `${NEMA_LIMIT}.`,
+    ...verification.warnings.map((warning) => `${warning}.`),
     `Of ${before.movements} turning flows, ${compare(countMatches)} are within GEH ${GEH_LIMIT} of the counts.`,
     countMatches(before) < MATCHING_SHARE_MIN * before.movements &&
       'The existing timing does not carry the counted traffic in SUMO. Check the file before you rely on this result.',

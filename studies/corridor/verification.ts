@@ -11,6 +11,7 @@ import type { Tables } from '../../integrations/synchro/tables.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
 import { inTemporaryFolder, runPlain, runWithTrips } from '../retime/plain-run.ts';
+import { describeUndetectedLanes } from './detector-links.ts';
 import { buildPrograms } from './programs.ts';
 import { buildScenario, type CorridorScenario, writeScenario } from './scenario.ts';
 import { compareTurningFlows, GEH_LIMIT, type TurningFlow } from './turning-flows.ts';
@@ -49,6 +50,7 @@ export interface Verification {
   readonly actuated: readonly string[];
   /** The controllers that are actuated in the file, but ran on fixed times. */
   readonly withoutActuation: readonly string[];
+  readonly warnings: readonly string[];
   readonly before: SimulatedTiming;
   readonly after: SimulatedTiming;
   readonly delayChangePercent: Estimate;
@@ -61,7 +63,7 @@ export const verifyInSumo = async (
   timings: Timings,
   options: VerificationOptions,
 ): Promise<Verification> => {
-  const corridor = await buildScenario(timings.before, timings);
+  const corridor = await buildScenario(timings.before, { ids: timings.ids, nema: options.nema });
   const actuated = options.nema ? findActuated(corridor, timings) : [];
   const [existing = '', retimed = ''] = [timings.before, timings.after].map((tables) =>
     formatProgramFile(buildPrograms(tables, { ...corridor, actuated }, () => {})),
@@ -80,6 +82,7 @@ export const verifyInSumo = async (
     seeds: options.seeds,
     actuated,
     withoutActuation,
+ warnings: describeUndetectedLanes(corridor),
     before,
     after,
     delayChangePercent,

@@ -33,7 +33,7 @@ export interface NemaProgram {
 export const buildNemaProgram = (
   fitted: FittedLight,
   controller: ActuatedController,
-  network: Pick<SumoNetwork, 'edges'>,
+  network: Pick<SumoNetwork, 'edges' | 'connections'>,
 ): NemaProgram | UnsupportedController => {
   const { isPretimed, isCoordinated, phases, nodes } = controller;
   if (isPretimed) return { reason: 'the controller is pretimed' };
@@ -53,7 +53,7 @@ export const buildNemaProgram = (
   const shortPhase = phases.find((phase) => greenS(phase) < phase.minGreenS);
   if (shortPhase)
     return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
-  const { states, unseen } = computePhaseStates(fitted, phases, lamps);
+  const { states, unseen } = computePhaseStates(fitted, phases, lamps, network.connections);
   const crossings = phases.flatMap(describeCrossing);
   const program = {
     light: fitted.light.id,

@@ -6,6 +6,7 @@
 import type { ActuatedPhase } from '../../synchro/actuation.ts';
 import { areConcurrent } from '../../synchro/phases.ts';
 import { type PhasedGroup, timingPhasesOf } from '../../synchro/signal-groups.ts';
+import type { SumoConnection } from '../sumo-network.ts';
 import type { FittedLight } from './fit-district.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
 
@@ -14,7 +15,7 @@ export interface PhaseStates {
   readonly states: ReadonlyMap<number, string>;
   /**
    * The phases that serve a lane whose greens are all permissive. SUMO detects vehicles only on
-   * lanes with a protected green, so vehicles on such a lane cannot place a call.
+   * lanes with a `G`, so such a lane places no call unless it has a detector link.
    */
   readonly unseen: readonly number[];
 }
@@ -23,6 +24,7 @@ export const computePhaseStates = (
   { light, heads }: FittedLight,
   phases: readonly ActuatedPhase[],
   lamps: readonly PhasedGroup[],
+  connections: readonly SumoConnection[],
 ): PhaseStates => {
   const groups = new Map(lamps.map((one) => [one.group.id, one]));
   const stateLength = Math.max(
@@ -62,16 +64,19 @@ export const computePhaseStates = (
       state.flatMap((linkState, link) => (linkState === 'G' ? lanesOf(link) : [])),
     ),
   );
-  const unseen = phases
-    .map(({ number }) => number)
-    .filter((number) =>
-      initialStates
-        .get(number)
-        ?.some(
-          (linkState, link) =>
-            linkState === 'G' && lanesOf(link).some((lane) => !detectedLanes.has(lane)),
-        ),
-    );
+  const listTimedLanes = (phase: number) =>
+    initialStates.get(phase)?.flatMap((one, link) => (one === 'G' ? lanesOf(link) : [])) ?? [];
+  for (const { isDetectorLink, signal, from, fromLane } of connections) {
+    // A link index that also controls traffic must keep its right of way.
+    if (!isDetectorLink || signal?.light !== light.id || lanesOf(signal.link).length > 0) continue;
+    const lane = `${from}_${fromLane}`;
+    detectedLanes.add(lane);
+    for (const [phase, state] of states)
+      state[signal.link] = listTimedLanes(phase).includes(lane) ? 'G' : 'r';
+  }
+  const unseen = [...states.keys()].filter((phase) =>
+    listTimedLanes(phase).some((lane) => !detectedLanes.has(lane)),
+  );
   return { states: new Map([...states].map(([n, state]) => [n, state.join('')])), unseen };
 };
 

@@ -100,7 +100,7 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
   }
   for (const connection of network.connections) {
     const draft = connection.signal && drafts.get(connection.signal.light);
-    draft?.movements.push(connection);
+    if (!connection.isDetectorLink) draft?.movements.push(connection);
   }
   const listRows = createRowLister(network);
   const skipReasons = new Map<string, string>();
