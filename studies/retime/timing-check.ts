@@ -1,7 +1,7 @@
 /** Checks a timetable twice: as a district file is validated, and with the lamp safety checker. */
 import { computeLampSpans } from '../../integrations/sumo/export/lamp-spans.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Intersection, Timetable } from '../../protocol/district/district.ts';
+import type { Group, Intersection, Timetable } from '../../protocol/district/district.ts';
 import { checkTimetable } from '../../protocol/district/timetable.ts';
 
 export type TimingRules = Omit<Intersection, 'id' | 'node' | 'nodes'>;
@@ -15,15 +15,22 @@ export const findBrokenRule = (rules: TimingRules, timetable: Timetable): string
   if (problem) return problem.message;
   const id = 'retimed';
   const checker = createSafetyChecker([{ ...rules, id }]);
-  const red = Object.fromEntries(rules.groups.map((group) => [group.id, 'red' as const]));
-  const spans = computeLampSpans(rules.groups, timetable);
-  let [t, judgedFromMs] = [0, 0];
-  for (let cycle = 0; cycle <= SETTLING_CYCLES; cycle += 1) {
-    judgedFromMs = t;
-    for (const { durationS, lamps } of spans) {
-      checker.see({ t, intersection: id, lamps: { ...red, ...lamps } });
-      t += Math.round(durationS * 1000);
-    }
-  }
+  for (const { atMs, lamps } of listLampChanges(rules.groups, timetable, SETTLING_CYCLES + 1))
+    checker.see({ t: atMs, intersection: id, lamps });
+  const judgedFromMs = SETTLING_CYCLES * Math.round(timetable.cycleS * 1000);
   return checker.verdict().unsafe.find((violation) => violation.t >= judgedFromMs)?.message;
+};
+
+/** Lists the lamps of all signal groups at each change. Time 0 starts the first cycle. */
+export const listLampChanges = (groups: readonly Group[], timetable: Timetable, cycles: number) => {
+  const red = Object.fromEntries(groups.map(({ id }) => [id, 'red' as const]));
+  const spans = computeLampSpans(groups, timetable);
+  let endMs = 0;
+  return Array.from({ length: cycles }, () => spans)
+    .flat()
+    .map(({ durationS, lamps }) => {
+      const atMs = endMs;
+      endMs += Math.round(durationS * 1000);
+      return { atMs, lamps: { ...red, ...lamps } };
+    });
 };

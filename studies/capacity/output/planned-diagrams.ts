@@ -14,10 +14,10 @@ import {
 } from '../../../visualizer/model/time-space/corridor.ts';
 import { computeBands } from '../../../visualizer/model/time-space/green-band.ts';
 import type { DirectionData, TimeSpaceDiagram } from '../../diagrams/time-space-diagram.ts';
+import { listLampChanges } from '../../retime/timing-check.ts';
 import { runsFree, type Signal } from '../analysis/network.ts';
 import { computeArrivals, repeatProfile, type Traffic } from '../analysis/platoons.ts';
 import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
-import { playTimetable } from '../search/timing-rules.ts';
 import { mapSides } from './summary.ts';
 
 export interface StreetDiagrams extends BeforeAndAfter<TimeSpaceDiagram> {
@@ -110,8 +110,8 @@ const buildStrip = (stop: Stop, traffic: Traffic, span: TimeRange) => {
   const timetable = buildTimetable(buildTimeline({ ...controller, ...timing }), lamps);
   const cycleMs = 1000 * timing.cycleS;
   const originMs = span.fromMs - cycleMs - mod(span.fromMs - 1000 * timing.offsetS, cycleMs);
-  const changes = playTimetable(
-    { groups: lamps.map(({ group }) => group) },
+  const changes = listLampChanges(
+    lamps.map(({ group }) => group),
     timetable,
     Math.ceil((span.toMs - originMs) / cycleMs),
   );

@@ -7,10 +7,9 @@ import { convertController } from '../../../integrations/synchro/intersection.ts
 import { buildSignalGroups } from '../../../integrations/synchro/signal-groups.ts';
 import { buildTimeline, findTimelineProblem } from '../../../integrations/synchro/timeline.ts';
 import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
-import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
-import { checkTimetable, computeGreenRuns } from '../../../protocol/district/timetable.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { checkTimetable } from '../../../protocol/district/timetable.ts';
+import { findBrokenRule } from '../../retime/timing-check.ts';
 import type { Timing } from '../analysis/capacity-profiles.ts';
 
 /** Both methods return the first violation, if there is one. */
@@ -20,8 +19,6 @@ export interface TimingRules {
   /** Also shows the lamps of several cycles to the independent safety checker. */
   checkLamps(timing: Timing): string | undefined;
 }
-
-const CHECKED_CYCLES = 3;
 
 export const deriveTimingRules = (existing: Controller): TimingRules => {
   const lamps = buildSignalGroups(existing);
@@ -42,52 +39,9 @@ export const deriveTimingRules = (existing: Controller): TimingRules => {
       ? `${lost.id} does not get its minimum green`
       : checkTimetable(rules, timetable)[0]?.message;
   };
-  const checkLamps = (timing: Timing) => {
-    const checker = createSafetyChecker([rules]);
-    for (const { atMs, lamps: shown } of playTimetable(
-      rules,
-      toTimetable(timing),
-      CHECKED_CYCLES,
-    )) {
-      checker.see({ t: atMs, intersection: rules.id, lamps: shown });
-    }
-    return (
-      findTimelineProblem({ ...existing, ...timing }) ??
-      check(timing) ??
-      checker.verdict().unsafe[0]?.message
-    );
-  };
+  const checkLamps = (timing: Timing) =>
+    findTimelineProblem({ ...existing, ...timing }) ??
+    check(timing) ??
+    findBrokenRule(rules, toTimetable(timing));
   return { check, checkLamps };
-};
-
-/** Lists the lamp changes of some cycles, after a cycle of all-red. Time 0 starts the first. */
-export const playTimetable = (
-  { groups }: Pick<Intersection, 'groups'>,
-  timetable: Timetable,
-  cycles: number,
-) => {
-  const { cycleS } = timetable;
-  const changes = groups.flatMap((group) =>
-    computeGreenRuns(timetable, group).flatMap(({ parts, untilS, amberS, isEndless }) => {
-      const steps = parts.map(({ fromS, permissive }): [number, Lamp] => [
-        fromS,
-        permissive ? 'greenPermissive' : 'green',
-      ]);
-      if (!isEndless) steps.push([untilS, 'amber'], [untilS + amberS, 'red']);
-      return steps.flatMap(([atS, lamp]) =>
-        Array.from({ length: cycles }, (_, k) => ({
-          atMs: Math.round(1000 * (atS + k * cycleS)),
-          id: group.id,
-          lamp,
-        })),
-      );
-    }),
-  );
-  let lamps: Record<string, Lamp> = Object.fromEntries(groups.map(({ id }) => [id, 'red']));
-  const states = new Map([[-1000 * cycleS, lamps]]);
-  for (const { atMs, id, lamp } of changes.sort((a, b) => a.atMs - b.atMs)) {
-    lamps = { ...lamps, [id]: lamp };
-    if (atMs < Math.round(1000 * cycles * cycleS)) states.set(atMs, lamps);
-  }
-  return [...states].map(([atMs, shown]) => ({ atMs, lamps: shown }));
 };
