@@ -19,6 +19,8 @@ export interface StatedTimes {
   /** For each ending link index, the intergreen to each starting one. */
   readonly intergreensS?: Readonly<Record<number, readonly number[]>>;
   readonly crossings?: readonly StatedCrossing[];
+  /** The crossings that `minGreensS` cannot protect. The import derives them; no file has them. */
+  readonly uncovered?: readonly Pick<StatedCrossing, 'id' | 'neededS'>[];
 }
 
 export const STATED_PREFIX = 'greenwave.';

@@ -253,7 +253,7 @@ const elementHandlers: Readonly<Record<string, (draft: NetworkDraft, element: El
       }),
       direction: name(direction === 'T' ? 't' : direction),
       hasPriority: state === 'O' || state === 'M',
-...(disallow === 'all' && /t/i.test(direction) && { isDetectorLink: true }),
+      ...(disallow === 'all' && /t/i.test(direction) && { isDetectorLink: true }),
     });
   },
   include: (_, { attributes: { href }, fail }) =>

@@ -1,6 +1,6 @@
 /**
- * Reads the settings of the controllers in a UTDF file that only the export to SUMO's NEMA
- * controller needs: gap reduction and the detector positions.
+ * Reads the settings of the controllers in a UTDF file that only the export to SUMO needs:
+ * minimum splits, gap reduction and the detector positions.
  */
 import { readCells } from './cells.ts';
 import { type Controller, readControllers } from './controllers.ts';
@@ -13,6 +13,8 @@ export interface ActuatedPhase extends Phase {
    * True if gap reduction is enabled: the allowed gap shrinks while a conflicting call is waiting.
    */
   readonly isGapReduced: boolean;
+  /** `MinSplit`, or 0 if the file has none. */
+  readonly minSplitS: number;
 }
 
 export interface ActuatedController extends Controller {
@@ -56,6 +58,7 @@ export const readActuation = (tables: Tables, controller: Controller): ActuatedC
     phases: phases.map((phase) => ({
       ...phase,
       isGapReduced: (cellsOf(phase).optional('TimeToReduce', NON_NEGATIVE) ?? 0) > 0,
+      minSplitS: cellsOf(phase).optional('MinSplit', { min: 0, max: 600 }) ?? 0,
     })),
     sensorsM: {
       left: readDetectorDistanceM(tables, controller, (turn) => turn === 'l'),

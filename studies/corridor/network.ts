@@ -19,7 +19,11 @@ const CORNER_RADIUS_M = 9;
 const NETWORK_FILE = 'network.net.xml';
 
 /** Returns the text of the network. Rejects with `SumoError` if netconvert is missing or fails. */
-export const buildNetwork = (layout: Layout, edgesOf: EdgesOf, detectorLinks: readonly DetectorLink[]): Promise<string> =>
+export const buildNetwork = (
+  layout: Layout,
+  edgesOf: EdgesOf,
+  detectorLinks: readonly DetectorLink[],
+): Promise<string> =>
   inTemporaryFolder(async (cwd) => {
     const netconvert = findSumo('netconvert', process.env);
     const edges = layout.roads.flatMap((road) => edgesOf(road).all);
@@ -29,7 +33,7 @@ export const buildNetwork = (layout: Layout, edgesOf: EdgesOf, detectorLinks: re
       connection: [
         ...layout.roads.flatMap((road) => connectRoad(road, edgesOf(road))),
         ...layout.turns.flatMap((turn) => connectTurn(turn, edgesOf)),
-...detectorLinks.map((link) => formatElement('connection', { ...link, disallow: 'all' })),
+        ...detectorLinks.map((link) => formatElement('connection', { ...link, disallow: 'all' })),
       ],
     };
     const args = ['--no-turnarounds', '--no-warnings', '-X', 'never', '-o', NETWORK_FILE];

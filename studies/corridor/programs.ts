@@ -38,7 +38,12 @@ export const buildPrograms = (
     fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], layout),
   );
   const nema = new Map([...controllers].filter(([id]) => actuated.includes(id)));
-  const exported = exportPrograms(intersections, network, nema.size > 0 ? nema : undefined);
+  const exported = exportPrograms(
+    intersections,
+    network,
+    nema.size > 0 ? nema : undefined,
+    controllers,
+  );
   for (const warning of [...imported.warnings, ...exported.warnings]) {
     if (controllers.has(warning.place)) warn(warning);
   }

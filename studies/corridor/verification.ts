@@ -82,7 +82,7 @@ export const verifyInSumo = async (
     seeds: options.seeds,
     actuated,
     withoutActuation,
- warnings: describeUndetectedLanes(corridor),
+    warnings: describeUndetectedLanes(corridor),
     before,
     after,
     delayChangePercent,

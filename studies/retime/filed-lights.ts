@@ -62,7 +62,7 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
     const { program, filed, toFixedTime } = variables;
     const light = rings ? { ...extracted, programs: [toFixedTime(filed)] } : extracted;
     const imported = describe(light);
-    const reason = findReasonToKeep(light, source, imported.description);
+    const reason = findReasonToKeep(light, source, imported);
     const rules =
       rings || reason
         ? imported.description
@@ -118,9 +118,9 @@ const createIntervalTiming = (source: SumoProgram) => {
 const findReasonToKeep = (
   light: Light,
   source: SumoProgram,
-  rules: FiledLight['rules'],
+  { isMeter }: ConvertedLight,
 ): string | undefined => {
-  if (rules.control === 'fixed')
+  if (isMeter)
     return 'it stops traffic for a reason that the network does not show, as a ramp meter does';
   if (source.type === 'NEMA' && !readDualRing(source))
     return 'its parameters do not give each phase one place in the rings and barriers';

@@ -41,7 +41,7 @@ export const createRingTiming = (
 ): RingTiming => {
   const { program: source, barriers, isCoordinated } = rings;
   const { light, id, phases } = source;
-  const statedS = withCrossingMinimums(source).stated?.minGreensS;
+  const { minGreensS: statedS, uncovered = [] } = withCrossingMinimums(source).stated ?? {};
   const existingS = alignRings(barriers, phases.map(splitOf));
   const minSplitsS = phases.map((phase, k) => {
     const neededS = Math.ceil(roundToMs(findNeededGreenS(source, k, groups) + changeOf(phase)));
@@ -104,7 +104,7 @@ export const createRingTiming = (
         offsetS: timing.offsetS,
         phases: intervals,
         ringPhases: phases,
-        stated: { minGreensS },
+        stated: { minGreensS, uncovered },
       };
     },
     toSumo: (timing) => {
@@ -133,11 +133,13 @@ const findNeededGreenS = (
     (group) =>
       group.kind === 'pedestrian' && linksOf(group).some((link) => isGreen(phase.state, link)),
   );
+  const timesLink = (link: number) =>
+    phase.state[link] === (phases.some(({ state }) => state[link] === 'G') ? 'G' : 'g');
   return Math.max(
     MIN_GREEN_S,
     phase.minS ?? 0,
     ...walks.map((crossing) => computeWalkS(crossing, 0)),
-    ...(stated?.minGreensS ?? []).filter((_, link) => phase.state[link] === 'G'),
+    ...(stated?.minGreensS ?? []).filter((_, link) => timesLink(link)),
     ...(stated?.crossings ?? [])
       .filter((one) => one.phases.includes(k))
       .map(({ neededS }) => neededS),

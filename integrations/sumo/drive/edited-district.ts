@@ -12,7 +12,7 @@ interface EditedDistrictOptions {
   readonly signals: SignalIndex;
   /** The intersections that an import of the network yields. */
   readonly imported: readonly Intersection[];
-  /** Replaces the control mode of each intersection, except that a ramp meter stays `fixed`. */
+  /** Replaces the control mode of each intersection, except where the import requires `fixed`. */
   readonly control: Control | undefined;
 }
 
@@ -32,8 +32,8 @@ export const readEditedDistrict = (
     throw problemsError(file, list(mismatches), remedy);
   }
   const intersections = district.intersections.map((one) => {
-    const isMeter = importedByLight.get(findLight(one, signals))?.control === 'fixed';
-    return control === undefined || (isMeter && one.control === 'fixed')
+    const keepsProgram = importedByLight.get(findLight(one, signals))?.control === 'fixed';
+    return control === undefined || (keepsProgram && one.control === 'fixed')
       ? one
       : { ...one, control };
   });

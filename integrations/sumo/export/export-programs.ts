@@ -11,6 +11,7 @@ import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { type FittedLight, fitDistrict } from './fit-district.ts';
 import { computeLampSpans } from './lamp-spans.ts';
+import { withMinimumSplits } from './minimum-splits.ts';
 import { buildNemaProgram } from './nema-program.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
 import { listSafetyTimes, type PhaseSpan } from './safety-times.ts';
@@ -30,17 +31,20 @@ const PROGRAM_ID = 'greenwave-export';
 /**
  * Exports the first signal program of each intersection, which is the one used under fixed-time
  * control. If `controllers` has an entry for the intersection and SUMO supports that controller, an
- * actuated NEMA program is exported instead.
+ * actuated NEMA program is exported instead. `minimums` supplies the minimum splits of either kind.
  */
 export const exportPrograms = (
   intersections: readonly Intersection[],
   network: SumoNetwork,
   controllers?: ReadonlyMap<string, ActuatedController>,
+  minimums = controllers,
 ): ExportedPrograms => {
   const { lights, warnings: mismatches } = fitDistrict(intersections, network);
   const warnings = [...mismatches];
   const programs = lights.flatMap((fitted): SumoProgram[] => {
     const { intersection, light } = fitted;
+    const complete = (program: Omit<SumoProgram, 'id'>) =>
+      withMinimumSplits({ id: PROGRAM_ID, ...program }, fitted, minimums?.get(intersection.id));
     if (controllers) {
       const controller = controllers.get(intersection.id);
       const result = controller
@@ -51,7 +55,7 @@ export const exportPrograms = (
         ? result.remarks
         : [`${result.reason}; a fixed-time program is exported instead`];
       warnings.push(...messages.map((message) => ({ place: light.id, message })));
-      if (isSupported) return [{ id: PROGRAM_ID, ...result.program }];
+      if (isSupported) return [complete(result.program)];
     }
     const [program] = intersection.programs ?? [];
     if (!program) {
@@ -82,7 +86,7 @@ export const exportPrograms = (
     }
     const { offsetS } = program;
     const stated = listSafetyTimes(fitted, phases, spans);
-    return [{ light: light.id, id: PROGRAM_ID, type: 'static', offsetS, phases, stated }];
+    return [complete({ light: light.id, type: 'static', offsetS, phases, stated })];
   });
   return { programs, warnings };
 };

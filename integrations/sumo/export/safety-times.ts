@@ -65,7 +65,11 @@ const locateCrossing = (
   const beside = parallel
     ? listRuns(spans, (span) => isFree(span) && /^green/.test(span.lamps[parallel.id] ?? ''))
     : [];
-  return (beside.length > 0 ? beside : listRuns(spans, isFree)).map((run) => {
+  // Every red clearance is free of foes too, but is not meant for the crossing.
+  const alone = listRuns(spans, isFree)
+    .sort((a, b) => measureRunS(spans, b) - measureRunS(spans, a))
+    .filter((run, rank) => rank === 0 || measureRunS(spans, run) >= walkS + clearanceS);
+  return (beside.length > 0 ? beside : alone).map((run) => {
     const ending = listFoes(spans.at((run[0] ?? 0) - 1)?.lamps);
     const starting = listFoes(spans[((run.at(-1) ?? 0) + 1) % spans.length]?.lamps);
     const beforeS = Math.max(

@@ -20,7 +20,11 @@ export interface ConvertedLight {
   readonly course: ProgramGreens;
   readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
   readonly groups: readonly SignalGroup[];
+  readonly isMeter: boolean;
+  /** The faults of the program, and what the import changed. */
   readonly warnings: readonly Warning[];
+  /** Names the stated crossings that only the program itself protects. */
+  readonly crossingWarnings: readonly Warning[];
 }
 
 /** The lanes of normal edges by id, each with its index in the network file. */
@@ -54,7 +58,9 @@ export const convertLight = (
   } = buildStages(grouped, checked);
   const programs = light.programs.filter((program) => phases.some((p) => p.program === program));
   const course = extractGreens(signalGroups, phases, pairs);
-  const keepsProgram = stepped !== undefined && isMetering(grouped, course);
+  const isMeter = stepped !== undefined && isMetering(grouped, course);
+  const uncovered = programs.flatMap(({ stated }) => stated?.uncovered ?? []);
+  const keepsProgram = isMeter || (stepped !== undefined && uncovered.length > 0);
   const overrides = keepsProgram ? { asFiled: true } : options;
   const timedGroups = signalGroups.map(
     (group): Group => ({
@@ -111,7 +117,7 @@ export const convertLight = (
   const hasTimes = (options.amberS ?? options.redClearanceS ?? options.minGreenS) !== undefined;
   const isUnexpected = !isValid && (!hasTimes || schedule.lacksPedestrianClearance);
   const messages = [
-    ...(keepsProgram ? [KEEPS_PROGRAM] : []),
+    ...(isMeter ? [KEEPS_PROGRAM] : []),
     ...yellowTraps.map(
       ([turn, oncoming]) =>
         `has a yellow trap: the permissive green of ${turn} ends while ${oncoming} stays green`,
@@ -123,6 +129,16 @@ export const convertLight = (
     description,
     course,
     groups: signalGroups,
+    isMeter,
+    crossingWarnings: uncovered.map(({ id, neededS }) => ({
+      place: light.id,
+      message:
+        `has no vehicle green that covers the ${neededS} s of crossing ${id}, ` +
+        (keepsProgram && isValid
+          ? 'so the existing program is kept under every control'
+          : 'and its program cannot run unchanged, so that time is not guaranteed') +
+        '; lengthen the parallel green, or add the crossing to the network',
+    })),
     warnings: [
       ...checked.warnings,
       ...warnings,

@@ -1,6 +1,7 @@
 /**
  * Keeps the time of crossings that a program states but the network lacks. Nobody can call such a
  * crossing, so its time becomes the minimum green of the parallel links, as on pedestrian recall.
+ * If no green covers it, as in a pedestrian-only phase, the traffic light keeps its program.
  */
 import { findShortestGreenS, listRuns, measureRunS } from '../phase-runs.ts';
 import type { SumoProgram } from '../signal-programs.ts';
@@ -20,19 +21,22 @@ export const withCrossingMinimums = (program: SumoProgram): SumoProgram => {
         .map((one) => Math.min(one.neededS, one.greenS)),
     ),
   );
-  return { ...program, stated: { ...stated, minGreensS } };
+  const uncovered = stated.crossings.filter((crossing) => !isCovered(program, crossing));
+  return { ...program, stated: { ...stated, minGreensS, uncovered } };
 };
 
-/** Returns a warning for each crossing that no minimum green covers. */
-export const describeUncoveredCrossings = (program: SumoProgram): string[] =>
-  (program.stated?.crossings ?? [])
-    .filter((one) =>
-      findParallelLinks(program, one).every(({ greenS, neededS }) => greenS < neededS),
-    )
-    .map(
-      ({ id, neededS }) =>
-        `has no vehicle green that covers the ${neededS} s of crossing ${id}; lengthen its green, or add the crossing to the network`,
-    );
+/** An overlap covers nothing if it is also green with traffic that stops for the crossing. */
+const isCovered = (program: SumoProgram, crossing: StatedCrossing): boolean => {
+  const greens = program.phases.map(({ state }) =>
+    [...state].flatMap((signal, link) => (/g/i.test(signal) ? link : [])),
+  );
+  const allowed = new Set(crossing.phases.flatMap((k) => greens[k] ?? []));
+  return findParallelLinks(program, crossing).some(
+    ({ link, greenS, neededS }) =>
+      greenS >= neededS &&
+      greens.every((links) => !links.includes(link) || links.every((one) => allowed.has(one))),
+  );
+};
 
 /** Returns the links whose green matches the phases of a crossing best. Protected greens come first. */
 const findParallelLinks = (program: SumoProgram, crossing: StatedCrossing) => {
@@ -57,7 +61,7 @@ const findParallelLinks = (program: SumoProgram, crossing: StatedCrossing) => {
 };
 
 /** Returns the shortest green of a link, or its shortest protected part. */
-const measureGreenS = ({ type, phases }: SumoProgram, link: number): number =>
+export const measureGreenS = ({ type, phases }: SumoProgram, link: number): number =>
   type === 'NEMA'
     ? Math.min(
         ...phases

@@ -83,6 +83,8 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
       return [];
     }
     importedLights.push({ id, light: light.id, groups: converted.groups });
+    // A run prints only the first warnings.
+    warnings.unshift(...converted.crossingWarnings);
     warnings.push(...converted.warnings);
     // SUMO does not say which head tells a turn's protected green from its permissive green.
     const isHeadUnknown = options.isNumbered && findSharedGreens(description).length > 0;

@@ -14,7 +14,7 @@ import { computeApproach } from '../approach-names.ts';
 import { flattenRings } from '../nema.ts';
 import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
-import { describeUncoveredCrossings, withCrossingMinimums } from './crossing-minimums.ts';
+import { withCrossingMinimums } from './crossing-minimums.ts';
 import { describeUnknownRules, withPhaseMinimums } from './phase-minimums.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */
@@ -79,7 +79,6 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
       const message = describeUnknownRules(program);
       const place = `${program.light} program ${program.id}`;
       if (message) warnings.push({ place, message });
-      warnings.push(...describeUncoveredCrossings(program).map((message) => ({ place, message })));
       if (orderPhases(program).phases[0] !== program.phases[0])
         warnings.push({
           place,

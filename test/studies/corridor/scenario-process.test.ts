@@ -1,10 +1,13 @@
 /** Scenarios from Synchro files, with real netconvert and SUMO processes. */
 import { describe, expect, test } from 'vitest';
+import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
+import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { readTables } from '../../../integrations/synchro/tables.ts';
 import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
 import { verifyInSumo } from '../../../studies/corridor/verification.ts';
 import { describeVerification } from '../../../studies/corridor/verification-text.ts';
+import { listFiledLights } from '../../../studies/retime/filed-lights.ts';
 import { inTemporaryFolder, runWithTrips } from '../../../studies/retime/plain-run.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { editCorridor } from './corridor-fixture.ts';
@@ -46,6 +49,41 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     const { programs } = await buildScenario(read('Control Type,2,3'), options);
     expect(programs.map(({ type }) => type)).toEqual(['static', 'NEMA']);
   });
+
+  test('a lane with only a permitted left turn extends its NEMA phase', () =>
+    inTemporaryFolder(async (folder) => {
+      // The minimum green alone would serve about a third of these turns.
+      const tables = read('Control Type,1,3', 'Recall,1,0,3,,0,0,3,,0', 'Volume,1,400');
+      const files = writeScenario(folder, await buildScenario(tables, { ids, nema: true }));
+      const scenario = { ...(await readScenario(files.scenario)), endS: 1100 };
+      const { results } = await runWithTrips(scenario, { seed: 1, teleportS: 300 });
+      expect(results.arrived / results.vehicles).toBeGreaterThan(0.75);
+      const { district } = importNetwork(scenario.roads, { name: 'main' });
+      expect(JSON.stringify(district)).not.toContain('"direction":"t"');
+    }));
+
+  test.each([
+    [false, 17, 12],
+    [true, 17, 12],
+    [false, 30, 15],
+    [true, 30, 15],
+  ])(
+    'with nema %s, a MinSplit of %d s keeps %d s of a 15 s arrow',
+    async (nema, splitS, greenS) => {
+      const tables = read('Control Type,1,3', `MinSplit,1,${splitS},23.5,,29.5,10,23.5,,29.5`);
+      const { network, programs } = await buildScenario(tables, { ids, nema });
+      const roads = { ...network, programs };
+      const [intersection] = importNetwork(roads, { name: 'main' }).district.intersections;
+      const arrow = intersection?.groups.find(({ id }) => id.includes('E-l'));
+      expect(arrow?.minGreenS).toBe(greenS);
+      const [light] = listFiledLights(roads);
+      const { phases = [] } = light?.toFixedTime({ durationsS: light.minimumsS, offsetS: 0 }) ?? {};
+      expect(light?.keptBecause).toBeUndefined();
+      expect(findShortestGreenS(phases, arrow?.movements?.[0]?.link ?? -1)).toBeGreaterThanOrEqual(
+        greenS,
+      );
+    },
+  );
 
   test('a street name stays text', async () => {
     const tables = read('Name,1,A & <B>,A & <B>,Main,Main');

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { exportPrograms } from '../../../integrations/sumo/export/export-programs.ts';
-import { extractLights } from '../../../integrations/sumo/import/lights.ts';
+import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
 import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
 import { formatProgramFile } from '../../../integrations/sumo/program-file.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
@@ -128,6 +128,27 @@ describe('an exported Synchro controller', () => {
   });
 });
 
+describe('a stated crossing that no vehicle green covers', () => {
+  test.each([
+    ['a pedestrian-only phase', '30 GrG, 3 yry, 2 rrr, 25 rrr, 20 rGr, 3 ryr, 2 rrr', 25],
+    ['a phase with only an overlap', '30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr', 25],
+    ['a green that is too short', '30 GrG, 3 yry, 2 rrr, 20 rGr, 3 ryr, 2 rrr', 20],
+  ])('keeps its time in %s', async (_, program, keptS) => {
+    const network = buildNetwork({ links: ['W>E s', 'N>S s', 'E>N r'], foes: ['0-1'], program });
+    const xml = withParam(network, 'crossing:3:west', '7 18');
+    const { light, timing } = await shorten(xml);
+    expect(timing.durationsS[3]).toBe(keptS);
+    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.filed));
+
+    const options = { name: 'town', redClearanceS: 0 };
+    const { district, warnings } = importNetwork(await readSumoNetwork([xml]), options);
+    expect(district.intersections).toMatchObject([
+      { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.filed) } }] },
+    ]);
+    expect(warnings[0]?.message).toMatch(/crossing west, so the existing program is kept/);
+  });
+});
+
 describe('an intergreen across another stage', () => {
   const buildDividedRoad = (distanceM: number) =>
     buildNetwork({
@@ -208,7 +229,7 @@ describe('the sheet', () => {
     async (times, minS, warns) => {
       const xml = withParam(OVERLAP, 'crossing:3:west', times);
       expect((await shorten(xml)).sheet).toContain(`N-s,minimum green,${minS},${minS}`);
-      const { warnings } = extractLights(await readSumoNetwork([xml]));
+      const { warnings } = importNetwork(await readSumoNetwork([xml]), { name: 'town' });
       expect(warnings.some(({ message }) => message.includes('crossing west'))).toBe(warns);
     },
   );
