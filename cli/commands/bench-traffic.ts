@@ -44,6 +44,7 @@ import {
   toRequestOptions,
 } from '../options/request-options.ts';
 import { parseSense, senseOption } from '../options/sense-option.ts';
+import { warmUpOption } from '../options/warm-up-option.ts';
 import { formatAsFiled, formatTimeSetting } from '../output/drive-text.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...DRIVE_CONTROLS];
@@ -69,6 +70,7 @@ interface Options extends RequestArguments {
   readonly redClearance: RedClearance;
   readonly minGreen: number;
   readonly teleport: number;
+  readonly warmUp?: number;
   readonly reach?: string;
   readonly heldOut?: string;
   readonly joined?: true;
@@ -123,6 +125,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       .default(DEFAULT_CONTROLS, 'all except max-pressure'),
   )
   .addOption(senseOption().argParser(collectSense))
+  .addOption(warmUpOption())
   .addOptions(requestOptions())
   .addOption(jobsOption())
   .addOption(
@@ -224,6 +227,7 @@ const listConfigurations = (scenario: string, command: Command): Configuration[]
     redClearanceS: options.redClearance,
     minGreenS: options.minGreen,
     teleportAfterS: options.teleport,
+    warmUpS: options.warmUp,
     rootDirectory: options.reach,
     ...toDistrictOptions(command),
   };

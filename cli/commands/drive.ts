@@ -51,6 +51,7 @@ import { RenamedOption } from '../options/renamed-option.ts';
 import { reportOption } from '../options/report-option.ts';
 import { requestOptions, toRequestOptions } from '../options/request-options.ts';
 import { senseOption } from '../options/sense-option.ts';
+import { warmUpOption } from '../options/warm-up-option.ts';
 import {
   type DriveSettings,
   formatDriveOutcome,
@@ -64,6 +65,7 @@ interface Options extends DriveSettings {
   readonly report?: string;
   readonly jobs: number;
   readonly until?: number;
+  readonly warmUp?: number;
   readonly reach?: string;
   readonly kill: readonly string[];
   readonly cut: readonly string[];
@@ -149,6 +151,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     'end time, in scenario time (default: the scenario’s end time)',
     parseSeconds,
   )
+  .addOption(warmUpOption())
   .addOptions(requestOptions())
   .addOption(reachOption())
   .addOption(
@@ -280,7 +283,14 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   const print = createPrinter();
   const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };
   if (options.json)
-    print(JSON.stringify({ scenario: file, ...settings, ...toJsonResults(outcome, diagramFiles) }));
+    print(
+      JSON.stringify({
+        scenario: file,
+        ...settings,
+        warmUpS: options.warmUp,
+        ...toJsonResults(outcome, diagramFiles),
+      }),
+    );
   else print(formatDriveOutcome(outcome, settings, diagramFiles));
   for (const finding of outcome.findings) process.stderr.write(`safety violation: ${finding}\n`);
   if (outcome.vehicles === 0) {
@@ -304,6 +314,7 @@ const toRunOptions = (options: Options) => ({
   useForecasts: options.forecasts,
   maxDistrictSize: options.most,
   endS: options.until,
+  warmUpS: options.warmUp,
   rootDirectory: options.reach,
   killNodes: options.kill,
   cutLinks: options.cut,

@@ -18,6 +18,8 @@ import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 export interface BaselineOptions extends BaselineTiming {
   readonly seed: number;
   readonly teleportS: number;
+  /** The end of the warm-up. */
+  readonly measuredFromS?: number | undefined;
 }
 
 /** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
@@ -28,6 +30,7 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
   try {
     const results = await Results.in(folder, scenario, {
       byIntersection: true,
+      measuredFromS: options.measuredFromS,
       discardsOutputs: true,
     });
     await writeFile(programs, formatBaselinePrograms(scenario.roads, options));

@@ -13,6 +13,8 @@ export interface ConfigurationName {
 export interface StudyRow extends ConfigurationName, StudyFigures {
   readonly scenario: string;
   readonly seed: number;
+  /** The time at the start of the run whose trips are not measured, if any. */
+  readonly warmUpS?: number;
 }
 
 /** Margins are half the width of a 95 % confidence interval, and need at least two seeds. */

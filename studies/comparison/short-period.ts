@@ -1,6 +1,6 @@
 /**
  * A run starts with empty streets, so a short one favours a timing whose queues keep growing. Such
- * a period gets a warning, and in a retiming a warm-up.
+ * a period gets a warning and a warm-up.
  */
 
 export interface Period {

@@ -17,7 +17,7 @@ import {
   type DriveSetup,
   drive,
 } from '../../integrations/sumo/drive/drive-run.ts';
-import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
+import { prepareDrive, resolvePeriod } from '../../integrations/sumo/drive/drive-setup.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
@@ -85,11 +85,11 @@ export const performRun = (
   });
 
 const runBaseline = async (file: string, control: BaselineControl, options: StudyOptions) => {
-  const { endS, rootDirectory } = options;
-  const scenario = await readScenario(file, { reach: rootDirectory });
+  const scenario = await readScenario(file, { reach: options.rootDirectory });
+  const { endS, measuredFromS } = resolvePeriod(scenario, options);
   return runBaselinePrograms(
     { ...scenario, ...(endS !== undefined && { endS }) },
-    toBaselineOptions(control, options),
+    { ...toBaselineOptions(control, options), measuredFromS },
   );
 };
 

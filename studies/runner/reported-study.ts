@@ -4,6 +4,7 @@ import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts'
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -97,12 +98,22 @@ const prepare = async (
       teleportS,
       sumo: await asOperatorError(describeSimulator),
     }),
-    notes: listPeriodWarnings(scenario),
+    period: { beginS: scenario.beginS, ...(endS !== undefined && { endS }) },
+    notes: control === 'fixed' ? [] : describeFixedSignals(setup.district),
   };
 };
 
+const describeFixedSignals = ({ intersections }: District): string[] => {
+  const ids = intersections.flatMap(({ id, control }) => (control === 'fixed' ? id : []));
+  return ids.length > 0
+    ? [
+        `Under Greenwave’s control, these signals run their existing program on fixed times: ${ids.join(', ')}.`,
+      ]
+    : [];
+};
+
 const toStudy = (
-  { configurations, conditions, notes }: PreparedScenario,
+  { configurations, conditions, period, notes }: PreparedScenario,
   rows: readonly RecordedRow[],
   seeds: readonly number[],
 ): Study => {
@@ -122,11 +133,12 @@ const toStudy = (
     1,
   );
   assert(before, 'a study with a report has a reference');
+  const warmUpS = rows[0]?.warmUpS;
   return {
     name: rows[0]?.scenario ?? '',
     seeds,
-    conditions,
-    notes,
+    conditions: warmUpS ? [...conditions, ['Warm-up', `${warmUpS} s`]] : conditions,
+    notes: [...listPeriodWarnings(period, warmUpS), ...notes],
     before,
     after: variants,
   };

@@ -11,6 +11,7 @@ import { runInParallel } from '../comparison/parallel-runs.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions, StudyResult } from '../comparison/study-run.ts';
 import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
+import { planPeriod } from './study-period.ts';
 import { formatConfiguration } from './study-table.ts';
 import { WorkerPool } from './worker-pool.ts';
 
@@ -42,22 +43,33 @@ const nameScenario = (file: string, files: readonly string[]): string => {
 /** Returns the runs ordered by scenario, configuration and seed. Throws `OperatorError`. */
 export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
   const { files, seeds, jobs } = study;
-  const runs = files.flatMap((file) =>
-    study
-      .configurationsOf(basename(file, '.sumocfg'))
-      .flatMap((configuration) => seeds.map((seed) => ({ file, seed, ...configuration }))),
-  );
+  const runs: (Configuration & { file: string; seed: number; warmUpS: number })[] = [];
+  for (const file of files) {
+    const configurations = study.configurationsOf(basename(file, '.sumocfg'));
+    const { warmUpS, warnings } = await planPeriod(file, configurations[0]?.options);
+    for (const warning of warnings)
+      process.stderr.write(`warning: ${nameScenario(file, files)}: ${warning}\n`);
+    for (const configuration of configurations)
+      runs.push(...seeds.map((seed) => ({ file, seed, warmUpS, ...configuration })));
+  }
   const pool = new WorkerPool();
   const warn = createWarningPrinter();
   const printInOrder = createOrderedPrinter();
   let finished = 0;
   try {
     return await runInParallel([...runs.entries()], jobs, async ([index, run]) => {
-      const { file, seed, options, settings, ...name } = run;
+      const { file, seed, warmUpS, options, settings, ...name } = run;
       const view = seed === seeds[0] ? study.viewOf?.(file) : undefined;
-      const result = await pool.perform({ file, view, options: { ...options, seed } });
+      const result = await pool.perform({ file, view, options: { ...options, seed, warmUpS } });
       const scenario = nameScenario(file, files);
-      const row: StudyRow = { ...settings, scenario, ...name, seed, ...result.figures };
+      const row: StudyRow = {
+        ...settings,
+        scenario,
+        ...name,
+        seed,
+        ...(warmUpS > 0 && { warmUpS }),
+        ...result.figures,
+      };
       const label = `${scenario} ${formatConfiguration(name)} seed ${seed}`;
       warn(result, { scenario, label });
       finished += 1;

@@ -56,7 +56,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
   const read = (file: string) => readFileSync(sandbox.path(file), 'utf8');
 
   test('a better timing is found, written, repeatable, and runs under drive', async () => {
-    // A shorter period would get a warm-up, which `drive` does not have.
+    // A shorter period would get a warm-up, which a single run of `drive` does not have.
     writeStreet({ endS: 1800 });
     const summary = await runJson('retime town.sumocfg --runs 3 --jobs 2 --report report.html');
     const { mean = 0, margin = 0 } = summary.comparison['meanDelayS']?.changePercent ?? {};

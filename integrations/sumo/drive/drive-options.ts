@@ -61,6 +61,8 @@ export interface DriveOptions extends RequestOptions {
   readonly maxDistrictSize?: number | undefined;
   /** The SUMO time at which the run ends. Default: the scenario's end time. */
   readonly endS?: number | undefined;
+  /** The figures of trips omit those that are due in this first part of the run. Default: 0. */
+  readonly warmUpS?: number | undefined;
   /** The directory that all files of the scenario must be in. Default: the scenario's directory. */
   readonly rootDirectory?: string | undefined;
   /** Nodes to kill, in the syntax of `--kill`, such as `'leader@600'` or `'n3@600..900'`. */
@@ -101,7 +103,7 @@ export const validateDriveOptions = (options: DriveOptions): void => {
     isInteger: true,
   });
   if (redClearanceS !== 'network') assertInRange('redClearanceS', redClearanceS, SECONDS);
-  for (const option of ['amberS', 'minGreenS', 'teleportAfterS', 'endS'] as const) {
+  for (const option of ['amberS', 'minGreenS', 'teleportAfterS', 'endS', 'warmUpS'] as const) {
     assertInRange(option, options[option], SECONDS);
   }
 };

@@ -55,6 +55,8 @@ export interface DriveSetup extends RequestSetup {
    * The SUMO time at which the run ends. If undefined, the run ends when the last vehicle arrives.
    */
   readonly endS?: number | undefined;
+  /** The figures of trips omit those that are due before this SUMO time. */
+  readonly measuredFromS?: number | undefined;
   readonly teleportS: number;
   readonly gui?: boolean | undefined;
   readonly journal?: ((line: JournalLine) => void) | undefined;
@@ -147,6 +149,7 @@ const driveInDirectory = async (
   });
   const results = await Results.in(folder, scenario, {
     byIntersection: true,
+    measuredFromS: options.measuredFromS,
     discardsOutputs: options.discardsOutputs,
   });
   const safetyChecker = createSafetyChecker(district.intersections);
@@ -267,7 +270,7 @@ interface RunComponents {
 }
 
 const runSteps = async (
-  { scenario: { beginS }, endS, faults = [], onProgress }: DriveSetup,
+  { scenario: { beginS }, endS, measuredFromS = beginS, faults = [], onProgress }: DriveSetup,
   {
     districts,
     detection,
@@ -321,7 +324,7 @@ const runSteps = async (
     sumoMs += performance.now() - idleMs;
     recording.observe((k + 1) * stepS * 1000, step.sightings);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
-    pedestrianWaits.observe(step.people, stepS);
+    if (traffic.timeS >= measuredFromS) pedestrianWaits.observe(step.people, stepS);
     const frames = detection.filter(step.reads);
     if (log) for (const [id, frame] of frames) log.sense(id, frame, endMs);
     const timeS = (endMs - originMs) / 1000;

@@ -6,7 +6,7 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { type ImportWarning, toImportWarning } from '../../../runtime/import/import-result.ts';
 import { splitCity } from '../../nats/split/split-city.ts';
 import { parseDetection } from '../detection/detection-spec.ts';
-import { readScenario } from '../scenario.ts';
+import { readScenario, type SumoScenario } from '../scenario.ts';
 import {
   DRIVE_DEFAULTS,
   type DriveOptions,
@@ -29,13 +29,9 @@ export const prepareDrive = async (
 ): Promise<DriveSetup> => {
   validateDriveOptions(given);
   const options = withNodeControl(given);
-  const { endS, maxDistrictSize, killNodes = [], cutLinks = [] } = options;
+  const { maxDistrictSize, killNodes = [], cutLinks = [] } = options;
   const scenario = await readScenario(file, { reach: options.rootDirectory });
-  if (endS !== undefined && endS <= scenario.beginS) {
-    throw new OperatorError(
-      `--until must be later than the scenario's begin time of ${scenario.beginS} s`,
-    );
-  }
+  const period = resolvePeriod(scenario, options);
   const detection = parseDetection(options.sensing ?? DRIVE_DEFAULTS.sensing);
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
@@ -72,10 +68,24 @@ export const prepareDrive = async (
     sensing: settings.sensing,
     detection,
     seed: options.seed ?? DRIVE_DEFAULTS.seed,
-    endS: endS ?? scenario.endS,
+    ...period,
     teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
     eventLog: options.eventLogDirectory,
     journal: options.onJournalLine,
     onProgress: options.onProgress,
   };
+};
+
+/** Throws `OperatorError` if the options leave no time to measure. */
+export const resolvePeriod = (
+  { beginS, endS: scenarioEndS }: SumoScenario,
+  { endS: untilS, warmUpS }: Pick<DriveOptions, 'endS' | 'warmUpS'>,
+): Pick<DriveSetup, 'endS' | 'measuredFromS'> => {
+  if (untilS !== undefined && untilS <= beginS)
+    throw new OperatorError(`--until must be later than the scenario's begin time of ${beginS} s`);
+  const endS = untilS ?? scenarioEndS;
+  if (!warmUpS) return { endS };
+  if (endS !== undefined && warmUpS >= endS - beginS)
+    throw new OperatorError(`--warm-up must be shorter than the run of ${endS - beginS} s`);
+  return { endS, measuredFromS: beginS + warmUpS };
 };

@@ -6,6 +6,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { hasSumo } from '../../../integrations/sumo/executables.ts';
+import { planPeriod } from '../../../studies/runner/study-period.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 import { Process } from '../../e2e/processes.ts';
 import { makeSquare } from '../../integrations/sumo/square-network.ts';
@@ -60,7 +61,7 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
     };
     const [lines, [single]] = await Promise.all([
       run('--seeds', '1..2', '--jobs', '1'),
-      run('--seed', '2'),
+      run('--seed', '2', '--warm-up', '40'),
     ]);
     expect(lines.map(({ control }) => control)).toEqual([
       ...['filed', 'filed', 'adaptive', 'adaptive'],
@@ -72,6 +73,27 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
       100 * (adaptive.meanDelayS / filed.meanDelayS - 1),
       0,
     );
+  });
+
+  test('a short comparison warns, and leaves the same warm-up out of both sides', async () => {
+    const compare = async (...args: string[]) => {
+      const options = ['--until', '120', '--seeds', '1..1', '--jobs', '1', '--json', ...args];
+      const process = new Process(['drive', 'square.sumocfg', ...options], square);
+      await process.ended(240_000);
+      const runs = process.stdout.split('\n', 2).filter(Boolean);
+      return { stderr: process.stderr, vehicles: runs.map((line) => JSON.parse(line).vehicles) };
+    };
+    const [short, whole] = [await compare(), await compare('--warm-up', '0')];
+    expect(short.stderr).toContain('the first 40 s are a warm-up');
+    expect(whole.stderr).toContain('without a warm-up');
+    expect(short.vehicles[1]).toBe(short.vehicles[0]);
+    expect(short.vehicles[0]).toBeLessThan(0.8 * whole.vehicles[0]);
+    expect((await compare('--warm-up', '2m')).stderr).toContain('shorter than the run of 120 s');
+  });
+
+  test('a comparison of 20 minutes has only the warning', async () => {
+    const period = await planPeriod(join(square, 'square.sumocfg'), { endS: 1200 });
+    expect(period).toEqual({ warmUpS: 0, warnings: [expect.stringContaining('short')] });
   });
 
   test('rejects a directory without scenarios, and an unknown control mode', async () => {
