@@ -87,6 +87,9 @@ export const createJournal = (options: JournalOptions) => {
       write({ t, node, kind: 'repeated', type, peer, id, bytes });
     } else if (fact.type === 'wire.refused') {
       write({ t, node, kind: 'refused', ...refusalFields(fact) });
+    } else if (fact.type === 'mode.changed') {
+      const { mode, reason } = fact;
+      write({ t, node, kind: 'mode', mode, ...(reason !== undefined && { reason }) });
     } else if (!UNJOURNALED_FACTS.has(fact.type)) {
       const { at, ...fields } = withoutState(fact) as Fact & { at: number };
       // The node's monotonic time is meaningless to journal readers. Cluster time is recorded

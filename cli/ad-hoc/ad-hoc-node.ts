@@ -20,12 +20,7 @@ import { createNodeDisplay } from './node-display.ts';
 const SIGNAL_ECHO_MS = 500;
 
 /** Events whose result the panel shows. */
-const HIDDEN_EVENTS = new Set([
-  'phases.changed',
-  'mode.changed',
-  'genesis.formed',
-  'detector.suspected',
-]);
+const HIDDEN_EVENTS = new Set(['phases.changed', 'genesis.formed', 'detector.suspected']);
 
 const ENDING_TEXTS: Partial<Record<Ending['why'], string>> = {
   retired: 'retired',
@@ -48,7 +43,7 @@ const isRetiredRejection = (reason: string) => /^district\.admit: \S+ was retire
 const isHidden = (line: JournalLine): boolean => {
   // A leaving node repeats its request until it has received the entry that retires it.
   if (line.kind === 'refused') return isRetiredRejection(line.reason);
-  if (line.kind !== 'fact') return false;
+  if (line.kind !== 'fact') return line.kind === 'mode';
   const { event } = line;
   if (event.type !== 'replica.committed') return HIDDEN_EVENTS.has(event.type);
   return ['district.admit', 'voters.change', 'term.open'].includes(event.command.kind);

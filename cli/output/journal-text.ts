@@ -50,8 +50,6 @@ const formatLocalEvent = (event: Fact): string | undefined => {
       );
     case 'phases.changed':
       return pc.green(`stage ${event.stage} for ${event.greenS} s (${event.mode})`);
-    case 'mode.changed':
-      return pc.cyan(`control mode: ${formatMode(event)}`);
     case 'phases.doubted':
       return pc.yellow(
         'traffic is waiting longer than predicted; falling back to ' +
@@ -88,6 +86,8 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
       );
     case 'error':
       return pc.red(line.message);
+    case 'mode':
+      return pc.cyan(`control mode: ${formatMode(line)}`);
     case 'alarm':
       // Show only alarm acknowledgements, because other journal lines already report when an alarm
       // is raised or cleared.

@@ -15,7 +15,7 @@ const formatNtcipLine = (line: JournalLine): string | undefined => {
     return cause ? pc.yellow(`steering is suspended (${cause})`) : `control mode: ${value}`;
   }
   // The state of `steering` has already reported the mode.
-  if (line.kind === 'fact' && line.event.type === 'mode.changed') return undefined;
+  if (line.kind === 'mode') return undefined;
   // The controller decides how long a green lasts, so the planned duration is left out.
   if (line.kind === 'fact' && line.event.type === 'phases.changed') {
     return `stage ${line.event.stage} is green (${line.event.mode})`;

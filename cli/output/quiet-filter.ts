@@ -23,7 +23,6 @@ const NOTABLE_FACTS: ReadonlySet<string> = new Set<Fact['type']>([
   'membership.left',
   'membership.outlived',
   'merge.yielded',
-  'mode.changed',
   'orders.changed',
   'orders.checked',
   'phases.doubted',
@@ -52,6 +51,7 @@ export const createQuietFilter = (): ((line: JournalLine) => boolean) => {
     switch (line.kind) {
       case 'error':
       case 'refused':
+      case 'mode':
       case 'alarm':
         return true;
       case 'fact':

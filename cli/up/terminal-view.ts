@@ -143,7 +143,6 @@ const createLiveView = (state: TerminalState): TerminalView => {
 /** Routine event types, which the terminal output omits. */
 const HIDDEN_EVENTS = new Set([
   'phases.changed',
-  'mode.changed',
   'membership.joined',
   'wire.opened',
   'genesis.formed',
@@ -157,6 +156,7 @@ const HIDDEN_EVENTS = new Set([
 const createLineFormatter = () => {
   const printedAt = new Map<string, number>();
   return (line: JournalLine): string | undefined => {
+    if (line.kind === 'mode') return undefined;
     if (line.kind === 'fact' && HIDDEN_EVENTS.has(line.event.type)) return undefined;
     const text = formatJournalLine(line);
     if (text === undefined) return undefined;

@@ -34,7 +34,7 @@ export const assessConditions = (situation: Situation, at: number): Conditions =
     hasMispredicted: isInFallback(situation.forecasts, at),
     hasProgram: !!ownProgramOf(intersection),
     hasPlan: findPlan(situation) !== undefined,
-    hasClusterTime: situation.offsetMs !== null,
+    isSynced: situation.offsetMs !== null,
     keepsTimetable: keepsFiledTimetable(intersection, plan),
     keepsActuation: keepsFiledActuation(intersection, plan),
   };

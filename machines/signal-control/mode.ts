@@ -69,8 +69,8 @@ const isUnreliable = (now: Conditions): boolean =>
 const canUseSensors = (now: Conditions): boolean =>
   hasEstimate(now) && !now.hasFixedOrder && !isUnreliable(now);
 
-const canCoordinate = ({ control, hasPlan, hasClusterTime }: Conditions): boolean =>
-  (control === 'adaptive' || control === 'coordinated') && hasPlan && hasClusterTime;
+const canCoordinate = ({ control, hasPlan, isSynced }: Conditions): boolean =>
+  (control === 'adaptive' || control === 'coordinated') && hasPlan && isSynced;
 
 const prefersActuation = (now: Conditions): boolean =>
   now.control === 'actuated' ||
@@ -198,7 +198,7 @@ export const modeMachine = setup({
           {
             description: 'The plan leaves the program unchanged.',
             guard: 'isProgramPlanned',
-            target: '.coordinatedProgram',
+            target: '.timetable',
           },
           {
             description: 'The program takes precedence over the plan.',
@@ -227,7 +227,7 @@ export const modeMachine = setup({
           description: 'Greens end at a gap or at their maximum.',
           entry: { type: 'setTiming', params: { mode: 'actuated', sensorMode: 'actuated' } },
         },
-        coordinatedProgram: {
+        timetable: {
           description: 'The program runs as part of the plan.',
           entry: { type: 'setTiming', params: { mode: 'coordinated', runsProgram: true } },
         },

@@ -422,6 +422,11 @@ export const phasesMachine = setup({
     storeLampControl: enqueueActions((args, { lampControl }: Pick<Context, 'lampControl'>) => {
       assignWithMode(args, { lampControl });
     }),
+    storeStartUpCause: enqueueActions((args) => {
+      assignWithMode(args, {
+        lampControl: args.event.type === 'lamps.refused' ? 'rejected' : 'starting',
+      });
+    }),
     /** Selects the first control mode, or ends a suspension that no sensor update has ended. */
     refreshMode: enqueueActions((args) => {
       assignWithMode(args, {});
@@ -859,7 +864,6 @@ export const phasesMachine = setup({
     'lamps.refused': {
       description: 'The lamp driver has rejected a sequence: restarts from all-red.',
       target: '.startUp',
-      actions: { type: 'storeLampControl', params: { lampControl: 'rejected' } },
     },
     'orders.changed': [
       {
@@ -902,10 +906,7 @@ export const phasesMachine = setup({
           {
             description: 'The lamp driver has connected.',
             target: 'startUp',
-            actions: [
-              'storeConnectionTime',
-              { type: 'storeLampControl', params: { lampControl: 'starting' } },
-            ],
+            actions: 'storeConnectionTime',
           },
         ],
         // The lamp driver rejected this node, for example because the driver and the node have
@@ -927,6 +928,7 @@ export const phasesMachine = setup({
     },
     startUp: {
       description: 'Prepares the start-up sequence.',
+      entry: 'storeStartUpCause',
       initial: 'waiting',
       on: {
         'orders.changed': {

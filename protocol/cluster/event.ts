@@ -1143,7 +1143,7 @@ export const facts = {
     hasMispredicted: Type.Boolean(),
     hasProgram: Type.Boolean(),
     hasPlan: Type.Boolean(),
-    hasClusterTime: Type.Boolean(),
+    isSynced: Type.Boolean(),
     /** True if no plan changes the timetable of a fixed-time program, or an actuated program. */
     keepsTimetable: Type.Boolean(),
     keepsActuation: Type.Boolean(),

@@ -6,6 +6,7 @@
 import { type AlarmChange, alarmFields } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
 import { type Fact, facts } from '../cluster/event.ts';
+import { type ModeReport, modeReportSchema } from '../control-mode.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { type ActivityRecord, activityFields } from './activity-lines.ts';
 import {
@@ -44,6 +45,7 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'sensors.read',
   'arrivals.expected',
   'phases.assessed',
+  'mode.changed',
   'replica.appended',
 ]);
 
@@ -198,6 +200,11 @@ export const journalTable = {
     by: Type.Optional(text),
   }),
   /**
+   * The control mode or its reason has changed. `reason` says why the intersection is not under
+   * adaptive control, and is absent if it is.
+   */
+  mode: Type.Object({ ...common, kind: Type.Literal('mode'), ...modeReportSchema.properties }),
+  /**
    * A node process under `greenwave up` started or exited, or was stopped or continued by a signal.
    */
   process: Type.Object({
@@ -280,6 +287,7 @@ export type JournalLine = CommonFields &
         how?: string;
       }
     | ({ kind: 'seen'; by: string; standing: 'there' | 'gone' } & ObservedNodeStatus)
+    | ({ kind: 'mode' } & ModeReport)
     | ({ kind: 'activity' } & ActivityRecord)
     | ({ kind: 'roads' } & RoadsRecord)
     | ({ kind: 'traffic' } & TrafficRecord)

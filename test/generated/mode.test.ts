@@ -17,8 +17,8 @@ const usual = {
   'phases.assessed': {
     type: 'phases.assessed', control: 'adaptive', lampControl: 'running', orderedLamps: 'none',
     hasFixedOrder: false, call: 'none', isCallServed: false, detection: 'good',
-    hasMispredicted: false, hasProgram: true, hasPlan: true, hasClusterTime: true,
-    keepsTimetable: false, keepsActuation: false,
+    hasMispredicted: false, hasProgram: true, hasPlan: true, isSynced: true, keepsTimetable: false,
+    keepsActuation: false,
   },
 };
 const events = {
@@ -33,19 +33,19 @@ const events = {
   },
   'phases.assessed, control actuated': { ...usual['phases.assessed'], control: 'actuated' },
   'phases.assessed, control coordinated': { ...usual['phases.assessed'], control: 'coordinated' },
-  'phases.assessed, control coordinated, hasClusterTime false': {
-    ...usual['phases.assessed'], control: 'coordinated', hasClusterTime: false,
-  },
   'phases.assessed, control coordinated, hasPlan false': {
     ...usual['phases.assessed'], control: 'coordinated', hasPlan: false,
   },
+  'phases.assessed, control coordinated, isSynced false': {
+    ...usual['phases.assessed'], control: 'coordinated', isSynced: false,
+  },
   'phases.assessed, control fixed': { ...usual['phases.assessed'], control: 'fixed' },
   'phases.assessed, control shared': { ...usual['phases.assessed'], control: 'shared' },
-  'phases.assessed, detection absent, hasClusterTime false': {
-    ...usual['phases.assessed'], detection: 'absent', hasClusterTime: false,
-  },
   'phases.assessed, detection absent, hasPlan false': {
     ...usual['phases.assessed'], detection: 'absent', hasPlan: false,
+  },
+  'phases.assessed, detection absent, isSynced false': {
+    ...usual['phases.assessed'], detection: 'absent', isSynced: false,
   },
   'phases.assessed, detection absent, keepsTimetable true': {
     ...usual['phases.assessed'], detection: 'absent', keepsTimetable: true,
@@ -180,15 +180,15 @@ given('a node', `
     says mode.changed {mode: actuated, reason: noPlan}
     timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noPlan; interrupt.reason =
       null; reported.mode = actuated; reported.reason = noPlan
-  phases.assessed, control coordinated, hasClusterTime false → timing.actuated & limit.noClusterTime & interrupt.none
+  phases.assessed, control coordinated, isSynced false → timing.actuated & limit.noClusterTime & interrupt.none
     says mode.changed {mode: actuated, reason: noClusterTime}
     timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noClusterTime;
       interrupt.reason = null; reported.mode = actuated; reported.reason = noClusterTime
-  phases.assessed, detection absent, keepsTimetable true → timing.coordinatedProgram & interrupt.none
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     timing.mode = coordinated; timing.runsProgram = true; interrupt.reason = null; reported.mode =
       coordinated; reported.reason = noSensors
-  phases.assessed, detection absent, hasClusterTime false → timing.fixed & interrupt.none
+  phases.assessed, detection absent, isSynced false → timing.fixed & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     timing.mode = fixed; interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
   phases.assessed, detection absent, hasPlan false → interrupt.none
@@ -287,15 +287,15 @@ given('a node; phases.assessed', `
     says mode.changed {mode: actuated, reason: noPlan}
     timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noPlan; reported.mode =
       actuated; reported.reason = noPlan
-  phases.assessed, control coordinated, hasClusterTime false → timing.actuated & limit.noClusterTime
+  phases.assessed, control coordinated, isSynced false → timing.actuated & limit.noClusterTime
     says mode.changed {mode: actuated, reason: noClusterTime}
     timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noClusterTime;
       reported.mode = actuated; reported.reason = noClusterTime
-  phases.assessed, detection absent, keepsTimetable true → timing.coordinatedProgram & limit.noSensors
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors
     says mode.changed {mode: coordinated, reason: noSensors}
     timing.mode = coordinated; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
       noSensors; reported.mode = coordinated; reported.reason = noSensors
-  phases.assessed, detection absent, hasClusterTime false → timing.fixed & limit.noSensors
+  phases.assessed, detection absent, isSynced false → timing.fixed & limit.noSensors
     says mode.changed {mode: fixed, reason: noSensors}
     timing.mode = fixed; timing.sensorMode = null; limit.reason = noSensors; reported.mode = fixed;
       reported.reason = noSensors
@@ -356,11 +356,11 @@ given('a node; phases.assessed, control shared', `
     says mode.changed {mode: dark, reason: override}
     timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = dark; interrupt.reason =
       override; reported.mode = dark; reported.reason = override
-  phases.assessed, detection absent, keepsTimetable true → timing.coordinatedProgram & limit.noSensors & interrupt.none
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     timing.mode = coordinated; timing.runsProgram = true; limit.reason = noSensors; interrupt.mode =
       null; interrupt.reason = null; reported.mode = coordinated; reported.reason = noSensors
-  phases.assessed, detection absent, hasClusterTime false → limit.noSensors & interrupt.none
+  phases.assessed, detection absent, isSynced false → limit.noSensors & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null; reported.mode = fixed;
       reported.reason = noSensors
@@ -413,7 +413,7 @@ given('a node; phases.assessed, control actuated', `
   phases.assessed, control coordinated, hasPlan false → limit.noPlan
     says mode.changed {mode: actuated, reason: noPlan}
     limit.reason = noPlan; reported.reason = noPlan
-  phases.assessed, control coordinated, hasClusterTime false → limit.noClusterTime
+  phases.assessed, control coordinated, isSynced false → limit.noClusterTime
     says mode.changed {mode: actuated, reason: noClusterTime}
     limit.reason = noClusterTime; reported.reason = noClusterTime
 `);
@@ -435,7 +435,7 @@ given('a node; phases.assessed, lampControl waiting', `
     says mode.changed {mode: adaptive}
     interrupt.reason = null; reported.reason = null
   phases.assessed, lampControl waiting → stays
-  phases.assessed, detection absent, hasClusterTime false → timing.fixed & limit.noSensors & interrupt.none
+  phases.assessed, detection absent, isSynced false → timing.fixed & limit.noSensors & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     timing.mode = fixed; timing.sensorMode = null; limit.reason = noSensors; interrupt.reason =
       null; reported.mode = fixed; reported.reason = noSensors
@@ -540,15 +540,15 @@ given('a node; phases.assessed, control coordinated, hasPlan false', `
   phases.assessed, control coordinated, hasPlan false → stays
 `);
 
-given('a node; phases.assessed, control coordinated, hasClusterTime false', `
+given('a node; phases.assessed, control coordinated, isSynced false', `
   in timing.actuated & limit.noClusterTime & interrupt.none
-  phases.assessed, control coordinated, hasClusterTime false → stays
+  phases.assessed, control coordinated, isSynced false → stays
 `);
 
 given('a node; phases.assessed, detection absent, keepsTimetable true', `
-  in timing.coordinatedProgram & limit.noSensors & interrupt.none
+  in timing.timetable & limit.noSensors & interrupt.none
   phases.assessed, detection absent, keepsTimetable true → stays
-  phases.assessed, detection absent, hasClusterTime false → timing.fixed
+  phases.assessed, detection absent, isSynced false → timing.fixed
     says mode.changed {mode: fixed, reason: noSensors}
     timing.mode = fixed; timing.runsProgram = null; reported.mode = fixed
   phases.assessed, detection absent, hasPlan false → timing.free
@@ -556,16 +556,16 @@ given('a node; phases.assessed, detection absent, keepsTimetable true', `
     timing.mode = free; timing.runsProgram = null; reported.mode = free
 `);
 
-given('a node; phases.assessed, detection absent, hasClusterTime false', `
+given('a node; phases.assessed, detection absent, isSynced false', `
   in timing.fixed & limit.noSensors & interrupt.none
   phases.assessed, control shared → limit.none & interrupt.shared
     says mode.changed {mode: shared, reason: sharedIntersection}
     limit.reason = null; interrupt.mode = shared; interrupt.reason = sharedIntersection;
       reported.mode = shared; reported.reason = sharedIntersection
-  phases.assessed, detection absent, keepsTimetable true → timing.coordinatedProgram
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable
     says mode.changed {mode: coordinated, reason: noSensors}
     timing.mode = coordinated; timing.runsProgram = true; reported.mode = coordinated
-  phases.assessed, detection absent, hasClusterTime false → stays
+  phases.assessed, detection absent, isSynced false → stays
 `);
 
 given('a node; phases.assessed, detection absent, hasPlan false', `

@@ -213,7 +213,7 @@ given('a node', `
   starts in dark
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
@@ -221,19 +221,19 @@ given('a node', `
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
       awaitingLamps}}; conditions = {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}; subscribers = []; orders = []
   contract.changed → stays; timing.retryMs = 500
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+    offsetMs = 0; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     hasLostSensors = true; conditions.detection = lost
   lamps.input → stays
@@ -245,7 +245,7 @@ given('a node', `
   lamps.lost → stays
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   lamps.refused → stays
   clock.due → stays
@@ -258,20 +258,20 @@ given('a node', `
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
   lamps.ready → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
   lamps.ready, canOverride false → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
@@ -279,7 +279,7 @@ given('a node', `
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -287,7 +287,7 @@ given('a node', `
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -300,7 +300,7 @@ given('a node', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -310,14 +310,14 @@ given('a node', `
   orders.changed, orders x flash → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -327,14 +327,14 @@ given('a node with fixed-time control', `
   starts in dark
     says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
       awaitingLamps}}; conditions = {control: fixed, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}; subscribers = []; orders = []
   replica.committed → stays
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
@@ -345,7 +345,7 @@ given('a node with fixed-time control', `
   arrivals.expected → stays
     says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 0}; conditions.detection = good
@@ -355,45 +355,45 @@ given('a node with a shared intersection', `
   starts in dark
     says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: shared, reason:
       sharedIntersection}}; conditions = {control: shared, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}; subscribers = []; orders = []
   lamps.lost → stays
     says phases.assessed {control: shared, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     lampControl = lost; conditions.lampControl = lost
   phases.ask → stays; subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
   node.stopping → stopped
     says lamps.leave
     says phases.assessed {control: shared, lampControl: released, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     lampControl = released; conditions.lampControl = released
   lamps.ready → awaitingRightOfWay
   lamps.ready, canOverride false → awaitingRightOfWay
   replica.committed → stays
     says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
     says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   orders.changed, orders x flash → stays
     says phases.assessed {control: shared, lampControl: waiting, orderedLamps: amber, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     conditions.orderedLamps = amber; orders = [{intersection: x, order: flash}]
 `);
 
@@ -423,32 +423,32 @@ given('a node; timekeeper.synced', `
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     hasLostSensors = true; conditions.detection = lost
   lamps.lost → stays
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: true, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
     lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   node.stopping → stopped
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
   lamps.ready → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = coordinated;
@@ -456,7 +456,7 @@ given('a node; timekeeper.synced', `
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = coordinated;
@@ -464,7 +464,7 @@ given('a node; timekeeper.synced', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -473,14 +473,14 @@ given('a node; timekeeper.synced', `
   orders.changed, orders x flash → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -497,20 +497,20 @@ given('a node; lamps.input', `
     says clock.wake {id: phases:call, atMs: 0}
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
       lost
   orders.changed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     conditions.call = preemption
   wait → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
       adjustedGreenStartMs: null}; conditions.call = preemption
 `);
@@ -528,12 +528,12 @@ given('a node; lamps.ready', `
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   lamps.refused → stays
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
@@ -543,14 +543,14 @@ given('a node; lamps.ready', `
   orders.changed, orders x flash → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -562,7 +562,7 @@ given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
       conditions.detection = lost
@@ -574,15 +574,15 @@ given('a node with fixed-time control; lamps.input', `
   replica.committed → stays
     says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.call = preemption
   replica.restored → stays
     says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.call = preemption
 `);
@@ -592,7 +592,7 @@ given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q
   arrivals.lost → stays
     says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = null; hasLostSensors = true; conditions.detection = lost
 `);
 
@@ -627,21 +627,21 @@ given('a node; timekeeper.synced; lamps.ready', `
   lamps.refused → stays
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
   orders.changed, orders x flash → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -652,7 +652,7 @@ given('a node; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = null; mode.sensorMode = null; mode.report.mode = free; conditions.detection = lost
 `);
@@ -669,15 +669,15 @@ given('a node; lamps.ready; wait', `
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, offsetMs 7000 → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 7000; conditions.hasClusterTime = true
+    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 600}
@@ -687,7 +687,7 @@ given('a node; lamps.ready; wait', `
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
     lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
@@ -714,7 +714,7 @@ given('a node; lamps.ready; wait', `
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -722,7 +722,7 @@ given('a node; lamps.ready; wait', `
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -751,7 +751,7 @@ given('a node; lamps.ready; wait', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -760,7 +760,7 @@ given('a node; lamps.ready; wait', `
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -769,7 +769,7 @@ given('a node; lamps.ready; wait', `
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
@@ -778,7 +778,7 @@ given('a node; lamps.ready; wait', `
   arrivals.expected, flows none, lanes none, sensing loops → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode =
@@ -787,7 +787,7 @@ given('a node; lamps.ready; wait', `
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
@@ -796,7 +796,7 @@ given('a node; lamps.ready; wait', `
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -829,7 +829,7 @@ given('a node with fixed-time control; arrivals.lost; arrivals.expected, flows q
   arrivals.lost → stays
     says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = null; conditions.detection = lost
 `);
 
@@ -843,7 +843,7 @@ given('a node; timekeeper.synced; lamps.ready; wait', `
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
@@ -856,8 +856,8 @@ given('a node; lamps.ready; wait; lamps.input', `
   orders.changed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     conditions.call = preemption
 `);
 
@@ -869,7 +869,7 @@ given('a node; lamps.ready; wait; lamps.shown', `
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
@@ -878,14 +878,14 @@ given('a node; lamps.ready; wait; lamps.shown', `
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
   wait → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
@@ -899,7 +899,7 @@ given('a node; lamps.ready; wait; orders.changed, orders x flash', `
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
     lampControl = rejected; conditions.lampControl = rejected
@@ -908,7 +908,7 @@ given('a node; lamps.ready; wait; orders.changed, orders x flash', `
   orders.changed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
     mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
@@ -919,7 +919,7 @@ given('a node; lamps.ready; wait; orders.changed, orders x flash', `
   orders.changed, orders x fixed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
     mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
@@ -942,7 +942,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
@@ -951,14 +951,14 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
   wait → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
@@ -972,7 +972,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; orders.changed, orders x fl
   orders.changed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
     mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
@@ -980,7 +980,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; orders.changed, orders x fl
   orders.changed, orders x fixed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 1200}
     mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
@@ -993,7 +993,7 @@ given('a node; lamps.input, group p, input call; lamps.ready; wait; lamps.shown'
   wait → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
@@ -1008,8 +1008,8 @@ given('a node; lamps.ready; wait; lamps.input; lamps.shown', `
   orders.changed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     conditions.call = preemption
 `);
 
@@ -1019,7 +1019,7 @@ given('a node; lamps.ready; wait; lamps.input; orders.changed, orders x flash', 
     says clock.wake {id: phases:call, atMs: 600}
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: amber, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     calls = []; lampControl = lost; conditions.lampControl = lost; conditions.call = none
   wait → stays
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs: null,
@@ -1031,19 +1031,19 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, offsetMs 7000 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 7000; conditions.hasClusterTime = true
+    offsetMs = 7000; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     hasLostSensors = true; mode.report.reason = sensorsLost; conditions.detection = lost
   lamps.input, active false → stays
@@ -1069,7 +1069,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -1077,7 +1077,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -1106,7 +1106,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   arrivals.expected → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1115,7 +1115,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1124,7 +1124,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
@@ -1133,7 +1133,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   arrivals.expected, flows none, lanes none, sensing loops → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason =
@@ -1142,11 +1142,11 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
@@ -1156,7 +1156,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
       orders = [{intersection: x, order: fixed}]
@@ -1178,28 +1178,28 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
   arrivals.expected → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 5800}; conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 5800}; conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
       [], overdue: [], at: 5800}; conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 5800}; conditions.detection = good
 `);
@@ -1209,7 +1209,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
   arrivals.expected → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1229,14 +1229,14 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
-    offsetMs = 0; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.hasClusterTime = true
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; mode.report.reason = preemption; conditions.call = preemption; conditions.isSynced
+      = true
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1245,14 +1245,14 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
   orders.changed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     mode.report.reason = preemption; conditions.call = preemption
   wait → green.decided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
     current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
@@ -1267,19 +1267,19 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, offsetMs 7000 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 7000; conditions.hasClusterTime = true
+    offsetMs = 7000; conditions.isSynced = true
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
       mode.report.reason = sensorsLost; conditions.detection = lost
@@ -1306,14 +1306,14 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
@@ -1351,8 +1351,8 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
       mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
       order: fixed}]
@@ -1369,15 +1369,15 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, offsetMs 7000 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 7000; conditions.hasClusterTime = true
+    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 16800}
@@ -1401,7 +1401,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -1409,7 +1409,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
@@ -1438,7 +1438,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1447,7 +1447,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1456,7 +1456,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
@@ -1465,7 +1465,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   arrivals.expected, flows none, lanes none, sensing loops → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 16800}; mode.report.mode = adaptive; mode.report.reason =
@@ -1474,11 +1474,11 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 256800, timelines: {}, flash: {lamps: amber, untilMs: 256800}}
     says clock.wake {id: phases:flash, atMs: 46800}
@@ -1488,7 +1488,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
       orders = [{intersection: x, order: fixed}]
@@ -1500,7 +1500,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1530,7 +1530,7 @@ given('a node with fixed-time control; timekeeper.synced; lamps.ready; wait; lam
   arrivals.expected → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: true, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 5800}; conditions.detection = good
@@ -1553,7 +1553,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait; arrivals
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
       mode.report.reason = sensorsLost; conditions.detection = lost
@@ -1564,7 +1564,7 @@ given('a node; arrivals.lost; lamps.ready; wait; lamps.shown; wait; arrivals.exp
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = null; mode.sensorMode = null; mode.report.mode = free; mode.report.reason =
       sensorsLost; conditions.detection = lost
@@ -1589,7 +1589,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 3', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1603,8 +1603,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
     current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
@@ -1653,7 +1653,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.ready, no canOverride → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 6400}
     connectedMs = 5800; lampControl = starting; mode.report.reason = startUp; conditions.lampControl
@@ -1680,7 +1680,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.decided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: manual, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
@@ -1696,8 +1696,8 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 2
   wait → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 16800, untilMs: null,
       adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
 `);
@@ -1707,7 +1707,7 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3
   arrivals.expected → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 17800}; conditions.detection = good
@@ -1718,7 +1718,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 3', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1740,7 +1740,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:change, atMs: 22800}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
@@ -1760,25 +1760,25 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, offsetMs 7000 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
-    offsetMs = 7000; conditions.hasClusterTime = true
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 7000; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     hasLostSensors = true; conditions.detection = lost
   lamps.input, active false → stays
@@ -1791,15 +1791,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
       conditions.lampControl = lost
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 6400}
     lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
       conditions.lampControl = rejected
@@ -1817,8 +1817,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
       conditions.lampControl = released
   lamps.ready, canOverride false → stays
@@ -1828,15 +1828,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; conditions.hasPlan = true
@@ -1866,7 +1866,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1874,7 +1874,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -1882,7 +1882,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
@@ -1890,7 +1890,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows none, lanes none, sensing loops → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
       [], barred: [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection =
@@ -1899,12 +1899,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
@@ -1913,7 +1913,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -1930,7 +1930,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = preempted;
       mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true;
@@ -1938,7 +1938,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
@@ -1948,14 +1948,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
       conditions.isCallServed = true
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows =
       [{group: q, perS: 0.2}]; mode.report.mode = preempted; mode.report.reason = preemption;
@@ -1963,7 +1963,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows =
       [{group: q, perS: 0.2}]; expected.inside = 1; mode.report.mode = preempted; mode.report.reason
@@ -1971,7 +1971,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows none, lanes none, sensing loops → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     expected.sensing = loops; expected.lanes = []; expected.flows = []; mode.report.mode =
       preempted; mode.report.reason = preemption; conditions.call = preemption;
@@ -1979,14 +1979,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
       conditions.isCallServed = true
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
@@ -2000,7 +2000,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.decided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
@@ -2025,8 +2025,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 46800}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 19800},
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
@@ -2055,8 +2055,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 16800}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; mode.report.mode = fixed;
@@ -2064,8 +2064,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 46800}
     says lamps.show of 326 characters, digest 18e9ec7f97a85c19
     says clock.wake {id: phases:change, atMs: 17000}
@@ -2092,8 +2092,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     says clock.wake {id: phases:call, atMs: 35800}
@@ -2110,7 +2110,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x flash → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 256800, timelines: {}, flash: {lamps: amber, untilMs: 256800}}
     says clock.wake {id: phases:flash, atMs: 46800}
@@ -2123,12 +2123,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: manual, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
@@ -2138,7 +2138,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: manual, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 5800}
     calls = []; mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders =
@@ -2150,8 +2150,8 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3
   wait → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     says clock.wake {id: phases:change, atMs: 20800}
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 17800, untilMs: null,
       adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
@@ -2162,7 +2162,7 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
   arrivals.expected → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     says clock.wake {id: phases:change, atMs: 22800}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -2174,7 +2174,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 4', `
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:change, atMs: 22800}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
@@ -2207,8 +2207,8 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says phases.changed {mode: preempted, greenS: 5.2, stage: Q, call: local:q}
     says clock.wake {id: phases:decide, atMs: 20200}
     says clock.wake {id: phases:decide, atMs: 20200}
@@ -2228,8 +2228,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.decided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
@@ -2244,15 +2244,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 0; conditions.hasClusterTime = true
+    offsetMs = 0; conditions.isSynced = true
   timekeeper.synced, offsetMs 7000 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    offsetMs = 7000; conditions.hasClusterTime = true
+    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 10900}
@@ -2276,14 +2276,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
@@ -2319,8 +2319,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
       mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
       order: fixed}]
@@ -2354,8 +2354,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: lampDriverLost, stage: P}}
     lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
@@ -2363,8 +2363,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: commandRejected, stage: P}}
     says clock.wake {id: phases:start, atMs: 6400}
@@ -2374,8 +2374,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: stopping, stage: P}}
     lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
@@ -2383,8 +2383,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: taken, mode: preempted, reason: preemption, plan: plan}}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
@@ -2392,14 +2392,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: flash, reason: override, stage: P}}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
@@ -2412,8 +2412,8 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
   wait → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     says clock.wake {id: phases:change, atMs: 22800}
     preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 20800, untilMs: null,
       adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
@@ -2424,8 +2424,8 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4', `
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
 `);
@@ -2445,7 +2445,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.reason = preemption; conditions.call = preemption
 `);
@@ -2455,7 +2455,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 13900},
       {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
@@ -2472,7 +2472,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: sensorsLost, stage: P}}
@@ -2481,14 +2481,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, reason: lampDriverLost, stage: P}}
     lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, reason: commandRejected, stage: P}}
@@ -2498,7 +2498,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, reason: stopping, stage: P}}
@@ -2506,7 +2506,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: taken, mode: adaptive, plan: plan}}
@@ -2515,13 +2515,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: flash, reason: override, stage: P}}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show {notAfterMs: 250900, timelines: {}, flash: {lamps: amber, untilMs: 250900}}
     says clock.wake {id: phases:flash, atMs: 40900}
@@ -2531,8 +2531,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
-      keepsActuation: false}
+      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: override, stage: P}}
     mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
@@ -2545,7 +2545,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.decided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 40900}
     says lamps.show of 326 characters, digest 1f850d37b55baa2e
@@ -2561,8 +2561,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 47800}
     says lamps.show of 326 characters, digest b670d22784ea183f
     says clock.wake {id: phases:change, atMs: 20800}
@@ -2577,7 +2577,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
@@ -2606,21 +2606,21 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     hasLostSensors = true; conditions.detection = lost
   lamps.lost → dark
     says clock.wake {id: phases:call, atMs: 16000}
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: true, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
     calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
       conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:start, atMs: 16600}
     lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
       conditions.lampControl = rejected
@@ -2628,28 +2628,28 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
     lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
       conditions.lampControl = released
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -2657,12 +2657,12 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: true,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
     says lamps.show {notAfterMs: 256000, timelines: {}, flash: {lamps: amber, untilMs: 256000}}
     says clock.wake {id: phases:flash, atMs: 46000}
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
@@ -2671,7 +2671,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: true, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
@@ -2683,7 +2683,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; pha
     says clock.wake {id: phases:call, atMs: 16000}
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, hasClusterTime: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
     calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
@@ -2695,7 +2695,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     says clock.wake {id: phases:change, atMs: 23200}
@@ -2712,8 +2712,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, hasClusterTime: false,
-      keepsTimetable: false, keepsActuation: false}
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 50800}
     says lamps.show of 326 characters, digest e563ace6f26c46df
     says clock.wake {id: phases:change, atMs: 22800}
@@ -2728,7 +2728,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 40900}
     preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 10900, untilMs: 40900,
@@ -2741,7 +2741,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, hasClusterTime: false, keepsTimetable: false,
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 40900}
     preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs: 40900,

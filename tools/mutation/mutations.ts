@@ -185,9 +185,13 @@ export class Mutations {
    * drops the second operand of an addition or subtraction.
    */
   #mutateAssignment(node: Node, ancestors: readonly Node[]): void {
-    if (!ancestors.some((one) => calleeOf(one) === 'assign') && !isNextState(ancestors)) return;
+    // The first argument of `assignWithMode` holds the action's arguments.
+    const isAssignment = (one: Node) =>
+      calleeOf(one) === 'assign' ||
+      (calleeOf(one) === 'assignWithMode' && (one['arguments'] as readonly Node[])[0] !== node);
+    if (!ancestors.some(isAssignment) && !isNextState(ancestors)) return;
     const isOuter = !ancestors
-      .slice(ancestors.findLastIndex((one) => calleeOf(one) === 'assign'))
+      .slice(ancestors.findLastIndex(isAssignment))
       .some(({ type }) => type === 'ObjectExpression');
     if (!isOuter && !isNextState(ancestors)) return;
     for (const property of node['properties'] as readonly Node[]) {

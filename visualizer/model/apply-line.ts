@@ -63,6 +63,9 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
     case 'seen':
       applyObservation(district, line);
       return;
+    case 'mode':
+      updateNode(district, line, () => ({ control: line }));
+      return;
     case 'activity':
       applyActivity(district, line);
       return;
@@ -198,9 +201,6 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       return;
     case 'phases.changed':
       updateNode(district, line, () => ({ stage: event.stage, mode: event.mode }));
-      return;
-    case 'mode.changed':
-      updateNode(district, line, () => ({ control: event }));
       return;
     case 'replica.configured':
       district.voters = event.voters;

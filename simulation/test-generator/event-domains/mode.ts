@@ -13,7 +13,7 @@ const adaptive: Conditions = {
   hasMispredicted: false,
   hasProgram: true,
   hasPlan: true,
-  hasClusterTime: true,
+  isSynced: true,
   keepsTimetable: false,
   keepsActuation: false,
 };
@@ -36,9 +36,9 @@ const changes: readonly Partial<Conditions>[] = [
   { hasFixedOrder: true },
   { hasMispredicted: true },
   { control: 'coordinated', hasPlan: false },
-  { control: 'coordinated', hasClusterTime: false },
+  { control: 'coordinated', isSynced: false },
   { detection: 'absent', keepsTimetable: true },
-  { detection: 'absent', hasClusterTime: false },
+  { detection: 'absent', isSynced: false },
   { detection: 'absent', hasPlan: false },
 ];
 
