@@ -103,17 +103,7 @@ export const createStatusResponder = (
       if (event.alarms) sendAlarms(event.reply, getDetails());
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
-      if (!event.alarms) return;
-      const committed = getCommittedOrders();
-      if (
-        event.forecast ||
-        committed ||
-        getQuorum() ||
-        alarms.standing().length > 0 ||
-        intersectionStatus.getOverrides().orders
-      ) {
-        sendAlarms(event, committed);
-      }
+      if (event.alarms) sendAlarms(event, getCommittedOrders());
     } else if (event.type === 'node.acknowledge') {
       if (alarms.acknowledge(event.about, event.by, event.alarm)) sendAlarms(event.reply);
     }

@@ -204,8 +204,7 @@ export const messages = {
   },
   /**
    * Reports the node's active alarms and operator overrides to an observer (a monitoring client).
-   * The node sends this report in response to the observer's announcement only if it has alarms or
-   * overrides, or if the observer also requests forecasts.
+   * The node sends this report with its control mode, also if it has neither.
    */
   'node.alarms': {
     scope: 'open',

@@ -75,10 +75,10 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     },
   },
   'node.alarms': {
-    from: 'a node with active alarms or operator overrides',
+    from: 'a node that serves an intersection',
     to: 'an observer that requested alarms in its announcement, or an operator who acknowledged an alarm',
     via: 'one',
-    when: 'Sent immediately on request. A node without alarms or operator overrides sends this message only in response to a status request (`phases.ask`), or to an announcement that also requests forecasts. Also sent after each change of an alarm, if the request set `alarmChanges`.',
+    when: 'Sent immediately on request. Before 0.3.0, a node without alarms or operator overrides responds only to a status request (`phases.ask`). Also sent after each change of an alarm, if the request set `alarmChanges`.',
     fields: {
       district,
       ended:

@@ -105,7 +105,7 @@ test('for a live district, statecharts show the active state and messages show t
 }, 120_000);
 
 test('the web UI requests preemption along a route, and the intersections are preempted', async () => {
-  const { up, url } = await startUp(3, 10);
+  const { url } = await startUp(3, 10);
   const { page, errors } = await open(fixture.browser, url);
   await waitForLeader(page);
   await page.keyboard.press('2');
@@ -117,10 +117,7 @@ test('the web UI requests preemption along a route, and the intersections are pr
   await page.getByRole('button', { name: 'Preempt route' }).click();
   await page.getByText('Preemption requested for x1 EW, then x2 EW.').waitFor();
   await page.locator('tr[data-node=n1]').getByText('preempted').waitFor();
-  // The table shows the mode in which a green began, and EW may be green before the call is due.
-  const isHeld = ({ node, ...line }: Process['lines'][number]) =>
-    node === 'n2' && JSON.stringify(line).includes('"green":"held"');
-  await up.until('n2 to hold its green', () => up.lines.some(isHeld), 40_000);
+  await page.locator('tr[data-node=n2]').getByText('preempted').waitFor();
   expect(errors).toEqual([]);
 }, 120_000);
 

@@ -12,8 +12,6 @@ const equivalent = {
     'green undecided always: guard removed (3)',
     'green undecided always: target undecided removed',
   ],
-  'Equivalent: the `clearing` state immediately detects the operator override, with the same result.':
-    ['orders.changed: .ordered becomes phases.startUp.clearing'],
   'Equivalent: the new target is the initial state of the original target.': [
     'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
@@ -30,6 +28,7 @@ export const phases = {
       [
         'checkForecast: forecasts is not assigned',
         'green sensing entry: action checkForecast removed',
+        'green decided entry: action refreshMode removed',
       ],
     'No test case changes the set of calls to serve at the start of a green.': [
       'beginGreen: ...callsToServe({ ...context, calls: re… is not assigned',
@@ -48,6 +47,19 @@ export const phases = {
   },
   byHand: {
     ...equivalent,
+    'Only the reports of the control mode change. The tests of the `mode` machine are not in this suite.':
+      [
+        'assignWithMode: conditions is not assigned',
+        'storeStartUpCause: lampControl is not assigned',
+        'storeEstimate: hasLostSensors is not assigned',
+        'flashLamps: lampControl is not assigned',
+        'entry: action refreshMode removed',
+        'startUp entry: action storeStartUpCause removed',
+        'orders.changed: .ordered becomes phases.startUp.clearing',
+      ],
+    'No test case loses its sensors while the adaptive planner is suspended.': [
+      'green decided entry: action refreshMode removed',
+    ],
     'The test cases check only emitted events, and the affected state emits none.': [
       'hasNoIntersection: is always false',
       'dark lamps.ready: target awaitingRightOfWay removed',
