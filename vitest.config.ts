@@ -1,11 +1,13 @@
 /**
  * Defines the test projects with their concurrency and timeouts. `npm test` runs the `virtual` and
- * `smoke` projects, excluding tests tagged `long`. `npm run test:all` runs all projects.
+ * `smoke` projects, excluding tests tagged `long`. `npm run test:all` runs all projects, in the order
+ * of `test/run-rest.sh`.
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { platformTags } from './test/platform-tags.ts';
 import { SkipReporter } from './test/skip-reporter.ts';
+import { SlowFirstSequencer } from './test/slow-first.ts';
 
 /**
  * Smoke tests, included in every run. They use real sockets, lamp drivers, a whole district and a
@@ -33,8 +35,11 @@ const processes = [
 const alone = [
   'test/tools/admission-cost.test.ts',
   'test/e2e/{ad-hoc-nodes,flood,output,page}.test.ts',
-  'test/visualizer/browser/*.test.ts',
 ];
+/** Tests of the web UI. A browser uses both cores at times, so they run one at a time. */
+const browser = ['test/visualizer/browser/*.test.ts'];
+/** Tests that take minutes but hardly any CPU time. They run beside the long simulations. */
+const waiting = ['test/e2e/held-output.test.ts'];
 /** Tests that use network namespaces as virtual hosts. */
 const network = ['test/network/**/*.test.ts'];
 /**
@@ -64,6 +69,7 @@ const limits = { testTimeout: 60_000, hookTimeout: 60_000 };
 export default defineConfig({
   test: {
     reporters: ['default', new SkipReporter()],
+    sequence: { sequencer: SlowFirstSequencer },
     tags: [
       ...platformTags,
       { name: 'long', description: 'skipped by `npm test`, run by `npm run test:all`' },
@@ -80,7 +86,7 @@ export default defineConfig({
           ...limits,
           name: 'virtual',
           include: ['test/**/*.test.ts'],
-          exclude: [...smoke, ...processes, ...alone, ...network, ...seeds],
+          exclude: [...smoke, ...processes, ...alone, ...browser, ...network, ...seeds],
           // The copies with planted faults are already JavaScript.
           server: { deps: { external: [/\/sabotage\/copy-/] } },
           maxWorkers: 2,
@@ -118,7 +124,7 @@ export default defineConfig({
           ...limits,
           name: 'processes',
           include: processes,
-          exclude: [...smoke, ...alone],
+          exclude: [...smoke, ...alone, ...waiting],
           // These tests can run in parallel, because their processes mostly wait for lamp changes.
           maxWorkers: 3,
           sequence: { groupOrder: 2 },
@@ -129,11 +135,21 @@ export default defineConfig({
           ...limits,
           name: 'alone',
           include: alone,
-          exclude: smoke,
           maxWorkers: 1,
           sequence: { groupOrder: 3 },
         },
       },
+      {
+        test: {
+          ...limits,
+          name: 'browser',
+          include: browser,
+          exclude: smoke,
+          maxWorkers: 1,
+          sequence: { groupOrder: 6 },
+        },
+      },
+      { test: { ...limits, name: 'waiting', include: waiting, sequence: { groupOrder: 7 } } },
       {
         test: {
           ...limits,

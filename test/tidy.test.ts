@@ -215,11 +215,12 @@ describe('the layers', () => {
  */
 const findImportCycle = (): string[] => {
   const state = new Map<string, 'open' | 'done'>();
+  const importsByPath = new Map(sources.map((source) => [source.path, importsOf(source)]));
   const visit = (path: string, trail: readonly string[]): string[] => {
     if (state.get(path) === 'done') return [];
     if (state.get(path) === 'open') return [...trail, path];
     state.set(path, 'open');
-    for (const { to, isLocal, isType } of imports.filter(({ from }) => from === path)) {
+    for (const { to, isLocal, isType } of importsByPath.get(path) ?? []) {
       const found = isLocal && !isType ? visit(to, [...trail, path]) : [];
       if (found.length > 0) return found;
     }
@@ -232,6 +233,12 @@ const findImportCycle = (): string[] => {
   }
   return [];
 };
+
+test('only test files use the tag `long`, because run-rest.sh searches them for it', () => {
+  const tagging = tests.filter(({ text }) => /tags: .*'long'/.test(text));
+  expect(tagging.length).toBeGreaterThan(10);
+  expect(tagging.map(({ path }) => path).filter((path) => !path.endsWith('.test.ts'))).toEqual([]);
+});
 
 describe('pure code', () => {
   const IMPURE = [

@@ -113,7 +113,7 @@ const collectAdoptedPlans = async (
 };
 
 describe('a scheduled plan in the district’s time zone', () => {
-  test('is adopted twice if a clock change repeats its hour', async () => {
+  test('is adopted twice if a clock change repeats its hour', { tags: 'long' }, async () => {
     const adopted = await collectAdoptedPlans(`${AUTUMN}T00:03:00Z`, 65, {
       from: '02:00',
       to: '02:05',

@@ -62,7 +62,9 @@ const setUp = async () => {
 
 const red = (untilMs: number) => [{ lamp: 'red' as const, untilMs }];
 
-test('timestamps are converted from the node’s clock to the driver’s clock', async () => {
+test('timestamps are converted from the node’s clock to the driver’s clock', {
+  tags: 'long',
+}, async () => {
   const { open, client, events, waitForEvent, shown, checker } = await setUp();
   expect(client.send({ counter: 0, notAfterMs: 0, timelines: {} })).toBe(false);
   const cabinet = await open();

@@ -7,6 +7,12 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
+import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
+import {
+  parseLineFromDriver,
+  serialiseLampLine,
+} from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { createKeyFile, newDistrictKey, replaceKeyFiles } from '../../runtime/keys/key-file.ts';
 import { temporaryFolder } from './quick-district.ts';
 import { childrenOf, crashAfter, SOON, send, startLamps } from './start-lamps.ts';
@@ -31,6 +37,17 @@ const start = (home: string, ...flags: string[]) => {
   });
   return { ...running, text: () => text };
 };
+
+const readMode = (path: string) =>
+  new Promise<string | undefined>((resolve, reject) => {
+    const socket = connectLocal({ path }).on('error', reject);
+    readSocketLines(socket, (text) => {
+      const line = parseLineFromDriver(text);
+      socket.end();
+      resolve(line?.type === 'lamps.status' ? line.intersections[0]?.mode : undefined);
+    });
+    socket.write(serialiseLampLine({ type: 'lamps.status' }));
+  });
 
 test('on a hung disk, latched lamps keep flashing and the driver reports that the latch was not persisted', {
   tags: 'long',
@@ -94,14 +111,14 @@ test('a driver survives an I/O process that dies with an unread job', {
   process.kill(io, 'SIGSTOP');
   writeFileSync(bulb(home, 'north/green'), '1\n');
   // The driver sends the job when it latches. Its output passes through the paused process.
-  await new Promise((resolve) => setTimeout(resolve, 2_000));
+  await vi.waitFor(async () => expect(await readMode(socket)).toBe('latched'), SOON);
   process.kill(io, 'SIGKILL');
   const stored = () => readFileSync(join(latch, 'crossing.latch'), 'utf8');
   await vi.waitFor(() => expect(stored()).toContain('north'), SOON);
   await send(socket, 1);
 });
 
-test('a driver reloads its key file when the file changes', async () => {
+test('a driver reloads its key file when the file changes', { tags: 'long' }, async () => {
   const home = temporaryFolder();
   const file = join(home, 'town.key');
   createKeyFile(file, { district: [newDistrictKey('seal')] });

@@ -391,7 +391,7 @@ test('the stale socket of a dead driver is replaced', { tags: 'posix' }, async (
 });
 
 test('a socket that is deleted with its directory is recreated, and nodes stay connected', {
-  tags: 'posix',
+  tags: ['posix', 'long'],
 }, async () => {
   const folder = join(temporaryFolder(), 'sockets');
   mkdirSync(folder);
@@ -415,7 +415,7 @@ test('a socket that is deleted with its directory is recreated, and nodes stay c
 });
 
 test('a driver does not touch a socket that another driver has created at the path of its deleted one', {
-  tags: 'posix',
+  tags: ['posix', 'long'],
 }, async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];

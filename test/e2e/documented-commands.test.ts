@@ -1,68 +1,92 @@
 /**
- * Checks that the commands for a running district in README.md and docs/operate/traffic-control.md
- * work as documented. The commands in docs/reference/commands.md and docs/operate/intersections.md
- * are tested separately.
+ * Runs every `greenwave` command of README.md on bundled inputs, and those commands of
+ * docs/operate/traffic-control.md that `examples.test.ts` does not run.
  */
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';
+import { commands } from '../cli/all-commands.ts';
 import { blocksOf } from '../docs/blocks.ts';
+import { isInstalled } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
-import { discoveryPort, type Process, Sandbox } from './processes.ts';
+import { discoveryPort, Sandbox } from './processes.ts';
 
-const sandbox = new Sandbox();
-let up: Process;
-let district: string;
+/** In this order, because a priority call has no effect during a preemption. */
+const NEED_DISTRICT = ['status', 'priority', 'preempt'];
+const NEED_SUMO = ['scenario', 'drive', 'bench-traffic'];
+/** The printed command simulates ten hours in all. */
+const SHORT_DRIVE = ['--until', '200', '--seeds', '1..2'];
+const LIMIT_MS = 150_000;
+const options = { timeout: LIMIT_MS + 30_000 };
 
-/** Returns the `npx greenwave` commands in a document, without the program name and comments. */
+/** Returns the commands in a document, without the program name and comments. */
 const commandsOf = (page: string): string[] =>
-  blocksOf(page, 'sh').flatMap((block) =>
-    [...block.matchAll(/^npx greenwave (.*?)(?: *#.*)?$/gm)].map(
-      ([, commandLine = '']) => commandLine,
-    ),
+  blocksOf(page, '\\w*').flatMap((block) =>
+    [...block.matchAll(/^(?:npx )?greenwave (.*?)(?: *#.*)?$/gm)].map(([, line = '']) => line),
   );
-const nameOf = (commandLine: string): string => commandLine.split(' ')[0] ?? '';
-/**
- * The documented commands without duplicates. They are sorted so that `priority` runs before
- * `preempt`, because a priority call has no effect during a preemption.
- */
-const commands = [
-  ...new Set(['README.md', 'docs/operate/traffic-control.md'].flatMap(commandsOf)),
-].sort((one, other) => nameOf(other).localeCompare(nameOf(one)));
-const simulations = commands.filter((commandLine) => commandLine.startsWith('simulate'));
+const splitWords = (line: string): string[] =>
+  [...line.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+const nameOf = (line: string): string => splitWords(line)[0] ?? '';
 
-beforeAll(async () => {
-  const shipped = JSON.parse(readFileSync(join(ROOT, 'districts/arterial.json'), 'utf8'));
-  // Use a discovery port that is unique within this test run.
-  const discovery = { port: discoveryPort(10) };
-  district = sandbox.file('arterial.json', { ...shipped, discovery });
-  up = sandbox.start('up', district, '--no-ui', '--no-traffic', '--json');
-  const isPlan = (command: { kind: string }) => command.kind === 'plan.adopt';
-  const plan = () => up.findFact('replica.committed', ({ command }) => isPlan(command));
-  await up.until('a plan', plan, 120_000);
-}, 130_000);
-afterAll(() => sandbox.clear(), 60_000);
+const examples = commands.flatMap(({ documentation }) => documentation.examples);
+const isExample = (line: string) => examples.some(({ run }) => run === `greenwave ${line}`);
+const lines = [
+  ...commandsOf('README.md'),
+  ...commandsOf('docs/operate/traffic-control.md').filter((line) => !isExample(line)),
+];
+const online = NEED_DISTRICT.flatMap((name) => lines.filter((line) => nameOf(line) === name));
+const offline = lines.filter((line) => !online.includes(line));
 
 test('the documents contain each expected command', () => {
-  const names = new Set(commands.map(nameOf));
-  expect([...names].sort()).toEqual(['preempt', 'priority', 'simulate', 'status']);
+  const expected = [...NEED_DISTRICT, 'retime', 'scenario', 'drive', 'new', 'simulate'];
+  expect(lines.map(nameOf)).toEqual(expect.arrayContaining(expected));
 });
 
-test.each(commands.filter((commandLine) => !simulations.includes(commandLine)))(
-  'greenwave %s succeeds on a running district',
-  async (commandLine) => {
-    const process = sandbox.start(...commandLine.split(' '), district);
-    expect(await process.ended(150_000), process.stderr).toBe(0);
-  },
-  180_000,
-);
+describe('on a running district', () => {
+  const sandbox = new Sandbox();
+  let district: string;
+  beforeAll(async () => {
+    const shipped = JSON.parse(readFileSync(join(ROOT, 'districts/arterial.json'), 'utf8'));
+    // Use a discovery port that is unique within this test run.
+    const discovery = { port: discoveryPort(10) };
+    district = sandbox.file('arterial.json', { ...shipped, discovery });
+    const up = sandbox.start('up', district, '--no-ui', '--no-traffic', '--json');
+    const isPlan = (command: { kind: string }) => command.kind === 'plan.adopt';
+    const plan = () => up.findFact('replica.committed', ({ command }) => isPlan(command));
+    await up.until('a plan', plan, 120_000);
+  }, 130_000);
+  afterAll(() => sandbox.clear());
 
-test.each(simulations)(
-  'greenwave %s finds no violations',
-  async (commandLine) => {
-    const process = sandbox.start(...commandLine.split(' '));
-    expect(await process.ended(150_000), process.stderr).toBe(0);
-    expect(process.stdout).toContain('no violations');
-  },
-  180_000,
-);
+  test.for(online)('greenwave %s succeeds', options, async (line) => {
+    const run = sandbox.start(...splitWords(line), district);
+    expect(await run.ended(LIMIT_MS), run.stderr).toBe(0);
+  });
+});
+
+describe('on the bundled files', () => {
+  const sandbox = new Sandbox();
+  beforeAll(() => {
+    for (const folder of ['districts', 'examples'])
+      cpSync(join(ROOT, folder), sandbox.path(folder), { recursive: true });
+  });
+  afterAll(() => sandbox.clear());
+  const read = (file: string) => readFileSync(sandbox.path(file), 'utf8');
+
+  test.for(offline)('greenwave %s succeeds', options, async (line, { skip }) => {
+    const name = nameOf(line);
+    skip(NEED_SUMO.includes(name) && !isInstalled, 'SUMO is not installed');
+    const run = sandbox.start(...splitWords(line), ...(name === 'drive' ? SHORT_DRIVE : []));
+    expect(await run.ended(LIMIT_MS), run.stderr).toBe(0);
+    if (name === 'simulate') expect(run.stdout).toContain('no violations');
+  });
+
+  test('the retimed corridor passes the audit', () => {
+    const audit = auditRetiming(read('examples/corridor/UTDF.csv'), read('retimed/UTDF.csv'));
+    expect(audit).toMatchObject({ retimed: 4, problems: [] });
+  });
+
+  test.runIf(isInstalled)('the report names the streets of the corridor', () => {
+    expect(read('control.html')).toContain('Alder Avenue');
+  });
+});

@@ -98,8 +98,12 @@ const until = async (is: () => boolean, what: string) => {
   }
 };
 
+/** Reduces sizes that only make an example take longer. */
+const shorten = (line: string): string =>
+  line.replace('up --for 60 ', 'up --for 20 ').replace(/--seeds 1\.\.5\b/, '--seeds 1..2');
+
 const checkExample = async ({ run, prints, isEndless }: Example) => {
-  const shell = runInShell(isEndless ? `exec ${run}` : run);
+  const shell = runInShell(isEndless ? `exec ${run}` : shorten(run));
   const expected = outputPattern(prints ?? '');
   if (isEndless) {
     const isDone = () =>

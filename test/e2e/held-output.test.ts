@@ -61,7 +61,6 @@ const smallDisk = () => {
     });
     onTestFinished(() => void execFileSync('umount', ['-l', path]));
   } catch {
-    process.stdout.write('skipping the full-disk fault: no permission to mount a file system\n');
     return { path, fill: undefined, free: () => {} };
   }
   const fill = () =>
@@ -136,7 +135,7 @@ const start = async (folder: string) => {
 
 test(
   'lamp changes are not delayed when the driver’s output is paused, closed or full',
-  async () => {
+  async ({ skip }) => {
     const disk = smallDisk();
     const held = await start(disk.path);
     const free = await start(temporaryFolder());
@@ -181,6 +180,7 @@ test(
     held.driver.kill('SIGTERM');
     expect(await held.exit).toBe(0);
     expect(readdirSync(held.latch)).toEqual([]);
+    skip(!disk.fill, 'the full disk was not tested: no permission to mount a file system');
   },
   (SECONDS + 120) * 1_000,
 );

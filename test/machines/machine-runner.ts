@@ -4,6 +4,7 @@
  * timers.
  */
 import {
+  type AnyActorLogic,
   type AnyStateMachine,
   type EventFrom,
   type InputFrom,
@@ -42,7 +43,7 @@ export class MachineRunner<M extends AnyStateMachine> {
   snapshot: SnapshotFrom<M>;
   /** All events emitted so far, with their timestamps. */
   readonly emitted: { atMs: number; event: Emitted }[] = [];
-  readonly #machine: M;
+  readonly #logic: AnyActorLogic;
   readonly #lateMs: () => number;
   #timers: Timer[] = [];
   #batch: Emitted[] = [];
@@ -52,10 +53,16 @@ export class MachineRunner<M extends AnyStateMachine> {
     input: InputFrom<M>,
     { nowMs = 0, lateMs = () => 0 }: RunnerOptions = {},
   ) {
-    this.#machine = machine;
     this.#lateMs = lateMs;
     this.nowMs = nowMs;
     const [snapshot, actions] = initialTransition(machine, input);
+    // XState's `transition` creates an actor for every event. With the machine itself as the logic,
+    // that actor would compute an initial snapshot, which costs more than most transitions.
+    this.#logic = {
+      transition: (...args) => machine.transition(...args),
+      getInitialSnapshot: () => snapshot,
+      getPersistedSnapshot: (current) => current,
+    };
     this.snapshot = snapshot as SnapshotFrom<M>;
     this.#applyActions(actions);
   }
@@ -101,8 +108,8 @@ export class MachineRunner<M extends AnyStateMachine> {
   }
 
   #step(event: AnyEvent): void {
-    const stamped = { ...event, at: this.nowMs } as EventFrom<M>;
-    const [snapshot, actions] = transition(this.#machine, this.snapshot, stamped);
+    const stamped = { ...event, at: this.nowMs };
+    const [snapshot, actions] = transition<AnyActorLogic>(this.#logic, this.snapshot, stamped);
     this.snapshot = snapshot as SnapshotFrom<M>;
     this.#applyActions(actions);
   }

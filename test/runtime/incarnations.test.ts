@@ -97,7 +97,9 @@ test('a node without a store restarts with empty state and a higher incarnation'
   expect(reports).toEqual([]);
 });
 
-test('a node that is repeatedly superseded restarts three times, then reports a duplicate id', async () => {
+test('a node that is repeatedly superseded restarts three times, then reports a duplicate id', {
+  tags: 'long',
+}, async () => {
   let known = FUTURE_INCARNATION;
   const { stores, reports, until, end } = await startNode(undefined, () => {
     known += 2 ** 21;

@@ -47,7 +47,7 @@ test('a node receives only the readings of its own intersection', async () => {
   expect(refused).toEqual([]);
 });
 
-test('a node connects to sensors that start after it', async () => {
+test('a node connects to sensors that start after it', { tags: 'long' }, async () => {
   const one = district();
   const { received } = listener(one);
   const sockets = await openSockets(one);

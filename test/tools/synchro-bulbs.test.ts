@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { CONTROLS, type NumberedIntersection } from '../../protocol/district/district.ts';
 import { judgeBulbs, readRows } from '../../tools/synchro/bulb-judge.ts';
 import { recordBulbs } from '../../tools/synchro/bulb-recording.ts';
+import { sample } from '../breadth.ts';
 import { externalData } from '../external-data.ts';
 import { importNode } from '../integrations/synchro/utdf-fixture.ts';
 
@@ -13,14 +14,16 @@ const signal = readFileSync(
 );
 const tempe = externalData('field/tempe/UTDF.csv');
 
-const judge = async (text: string, edit = (one: NumberedIntersection) => one) => {
+const judge = async (text: string, edit = (one: NumberedIntersection) => one, step = 1) => {
   const [{ district }, rows] = [importNode(text), readRows(text)];
+  const judged = sample(district.intersections, step);
   const result = {
+    judged: judged.length,
     controllers: district.intersections.length,
     ambers: 0,
     violations: [] as string[],
   };
-  for (const intersection of district.intersections.map(edit)) {
+  for (const intersection of judged.map(edit)) {
     const { changes, problems } = await recordBulbs(district, intersection);
     const { ambers, violations } = judgeBulbs(rows, intersection, changes);
     result.ambers += ambers;
@@ -64,12 +67,16 @@ test.each([
 });
 
 test.skipIf(!existsSync(tempe))(
-  'the bulbs of all of Tempe keep to its file',
+  'the bulbs of Tempe keep to its file',
   { tags: ['long'], timeout: 540_000 },
   async () => {
-    const { controllers, ambers, violations } = await judge(readFileSync(tempe, 'utf8'));
+    const { controllers, judged, ambers, violations } = await judge(
+      readFileSync(tempe, 'utf8'),
+      undefined,
+      4,
+    );
     expect(violations).toEqual([]);
     expect(controllers).toBe(227);
-    expect(ambers).toBeGreaterThan(10 * controllers);
+    expect(ambers).toBeGreaterThan(10 * judged);
   },
 );

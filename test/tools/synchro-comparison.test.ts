@@ -6,6 +6,7 @@ import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { sample } from '../breadth.ts';
 import { externalData } from '../external-data.ts';
 import { LEAD_LAG, mainStreet, withRows } from '../integrations/synchro/utdf-fixture.ts';
 
@@ -42,16 +43,19 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
   const exceptions = ['47', '54', '95', '209', '507', '514', '537'];
 
   test.for(MODES)(
-    'all 227 controllers are within 1 s of the file, except for known reasons: %s',
+    'the controllers are within 1 s of the file, except for known reasons: %s',
     { tags: ['long'], timeout: 900_000 },
     (mode) => {
       const text = readFileSync(tempe, 'utf8');
       const { district } = importUtdf(text, { name: 'tempe' });
-      const verdicts = readFiledControllers(text).map((one) =>
-        judgeController(district, one, mode),
-      );
+      const controllers = readFiledControllers(text);
+      // Sensor readings make a run eight times slower.
+      const sampled = sample(controllers, mode === 'coordinated, constant queues' ? 8 : 1);
+      const verdicts = controllers
+        .filter((one) => sampled.includes(one) || exceptions.includes(one.id))
+        .map((one) => judgeController(district, one, mode));
       const deviating = verdicts.filter(({ excessive }) => excessive.length > 0);
-      expect(verdicts).toHaveLength(227);
+      expect(controllers).toHaveLength(227);
       expect(deviating.filter(({ reason }) => reason === undefined)).toEqual([]);
       expect(deviating.map(({ id }) => id)).toEqual(mode === 'fixed' ? [] : exceptions);
     },

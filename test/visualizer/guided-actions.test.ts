@@ -1,4 +1,8 @@
-/** Tests the guided actions and the descriptions of their outcomes, in simulated districts. */
+/**
+ * Tests the guided actions and the descriptions of their outcomes, in simulated districts.
+ *
+ * @module-tag long
+ */
 import { expect, test } from 'vitest';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import {

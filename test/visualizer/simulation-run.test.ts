@@ -1,6 +1,8 @@
 /**
  * Tests the in-browser simulation, which runs the real node code and can create a link to any point
  * in time.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../simulation/district/generated-district.ts';

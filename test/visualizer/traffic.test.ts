@@ -1,5 +1,7 @@
 /**
  * Tests traffic in the journal model: the positions of vehicles and the lanes that they came from.
+ *
+ * @module-tag long
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';

@@ -83,7 +83,7 @@ describe('a viewer', () => {
     }
   });
 
-  test('receives snapshots that the rebuilt machines can resolve', () => {
+  test('receives snapshots that the rebuilt machines can resolve', { tags: 'long' }, () => {
     const { viewer, node } = nodes[2] as (typeof nodes)[number];
     for (const name of Object.keys(concerns) as (keyof typeof concerns)[]) {
       const id = `town/n3/${name}`;
@@ -247,7 +247,7 @@ const isChange = (
   return JSON.stringify(last?.snapshot) !== JSON.stringify(snapshot);
 };
 
-test('inspection does not change the behaviour of a node', async () => {
+test('inspection does not change the behaviour of a node', { tags: 'long' }, async () => {
   const run = async (isInspected: boolean) => {
     const town = new InspectedDistrict(3, 5);
     const open = isInspected ? town.inspect.bind(town) : town.open.bind(town);

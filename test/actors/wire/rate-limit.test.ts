@@ -124,7 +124,7 @@ describe('the term bound', () => {
     }
   });
 
-  test('never rejects terms that result from normal elections', () => {
+  test('never rejects terms that result from normal elections', { tags: 'long' }, () => {
     const { now, pass } = clock();
     const terms = new CounterBound(now, TERM_STEP_MAX);
     for (let term = 1; term < 3 * TERM_STEP_MAX; term += 1) {

@@ -66,7 +66,9 @@ test('an output directory that contains files from a different split is rejected
   expect(readdirSync(output)).toEqual(before);
 });
 
-test('a city can be imported and split, but is rejected as a district', async () => {
+test('a city can be imported and split, but is rejected as a district', {
+  tags: 'long',
+}, async () => {
   const count = 1100;
   const city = join(folder, 'city.csv');
   writeFileSync(city, streetOf(count));

@@ -16,8 +16,6 @@ import { startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 import { httpRequest, metricValue } from './http-client.ts';
 
-if (!promtool) console.log('skipping metric validation: promtool is not installed');
-
 let sandbox: Sandbox;
 beforeEach(() => {
   sandbox = new Sandbox();
@@ -32,6 +30,13 @@ const startMetrics = async (file: string): Promise<{ metrics: Process; url: URL 
   );
   return { metrics, url: new URL(address) };
 };
+
+test.skipIf(!promtool)('promtool accepts the metrics of a running district', async () => {
+  const run = await startDistrict(sandbox, crossroads(2, discoveryPort(12)));
+  const { body } = await httpRequest((await startMetrics(run.file)).url);
+  expect(metricValue(body, 'greenwave_node_up', 'node="n1"')).toBe(1);
+  expect(runPromtool(['check', 'metrics'], body)).toBe('');
+});
 
 test('reports running nodes, the leader, failed nodes and host readiness', async () => {
   const run = await startDistrict(sandbox, crossroads(2, discoveryPort(12)));
@@ -53,7 +58,6 @@ test('reports running nodes, the leader, failed nodes and host readiness', async
     );
   }
   expect(metricValue(first, 'greenwave_lamps_latched', 'intersection="x1"')).toBe(0);
-  if (promtool) expect(runPromtool(['check', 'metrics'], first)).toBe('');
 
   expect(await httpRequest(new URL('/readyz', url))).toEqual({ status: 200, body: 'ok\n' });
   // In a two-node cluster, the leader is the only voter. Kill the other node.

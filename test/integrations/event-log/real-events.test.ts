@@ -1,6 +1,8 @@
 /**
  * Compares the measures of 246,413 real events from three controllers, row by row, with the output
  * of Oregon DOT's `atspm` package. The events are not part of the repository.
+ *
+ * @module-tag long
  */
 
 import { existsSync } from 'node:fs';

@@ -95,7 +95,9 @@ const createStubbornCommand = () => {
 const expectEnded = (pids: readonly string[]) =>
   vi.waitFor(() => expect(pids.filter(isRunning)).toEqual([]), { timeout: LONG_MS });
 
-test('closing ends a controller that hangs, and its children', { tags: 'linux' }, async () => {
+test('closing ends a controller that hangs, and its children', {
+  tags: ['linux', 'long'],
+}, async () => {
   const { command, readPids } = createStubbornCommand();
   const { controller } = start(command);
   const pids = await readPids();

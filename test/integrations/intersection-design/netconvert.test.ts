@@ -1,4 +1,8 @@
-/** Compares the conflicts of generated junctions with the foes that SUMO's netconvert computes. */
+/**
+ * Compares the conflicts of generated junctions with the foes that SUMO's netconvert computes.
+ *
+ * @module-tag long
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -29,7 +29,10 @@ const usesBorderForecast = (districts: JoinedDistricts): boolean => {
   return includesBorderGroup(withForecast?.green) && !includesBorderGroup(withoutForecast?.green);
 };
 
-test('a node plans a green for vehicles that only the neighbouring district has detected', async () => {
+test('a node plans a green for vehicles that only the neighbouring district has detected', {
+  tags: 'long',
+  timeout: 120_000,
+}, async () => {
   const districts = new JoinedDistricts({ seed: 1, perHour: 400, hasGateways: true });
   let isPlanned = false;
   for (let second = 0; second < 900 && !isPlanned; second += 1) {
@@ -37,4 +40,4 @@ test('a node plans a green for vehicles that only the neighbouring district has 
     isPlanned = usesBorderForecast(districts);
   }
   expect(isPlanned).toBe(true);
-}, 120_000);
+});

@@ -73,17 +73,20 @@ test.each([
   expect(harness.closed).toMatch(reason);
 });
 
-test('every status in the SXL is returned in the format that the SXL specifies', async () => {
-  const harness = await connected();
-  for (const [code, { componentKind, values, until }] of Object.entries(statuses)) {
-    if (until !== undefined) continue;
-    const sS = Object.entries(values).flatMap(([n, value]) =>
-      typeof value === 'object' && value.until !== undefined ? [] : [{ sCI: code, n }],
-    );
-    harness.send({ type: 'StatusRequest', cId: idOf(componentKind), sS });
-    expect(harness.takeMessages()).toMatchObject([{ type: 'StatusResponse', sS }]);
-  }
-});
+test.runIf(hasOfficialSchemas)(
+  'every status in the SXL is returned in the format that the SXL specifies',
+  async () => {
+    const harness = await connected();
+    for (const [code, { componentKind, values, until }] of Object.entries(statuses)) {
+      if (until !== undefined) continue;
+      const sS = Object.entries(values).flatMap(([n, value]) =>
+        typeof value === 'object' && value.until !== undefined ? [] : [{ sCI: code, n }],
+      );
+      harness.send({ type: 'StatusRequest', cId: idOf(componentKind), sS });
+      expect(harness.takeMessages()).toMatchObject([{ type: 'StatusResponse', sS }]);
+    }
+  },
+);
 
 test('an unavailable status has quality unknown, and a status of an unknown component has quality undefined', async () => {
   const harness = await connected();

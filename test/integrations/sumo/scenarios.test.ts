@@ -2,6 +2,8 @@
  * Checks on seven real networks that no imported stage gives green to two conflicting links, unless
  * one is permissive and must yield. The reference is a second network parser that shares no code
  * with the importer.
+ *
+ * @module-tag long
  */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

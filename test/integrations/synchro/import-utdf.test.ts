@@ -145,6 +145,7 @@ if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe} does no
 
 test.runIf(existsSync(tempe))(
   'a real city of 243 signals is imported with the file’s phases, cycles, offsets and clearance times',
+  { tags: 'long', timeout: 60_000 },
   () => {
     const saved = readFileSync(tempe, 'utf8');
     // Search only from the [Timeplans] section onwards, because the section for links also has an
@@ -183,5 +184,4 @@ test.runIf(existsSync(tempe))(
     expect(plans[0]?.intersections).toHaveLength(227);
     expect(JSON.stringify(plans[0]).length).toBeLessThan(FRAME_BYTES_MAX / 4);
   },
-  60_000,
 );

@@ -127,7 +127,7 @@ describe('on the bundled arterial', () => {
     return { cycleS: plan.cycleS, lights };
   };
 
-  test('the total bandwidth is at least 95 % of the optimum', () => {
+  test('the total bandwidth is at least 95 % of the optimum', { tags: 'long' }, () => {
     const plan = buildPlan(state, 'p');
     const street = streetOf(plan);
     const widths = measureBands(

@@ -37,7 +37,9 @@ test('the random intersections are valid and varied', () => {
   ).toBeGreaterThan(30);
 });
 
-test('the driver accepts the sequence for every pair of stages, and the safety checker finds no violation', () => {
+test('the driver accepts the sequence for every pair of stages, and the safety checker finds no violation', {
+  tags: 'long',
+}, () => {
   for (let seed = 0; seed < INTERSECTIONS; seed += 1) {
     const intersection = anyIntersection(seeded(seed));
     for (const from of intersection.stages) {

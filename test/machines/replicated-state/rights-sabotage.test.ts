@@ -9,8 +9,13 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { type Copy, copyOf, type Sabotage } from '../../simulation/model-checker/sabotaged-copy.ts';
 import { RightsSimulation, type Rules, STEPS } from './rights-simulation.ts';
 
+interface Case extends Omit<Sabotage, 'file'> {
+  /** Where the search starts, for a bug that few seeds expose. It still tries every seed. */
+  readonly firstSeed?: number;
+}
+
 const file = 'machines/replicated-state/right-of-way.ts';
-const cases: Record<string, Omit<Sabotage, 'file'>> = {
+const cases: Record<string, Case> = {
   'conflicting greens appear if right-of-way leases are separated by the maximum clock error instead of twice that error':
     {
       replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
@@ -33,6 +38,7 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
   'conflicting greens appear if the clock drift before the latest leader change is ignored': {
     replace: 'to.boundMs + before.boundMs + accumulatedDriftMs',
     by: 'to.boundMs + before.boundMs',
+    firstSeed: 633,
   },
   'conflicting greens appear if the error bound of the new leader is omitted from a chain of timescales':
     {
@@ -75,19 +81,23 @@ const cases: Record<string, Omit<Sabotage, 'file'>> = {
     {
       replace: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
       by: 'maxElapsedMs(timing.rightHorizonMs, ',
+      firstSeed: 1967,
     },
   'conflicting greens appear if the waiting period of a joining node omits the clock drift': {
     replace:
       'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, timing.clockDriftPpmMax)',
     by: 'maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, 0 * timing.clockDriftPpmMax)',
+    firstSeed: 1636,
   },
   'conflicting greens appear if a released lease can be extended': {
     replace: 'if (extended.released)',
     by: 'if (false)',
+    firstSeed: 812,
   },
   'conflicting greens appear if any incarnation of a node may release the node’s lease': {
     replace: 'if (registeredIncarnation !== incarnation)',
     by: 'if (false)',
+    firstSeed: 1817,
   },
   'conflicting greens appear if a right-of-way lease is pruned as soon as it ends': {
     replace: 'isRetained(state, interval, command) &&',
@@ -131,10 +141,11 @@ const loadSabotagedRules = async (sabotage: Omit<Sabotage, 'file'>): Promise<Rul
 describe('mutations of the right-of-way rules', () => {
   test.each(Object.entries(cases))(
     '%s',
-    async (_, sabotage) => {
+    async (_, { firstSeed = 1, ...sabotage }) => {
       const rules = await loadSabotagedRules(sabotage);
       let violation: string | undefined;
-      for (let seed = 1; violation === undefined && seed <= SIMULATIONS_MAX; seed += 1) {
+      for (let k = 0; violation === undefined && k < SIMULATIONS_MAX; k += 1) {
+        const seed = ((firstSeed - 1 + k) % SIMULATIONS_MAX) + 1;
         violation = new RightsSimulation(rules, seed).run(STEPS);
       }
       expect(violation).toMatch(/^n\d\.\d+ by .* and n\d\.\d+ by .* for [\d.e-]+ ms$/);

@@ -27,10 +27,7 @@ export const pass = (runner: ControllerRunner, ms: number) => {
   const untilMs = runner.nowMs + ms;
   while (runner.nowMs < untilMs) {
     runner.pass(Math.min(50, untilMs - runner.nowMs));
-    const show = only(
-      runner.emitted.map(({ event }) => event),
-      'lamps.show',
-    ).at(-1);
+    const show = lastShow(runner);
     const lamps: Lamps = {};
     for (const [group, steps] of Object.entries(show?.timelines ?? {})) {
       lamps[group] = steps.find((step) => step.untilMs > runner.nowMs)?.lamp ?? 'red';

@@ -48,6 +48,7 @@ test.each<[Control, number]>([
   ['adaptive', 3],
 ])(
   'random intersections under %s control break no rule',
+  { tags: 'long', timeout: SEEDS * 5000 },
   (control, remainder) => {
     const modes = new Set<string>();
     const failures = Array.from({ length: SEEDS }, (_, k) => {
@@ -60,5 +61,4 @@ test.each<[Control, number]>([
     expect(failures.flat()).toEqual([]);
     expect([...modes]).toEqual(expect.arrayContaining([control, 'preempted']));
   },
-  SEEDS * 5000,
 );

@@ -6,6 +6,7 @@ import { type Departure, depart } from '../../../runtime/ad-hoc/departure.ts';
 import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
 import { createRequestListener } from '../../../runtime/ad-hoc/retirement-requests.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
+import { further } from '../../breadth.ts';
 
 const startCluster = async (count: number, seed = 1) => {
   const simulation = createSimulation({
@@ -98,7 +99,7 @@ test('without a majority nobody is retired, and restarted nodes restore the clus
   expectCluster(simulation.ids);
 });
 
-test.for([1, 2, 3])(
+test.for([1, ...further(2, 3)])(
   'all seven voters of twelve nodes can leave at once (seed %i)',
   { tags: ['long'] },
   async (seed) => {

@@ -54,6 +54,7 @@ test.each([
   ],
 ] as const)(
   'if the driver %s, the latch is not cleared and the reason is returned',
+  { tags: 'long' },
   async (_, onConnection, refused) => {
     const { path, file } = await startFakeDriver(onConnection);
     expect(await clearLatch(readDistrict(file), 'crossing', { socket: path })).toEqual({

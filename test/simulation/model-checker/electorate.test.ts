@@ -7,7 +7,10 @@ import { explore } from '../../../simulation/model-checker/breadth-first-search.
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import { electorate } from '../../../simulation/model-checker/models/electorate.ts';
 
-test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', () => {
+test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', {
+  tags: ['long', 'repeated'],
+  timeout: 60_000,
+}, () => {
   const space = new StateSpace(electorate);
   const { verdict, states, transitions, depth } = explore(space);
   expect({ verdict, states, transitions, depth }).toEqual({
@@ -15,4 +18,4 @@ test('a failed voter is removed only after settleMs, and a majority of the voter
     ...electorate.counts,
   });
   expect([...space.reached].sort()).toEqual(Object.keys(electorate.sometimes).sort());
-}, 60_000);
+});

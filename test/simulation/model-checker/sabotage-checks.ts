@@ -8,6 +8,7 @@ import { logKey } from '../../../machines/consensus/log.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Bounds, Model } from '../../../simulation/model-checker/model.ts';
+import type * as All from '../../../simulation/model-checker/models/all-models.ts';
 import type * as Election from '../../../simulation/model-checker/models/election.ts';
 import type * as Electorate from '../../../simulation/model-checker/models/electorate.ts';
 import type * as Genesis from '../../../simulation/model-checker/models/genesis.ts';
@@ -20,6 +21,7 @@ import type { NodeView } from '../../../simulation/model-checker/node-model.ts';
 
 /** The model and rule modules, loaded from a copy of the source. */
 export interface CopiedModels {
+  readonly all: typeof All;
   readonly election: typeof Election;
   readonly replica: typeof ReplicaModel;
   readonly electorate: typeof Electorate;
@@ -185,8 +187,6 @@ interface RightsOptions {
   readonly turns?: boolean;
   readonly gapS?: number;
   readonly entriesMax?: number;
-  readonly orders?: 'given' | 'standing';
-  readonly timeSyncMs?: number;
   readonly within: Partial<Bounds>;
 }
 
@@ -225,24 +225,6 @@ export const checks = {
       maxGreenS: 5,
       entriesMax: 5,
       within: { crashes: 1, requests: 1, ticks: 4 },
-    }),
-
-  'an override to flashing amber and back': (models: CopiedModels) =>
-    rightsWith(models, {
-      called: 'west',
-      orders: 'given',
-      timeSyncMs: 20_000,
-      entriesMax: 7,
-      within: { requests: 2 },
-    }),
-
-  'normal operation after flashing amber': (models: CopiedModels) =>
-    rightsWith(models, {
-      called: 'west',
-      orders: 'standing',
-      timeSyncMs: 20_000,
-      entriesMax: 3,
-      within: { requests: 1, letters: 1, stalls: 3, ticks: 5 },
     }),
 
   'an election with a crash': (models: CopiedModels) =>
@@ -366,4 +348,18 @@ export const checks = {
     }),
 } satisfies Record<string, (models: CopiedModels) => Model>;
 
-export type CheckName = keyof typeof checks;
+const shipped =
+  (name: string) =>
+  ({ all }: CopiedModels): Model => {
+    const model = all.models.find((one) => one.name === name);
+    if (!model) throw new Error(`unknown model ${name}`);
+    return model;
+  };
+
+/** Models of `greenwave check`, which `rights.test.ts` searches with the unchanged machines. */
+export const shippedChecks = {
+  'an override to flashing amber and back': shipped('rights-ordered'),
+  'normal operation after flashing amber': shipped('rights-resumed'),
+};
+
+export type CheckName = keyof typeof checks | keyof typeof shippedChecks;

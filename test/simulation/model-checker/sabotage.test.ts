@@ -12,7 +12,7 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import type * as Explore from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Worlds from '../../../simulation/model-checker/cluster-state-space.ts';
-import { type CheckName, type CopiedModels, checks } from './sabotage-checks.ts';
+import { type CheckName, type CopiedModels, checks, shippedChecks } from './sabotage-checks.ts';
 import { type Copy, copyOf, original, type Sabotage } from './sabotaged-copy.ts';
 
 /**
@@ -326,6 +326,7 @@ const SEARCH_TIMEOUT_MS = 300_000;
 
 const runSearch = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
   const models: CopiedModels = {
+    all: (await load('simulation/model-checker/models/all-models.ts')) as CopiedModels['all'],
     election: (await load(
       'simulation/model-checker/models/election.ts',
     )) as CopiedModels['election'],
@@ -347,7 +348,8 @@ const runSearch = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
   const { StateSpace } = (await load(
     'simulation/model-checker/cluster-state-space.ts',
   )) as typeof Worlds;
-  return explore(new StateSpace(checks[check](models)), { statesMax: STATES_MAX });
+  const createModel = { ...checks, ...shippedChecks }[check];
+  return explore(new StateSpace(createModel(models)), { statesMax: STATES_MAX });
 };
 
 const copies: Copy[] = [];

@@ -1,6 +1,8 @@
 /**
  * Tests lease-based reads in a running simulation: from an isolated leader, from its successor, and
  * from a leader that is stopping.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { formerLeaseMs } from '../../../machines/consensus/lease.ts';

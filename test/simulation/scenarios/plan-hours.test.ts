@@ -1,6 +1,8 @@
 /**
  * Tests time-of-day plans with complete nodes. The wall clock of the leader's host determines which
  * plan is adopted.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';

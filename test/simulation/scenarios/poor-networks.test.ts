@@ -1,4 +1,8 @@
-/** Tests that a district keeps a working leader on slow and half-broken networks. */
+/**
+ * Tests that a district keeps a working leader on slow and half-broken networks.
+ *
+ * @module-tag long
+ */
 import { expect, test } from 'vitest';
 import type { CommandOutcome } from '../../../actors/command-submitter.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';

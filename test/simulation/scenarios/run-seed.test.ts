@@ -7,6 +7,7 @@ import { generateSchedule } from '../../../simulation/scenarios/fault-schedule.t
 import { generateFaults, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { sumOutcomes } from '../../../simulation/scenarios/run-totals.ts';
 import { shrink } from '../../../simulation/scenarios/shrink.ts';
+import { further } from '../../breadth.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -21,7 +22,7 @@ const runHeavy = async (seed: number) => {
 };
 test.each([1, 2])(HEAVY, { timeout: 30_000 }, runHeavy);
 test.each([3, 4])(HEAVY, { tags: ['long', 'repeated'], timeout: 30_000 }, runHeavy);
-test.each([5, 6, 7, 8])(HEAVY, { tags: 'long', timeout: 30_000 }, runHeavy);
+test.each([5, ...further(6, 7, 8)])(HEAVY, { tags: 'long', timeout: 30_000 }, runHeavy);
 
 const APART =
   'seed %i ends with one cluster when six nodes bootstrap separately under heavy faults';

@@ -95,7 +95,9 @@ test('an isolated leader steps down, and does not disrupt the new leader when it
   golden.expectGolden('cut-off-leader', 'The leader is cut off and returns');
 });
 
-test('a follower that is far behind receives a snapshot and the tail of the log', async () => {
+test('a follower that is far behind receives a snapshot and the tail of the log', {
+  tags: ['long', 'repeated'],
+}, async () => {
   const { city, golden, others } = await startFiveNodes(25, 50);
   const late = others.at(-1) as string;
   city.kill(late);

@@ -10,6 +10,7 @@ import {
   generateNodeCounts,
 } from '../../../simulation/district/shared-district.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { further } from '../../breadth.ts';
 
 const MINUTES = 4;
 
@@ -32,9 +33,8 @@ test.each<[number, number, boolean]>([
 
 test.each<[number, number, boolean]>([
   [1, 12, false],
-  [2, 12, false],
-  [3, 8, false],
   [4, 8, true],
+  ...further<[number, number, boolean]>([2, 12, false], [3, 8, false]),
 ])(SEED, { tags: 'long', timeout: 90_000 }, runSeed);
 
 test('without faults, every shared intersection serves all its signal groups, and preemption calls get their green', {

@@ -1,6 +1,8 @@
 /**
  * Tests nodes that lose their disk while their host's wall clock is set back. Their peers have seen
  * a newer incarnation, but the nodes must still return to service.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';

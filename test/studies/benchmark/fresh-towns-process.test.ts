@@ -20,6 +20,13 @@ warnIfSumoMissing('the generation of random scenarios');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-towns-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
+let crossings: Promise<string> | undefined;
+/** Generates a scenario with crossings, once for all tests. */
+const generateCrossings = () => {
+  crossings ??= generateScenario(join(folder, 'shared'), 'december', 'town-01');
+  return crossings;
+};
+
 const contents = (file: string) =>
   ['.rou.xml', '.net.xml'].map((ending) =>
     // Ignore the XML comment in which netgenerate records the current time and its options.
@@ -31,14 +38,14 @@ test.skipIf(!canRun)(
   { tags: 'long', timeout: 600_000 },
   async () => {
     const [one, same, other] = [
-      await generateScenario(join(folder, 'one'), 'a seed', 'town-01'),
-      await generateScenario(join(folder, 'same'), 'a seed', 'town-01'),
-      await generateScenario(join(folder, 'other'), 'another seed', 'town-01'),
+      await generateCrossings(),
+      await generateScenario(join(folder, 'same'), 'december', 'town-01'),
+      await generateScenario(join(folder, 'other'), 'a seed', 'town-01'),
     ];
     expect(contents(same)).toEqual(contents(one));
     expect(contents(other)).not.toEqual(contents(one));
     const own = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
-    const { meanDelayS, teleports } = await runBaselinePrograms(await readScenario(one), own);
+    const { meanDelayS, teleports } = await runBaselinePrograms(await readScenario(other), own);
     expect(meanDelayS).toBeGreaterThan(40);
     expect(teleports).toBeLessThanOrEqual(2);
   },
@@ -62,7 +69,7 @@ test.skipIf(!canRun)(
   'a generated scenario with crossings has pedestrians, and SUMO accepts its baseline programs',
   { timeout: 120_000 },
   async () => {
-    const file = await generateScenario(join(folder, 'crossings'), 'december', 'town-01');
+    const file = await generateCrossings();
     const own = { control: 'sumo-actuated', seed: 1, teleportS: 300 } as const;
     const { people, meanPeopleDelayS } = await runBaselinePrograms(await readScenario(file), own);
     expect(people).toBeGreaterThan(100);
@@ -74,7 +81,7 @@ test.skipIf(!canRun)(
   'with --as-filed, nodes that run a program with short pedestrian clearances have its delay',
   { timeout: 180_000 },
   async () => {
-    const file = await generateScenario(join(folder, 'as-filed'), 'december', 'town-01');
+    const file = await generateCrossings();
     const compare = async (...args: string[]) => {
       const options = ['--seeds', '1..1', '--until', '300', '--detection', 'vehicles,connected=5%'];
       const drive = new Process(['drive', file, ...options, '--json', ...args], folder);

@@ -1,6 +1,8 @@
 /**
  * Tests that readers refuse a file soon after it exceeds a limit. The files are endless, and the
  * bytes that a reader takes are counted, so the tests do not depend on the speed of the machine.
+ *
+ * @module-tag long
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';

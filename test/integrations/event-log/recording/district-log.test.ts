@@ -1,6 +1,8 @@
 /**
  * Runs a district in virtual time, and checks that its event logs match the lamp states and that
  * the measures match independent counts.
+ *
+ * @module-tag long
  */
 import { beforeAll, expect, test } from 'vitest';
 import type { Detector } from '../../../../integrations/event-log/detectors.ts';

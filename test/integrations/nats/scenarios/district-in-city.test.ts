@@ -6,6 +6,7 @@
 import { expect, test } from 'vitest';
 import { simulateDistrictInCity } from '../../../../integrations/nats/scenarios/district-in-city.ts';
 import type { JournalLine } from '../../../../protocol/journal/journal.ts';
+import { further } from '../../../breadth.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -20,7 +21,7 @@ const run = async (seed: number) => {
   expect(counts.gatewayStarts).toBeGreaterThan(2);
 };
 test.each([1])(TEST_NAME, { timeout: 60_000 }, run);
-test.each([2, 3, 4, 5, 6, 7, 8, 9])(TEST_NAME, { tags: 'long', timeout: 60_000 }, run);
+test.each([2, 3, 4, ...further(5, 6, 7, 8, 9)])(TEST_NAME, { tags: 'long', timeout: 60_000 }, run);
 
 test('the lamp sequence is the same whether or not the district belongs to a city', async () => {
   const lampsOf = async (isInCity: boolean) => {

@@ -1,6 +1,8 @@
 /**
  * Tests the parsing of `--kill` and `--cut`, and the effects of these faults on a simulated
  * district without traffic.
+ *
+ * @module-tag long
  */
 import { expect, test } from 'vitest';
 import { FaultEffects, findLeader } from '../../../../integrations/sumo/drive/fault-effects.ts';

@@ -1,4 +1,8 @@
-/** Fuzzes the TraCI parser: any input either yields values or raises a `TraciError`. */
+/**
+ * Fuzzes the TraCI parser: any input either yields values or raises a `TraciError`.
+ *
+ * @module-tag long
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseResponses } from '../../../../integrations/sumo/traci/commands.ts';

@@ -3,7 +3,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { builtInMachineSource } from '../../../../integrations/generated-tests/machine-modules.ts';
 import { allMachines } from '../../../../simulation/test-generator/event-domains/all-machines.ts';
 import { generatePaths } from '../../../../simulation/test-generator/generate.ts';
@@ -13,15 +13,19 @@ import { ROOT } from '../../../source-text.ts';
 const FOLDER = 'test/generated';
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
-describe.each(allMachines)('the machine $name', (subject) => {
-  const { suite, coverage } = generatePaths(subject.name, subject.machine, subject.eventDomain);
+describe.each(allMachines)('the machine $name', { tags: 'long' }, (subject) => {
+  let generated: ReturnType<typeof generatePaths>;
+  beforeAll(() => {
+    generated = generatePaths(subject.name, subject.machine, subject.eventDomain);
+  }, 300_000);
 
   test('has generated tests that are up to date (npm run generate)', () => {
-    const text = sourceOf(suite, builtInMachineSource(subject, FOLDER));
+    const text = sourceOf(generated.suite, builtInMachineSource(subject, FOLDER));
     expect(read(`${FOLDER}/${subject.name}.test.ts`) === text).toBe(true);
   });
 
   test('has every state, transition and guard outcome covered or explained as unreachable', () => {
+    const { coverage } = generated;
     expect(coverage.uncovered.filter(({ reason }) => reason === undefined)).toEqual([]);
     expect(coverage.needless).toEqual([]);
   });
@@ -30,11 +34,11 @@ describe.each(allMachines)('the machine $name', (subject) => {
     const published = JSON.parse(read('visualizer/views/statecharts/coverage.json')) as {
       machine: string;
     }[];
-    const { machine, uncovered } = coverage;
+    const { machine, uncovered } = generated.coverage;
     expect(published.find((one) => one.machine === machine)).toEqual({
       machine,
       uncovered,
-      counts: suite.counts,
+      counts: generated.suite.counts,
     });
   });
 });

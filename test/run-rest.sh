@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# Runs every test that `npm test` leaves out. Vitest runs projects one after another, so this script
+# pairs tests that mostly wait with tests that only compute. It continues after a failure.
+set -uo pipefail
+cd "$(dirname "$0")/.."
+
+status=0
+log=$(mktemp)
+trap 'rm -f "$log"' EXIT
+
+run() { vitest run "$@" || status=1; }
+start_background() { "$@" >"$log" 2>&1 & }
+await_background() {
+  wait $! || status=1
+  cat "$log"
+}
+
+# Loading a file only to find that it has no long test takes time.
+long_files=$(grep -rlE --include='*.test.ts' "@module-tag long|'long'" test)
+
+# These files can run on idle cores, because their timeouts are many times what they need.
+patient='model-checker/(election|genesis|merge|replica|roster|sabotage|voters)|scenarios/shared-hours'
+patient="/($patient|tools/(synchro-bulbs|synchro-comparison|retiming-audit)|fallback/cycle)\.test"
+
+start_background vitest run --project waiting
+run --project virtual --tags-filter long $(grep -vE "$patient" <<<"$long_files")
+run --project reference --tags-filter 'repeated || !long'
+await_background
+
+start_background nice -n 19 vitest run --project virtual --tags-filter long --no-file-parallelism \
+  $(grep -E "$patient" <<<"$long_files")
+run --project browser
+run --project smoke --tags-filter long
+run --project network
+await_background
+
+# The first project leaves no idle time, and the second measures latencies.
+run --project processes --project alone
+
+exit $status
