@@ -47,7 +47,6 @@ import {
   initialGreenUtilisation,
   updateGreenUtilisation,
 } from './green-utilisation.ts';
-import { initialLoopDemand, type LoopDemand, updateLoopDemand } from './loop-demand.ts';
 import { removeParkedVehicles, type Standstill } from './parked-vehicles.ts';
 import { findNewPedestrianCalls } from './pedestrian-demand.ts';
 import {
@@ -89,7 +88,6 @@ export interface ArrivalsInput {
 export interface Context extends ArrivalsInput, CompletionState {
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
-  readonly loopDemand: LoopDemand;
   readonly greenUtilisation: GreenUtilisation;
   /** The stopped vehicles that have left green unused, and may be parked. */
   readonly standstills: readonly Standstill[];
@@ -172,13 +170,6 @@ export const arrivalsMachine = setup({
       });
       const neighbourhood = { intersection, links };
       const unfed = findUnfedGroups(context.linkUse, neighbourhood);
-      const loopDemand = updateLoopDemand(context.loopDemand, {
-        intersection,
-        frame: event,
-        diagnosis,
-        lamps,
-        unfed,
-      });
       const greenUtilisation = updateGreenUtilisation(intersection, context.greenUtilisation, {
         expected,
         lamps,
@@ -190,7 +181,6 @@ export const arrivalsMachine = setup({
         hasEstimate,
         recallCalls,
         estimator,
-        loopDemand,
         standstills,
         sensors,
         greenUtilisation,
@@ -222,7 +212,8 @@ export const arrivalsMachine = setup({
         lamps,
         expected,
         estimator,
-        loopDemand,
+        frame: event,
+        diagnosis,
         greenUtilisation,
         platoons,
         fullStreets: context.fullStreets,
@@ -302,7 +293,6 @@ export const arrivalsMachine = setup({
     })),
     resetEstimate: assign(({ context: { intersection } }) => ({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
-      loopDemand: initialLoopDemand,
       standing: initialStandingQueues,
       exits: initialSharedExits,
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
@@ -336,7 +326,6 @@ export const arrivalsMachine = setup({
     recallCalls: [],
     hasEstimate: false,
     estimator: initialEstimatorState(input.intersection ?? { groups: [] }),
-    loopDemand: initialLoopDemand,
     greenUtilisation: initialGreenUtilisation(input.intersection ?? { groups: [] }),
     leader: null,
     flowsReportedMs: null,

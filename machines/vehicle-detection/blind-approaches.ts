@@ -1,19 +1,15 @@
 /**
- * Finds the approaches whose camera or tracker is suspect, and presumes their demand. A blind
- * sensor reports an empty road, so the diagnostics cannot tell that it has failed if it has never
- * worked. Pure helper functions for `arrivals.ts`.
- *
- * A program gives its critical signal groups about the same degree of saturation. A suspect
- * approach is therefore presumed to use as much of its filed green as the busiest working one. The
- * presumption is lower if the approaches that share its green are quiet too, because an empty street
- * is more likely than two failures. For the same reason, it is divided by the number of silent
- * approaches. An approach that its upstream neighbour confirms as unused is not suspect.
+ * Finds the approaches whose camera or tracker is suspect, and raises their alarms. A blind sensor
+ * reports an empty road, so the diagnostics cannot tell that it has failed if it has never worked.
+ * Pure helper functions for `unseen-demand.ts`.
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
 import { type GreenUtilisation, greenUtilisationOf } from './green-utilisation.ts';
+import type { SensedStream } from './presumed-flows.ts';
 import { type EstimatorState, flowOf, type TrafficEstimate } from './traffic-estimate.ts';
+import { type UnseenFlow, unseenFlowOf } from './unseen-vehicles.ts';
 
 export interface ApproachActivity {
   readonly elapsedS: number;
@@ -66,55 +62,56 @@ interface Measurements {
   readonly utilisation: GreenUtilisation;
   /** The signal groups whose sensors are known to have failed or to be missing. */
   readonly recalled: readonly string[];
-  /** The signal groups for which the upstream neighbours have announced nobody. */
-  readonly unfed: readonly string[];
 }
 
-/** Returns the presumed vehicles per second of each signal group on a suspect approach. */
-export const presumeBlindFlows = (
+/**
+ * Returns one stream for each signal group. A blind approach is
+ * presumed quiet if those that share its green are, because an empty street is more likely than two
+ * failures.
+ */
+export const listCameraStreams = (
   intersection: Intersection,
   { elapsedS, active }: ApproachActivity,
-  { estimator, utilisation, recalled, unfed }: Measurements,
-): Map<string, number> => {
+  { estimator, utilisation, recalled }: Measurements,
+): SensedStream[] => {
   const all = filedCapacitiesOf(intersection);
   const groupsOf = (approach: string) => all.filter((one) => one.approach === approach);
-  const isAmong = (groups: readonly string[], { approach }: FiledCapacity) =>
-    groupsOf(approach).every(({ group }) => groups.includes(group));
-  const silent = all.filter((one) => elapsedS >= SUSPECT_AFTER_S && !active.includes(one.approach));
-  const blind = all.filter(
-    (one) => isAmong(recalled, one) || (silent.includes(one) && !isAmong(unfed, one)),
-  );
-  if (blind.length === 0) return new Map();
-  const silentCount = new Set(silent.map(({ approach }) => approach)).size;
-  const mainOf = ({ approach }: FiledCapacity) =>
-    groupsOf(approach).reduce((best, one) => (one.perS > best.perS ? one : best));
-  const saturationOf = (one: FiledCapacity) =>
-    greenUtilisationOf(utilisation, one.group) / one.greenShare;
-  const highest = Math.min(1, Math.max(...all.map(mainOf).map(saturationOf)));
-  return new Map(
-    blind.map((one) => {
-      const { concurrent } = mainOf(one);
-      const others = all.filter(
-        ({ group, approach }) => approach !== one.approach && concurrent.includes(group),
-      );
-      // Counted vehicles, because one that stands at green has a high utilisation.
-      const loads = others.map(({ group, perS }) => flowOf(estimator, group) / perS);
-      const limit = CONCURRENT_FACTOR * Math.max(...loads);
-      const flow = one.perS * (others.length > 0 ? Math.min(highest, limit) : highest);
-      return [one.group, isAmong(recalled, one) ? flow : flow / silentCount];
-    }),
-  );
+  const classifySensor = ({ approach }: FiledCapacity): SensedStream['sensor'] => {
+    if (groupsOf(approach).every(({ group }) => recalled.includes(group))) return 'failed';
+    return elapsedS >= SUSPECT_AFTER_S && !active.includes(approach) ? 'silent' : 'working';
+  };
+  return all.map((one) => {
+    const main = groupsOf(one.approach).reduce((best, it) => (it.perS > best.perS ? it : best));
+    const sensor = classifySensor(one);
+    // Counted vehicles, because one that stands at green has a high utilisation.
+    const loads = (sensor === 'working' ? [] : all)
+      .filter(({ group, approach }) => approach !== one.approach && main.concurrent.includes(group))
+      .map(({ group, perS }) => flowOf(estimator, group) / perS);
+    return {
+      id: one.group,
+      groups: [one.group],
+      lanes: one.lanes,
+      permissiveWeight: one.permissiveWeight,
+      approach: one.approach,
+      sensor,
+      capacityPerS: one.perS,
+      saturation: one === main ? greenUtilisationOf(utilisation, one.group) / one.greenShare : 0,
+      saturationMax: loads.length > 0 ? CONCURRENT_FACTOR * Math.max(...loads) : 1,
+    };
+  });
 };
 
 /** Adds the suspect approaches whose silence has become an alarm. Known failures have their own. */
 export const reportSilentApproaches = (
   intersection: Intersection,
   activity: ApproachActivity,
-  { flows, recalled }: { flows: ReadonlyMap<string, number>; recalled: readonly string[] },
+  { flows, recalled }: { flows: readonly UnseenFlow[]; recalled: readonly string[] },
 ): ApproachActivity => {
   if (activity.elapsedS < REPORT_AFTER.silentS) return activity;
   const silent = filedCapacitiesOf(intersection)
-    .filter(({ group }) => (flows.get(group) ?? 0) * REPORT_AFTER.silentS >= REPORT_AFTER.vehicles)
+    .filter(
+      ({ group }) => unseenFlowOf(flows, group) * REPORT_AFTER.silentS >= REPORT_AFTER.vehicles,
+    )
     .filter(({ group }) => !recalled.includes(group))
     .map(({ approach }) => approach);
   return { ...activity, reported: [...new Set([...activity.reported, ...silent])] };

@@ -6,7 +6,7 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
-import { addUnseenVehicles, type LoopDemand, withoutDischarging } from './loop-demand.ts';
+import type { LoopUpdate } from './loop-activity.ts';
 import { pedestrianLanes } from './pedestrian-demand.ts';
 import { expectedFromNeighbours, type Neighbourhood, type Platoon } from './platoon-forecast.ts';
 import { addStorageRatios, findLinkStorageRatio } from './queue-storage.ts';
@@ -30,13 +30,12 @@ export interface CompletionState {
 }
 
 /** What one sensor update has established. */
-interface Observation {
+interface Observation extends LoopUpdate {
   readonly at: number;
   readonly read: SensorFrame;
   readonly lamps: Lamps;
   readonly expected: TrafficEstimate;
   readonly estimator: EstimatorState;
-  readonly loopDemand: LoopDemand;
   readonly greenUtilisation: GreenUtilisation;
   readonly platoons: readonly Platoon[];
   readonly fullStreets: readonly FullStreet[];
@@ -55,7 +54,7 @@ export const completeEstimate = (
   observation: Observation,
 ): { estimate: TrafficEstimate; state: CompletionState } => {
   const { intersection } = neighbourhood;
-  const { at, read, lamps, expected, estimator, loopDemand, recalled, called, unfed } = observation;
+  const { at, read, lamps, expected, estimator, recalled, called, unfed } = observation;
   const coming = expectedFromNeighbours(observation.platoons, neighbourhood, {
     expected,
     read,
@@ -67,10 +66,11 @@ export const completeEstimate = (
     lamps,
     estimator,
     utilisation: observation.greenUtilisation,
-    detected: addUnseenVehicles(expected.lanes, loopDemand, estimator.lanes),
+    frame: observation.frame,
+    diagnosis: observation.diagnosis,
+    detected: expected.lanes,
     recalled,
     unfed,
-    isIdle: expected.lanes.length + crossings.length + coming.length === 0,
   });
   const { unseen } = completed;
   const standing = updateStandingQueues(intersection, previous.standing, { read, lamps });
@@ -95,7 +95,6 @@ export const completeEstimate = (
     ...expected,
     lanes,
     inside: expected.inside + completed.inside,
-    stuck: [...withoutDischarging(expected.stuck, loopDemand, { tracks, lamps })],
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
     ...(competing.length > 0 && { competing }),

@@ -15,6 +15,8 @@ export interface FiledCapacity {
   /** Effective green in one cycle, and as a share of the cycle. */
   readonly greenS: number;
   readonly greenShare: number;
+  /** Share of the cycle with any green, in which a permissive green counts fully. */
+  readonly displayedShare: number;
   /** Vehicles per second that the program can serve. */
   readonly perS: number;
   /** Capacity of a permissive green relative to a protected one. */
@@ -25,16 +27,23 @@ export interface FiledCapacity {
 
 const cache = new WeakMap<Intersection, readonly FiledCapacity[]>();
 
-/**
- * Returns the capacities of the vehicle groups that are served without a call. Without a program,
- * all stages get the same time.
- */
-export const filedCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] => {
+/** Returns the capacities of the vehicle groups that have lanes and are served without a call. */
+export const filedCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] =>
+  allCapacitiesOf(intersection).filter(({ lanes }) => lanes.length > 0);
+
+/** Returns the capacity of a vehicle group that is served without a call, even if it lists no lanes. */
+export const groupCapacityOf = (
+  intersection: Intersection,
+  id: string,
+): FiledCapacity | undefined => allCapacitiesOf(intersection).find(({ group }) => group === id);
+
+const allCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] => {
   const capacities = cache.get(intersection) ?? computeCapacities(intersection);
   cache.set(intersection, capacities);
   return capacities;
 };
 
+/** Without a program, all stages get the same time. */
 const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): FiledCapacity[] => {
   const steps =
     programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
@@ -44,15 +53,16 @@ const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): F
     const own = [...new Set(movements.map(({ from }) => from))];
     const served = weights.get(group) ?? new Map<string, number>();
     const greenS = steps.reduce((sum, one) => sum + one.greenS * (served.get(one.stage) ?? 0), 0);
-    const [lane] = own;
-    if (kind !== 'vehicle' || onCall || skipWhenEmpty || lane === undefined || greenS === 0)
-      return [];
+    const [lane = group] = own;
+    if (kind !== 'vehicle' || onCall || skipWhenEmpty || greenS === 0) return [];
     return {
       group,
       approach: lanes?.find(({ id }) => id === lane)?.approach ?? lane,
       lanes: own,
       greenS,
       greenShare: greenS / cycleS,
+      displayedShare:
+        steps.reduce((sum, one) => sum + (served.has(one.stage) ? one.greenS : 0), 0) / cycleS,
       perS: (own.length * greenS) / cycleS / HEADWAY_S,
       permissiveWeight: Math.min(...served.values()),
       concurrent: [...weights]

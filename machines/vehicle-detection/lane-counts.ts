@@ -82,12 +82,6 @@ const trackByAreas = (steps: readonly LaneStep[], areas: readonly LaneReading[])
 };
 
 /**
- * If a vehicle is this many seconds past its free-flow arrival time at the stop line, it has either
- * been delayed or has already crossed the line.
- */
-const LATE_S = 2;
-
-/**
  * Minimum length, in metres, of a detection zone whose count is used without smoothing. In a zone
  * this long, one vehicle rarely leaves during the same sensor update in which another enters.
  */
@@ -118,11 +112,7 @@ const trackAreaLane = (
     : Math.max(counts.all, ...previous.counts.map(({ all }) => all));
   const advanced = advanceVehicles(previous.cars, stepS);
   const decrease = isLong ? (previous.counts[0]?.near ?? 0) - counts.near : advanced.length - count;
-  const observedDepartures = Math.min(advanced.length, Math.max(0, decrease));
-  const departures =
-    previous.redS >= stepS
-      ? 0
-      : Math.max(observedDepartures, hasUnseenDeparture(step, advanced, laneReadings) ? 1 : 0);
+  const departures = previous.redS >= stepS ? 0 : Math.min(advanced.length, Math.max(0, decrease));
   // If the count drops by more than the number of departures, a vehicle has changed lanes or is
   // between two detection zones. Remove vehicles from the back of the list, and keep the one at the
   // front.
@@ -148,26 +138,6 @@ const countsOf = (laneReadings: readonly LaneReading[]): AreaCounts => ({
   far: laneReadings.at(-1)?.vehicles ?? 0,
   all: laneReadings.reduce((sum, { vehicles }) => sum + vehicles, 0),
 });
-
-/**
- * Detects a departure that left the vehicle count unchanged because another vehicle arrived in the
- * same sensor update. A departure is assumed if the first vehicle should have left by now and more
- * vehicles are moving than expected.
- */
-const hasUnseenDeparture = (
-  { previous, stepS }: LaneStep,
-  cars: readonly TrackedVehicle[],
-  laneReadings: readonly LaneReading[],
-): boolean => {
-  const [first] = cars;
-  if (!first) return false;
-  const queue = laneReadings.reduce((sum, reading) => sum + reading.queue, 0);
-  const approaching = cars.filter(({ etaS }) => etaS > 0).length;
-  const moving = Math.min(countsOf(laneReadings).all, cars.length) - queue;
-  const isLate =
-    first.waitedS > 0 ? previous.noDepartureS + stepS >= NO_DEPARTURE_S : first.etaS <= -LATE_S;
-  return isLate && moving > approaching;
-};
 
 /**
  * Adjusts each vehicle's estimated arrival time at the stop line, so that the time is consistent

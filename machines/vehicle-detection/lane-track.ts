@@ -81,11 +81,6 @@ export interface LaneTrack {
    * over the lanes. It is carried over to the next distribution.
    */
   readonly credit: number;
-  /**
-   * Number of vehicles that have passed the lane's advance loop. The count decays exponentially
-   * over time.
-   */
-  readonly passed: number;
 }
 
 /**
@@ -180,7 +175,6 @@ export const createTrack = (lane: string, groups: readonly string[]): LaneTrack 
   fullS: 0,
   counts: [],
   credit: 0,
-  passed: 0,
   candidateGroups: groups,
   turns: groups.map(() => 0),
   departed: 0,
@@ -306,7 +300,7 @@ export const shareOf = ({ lane, previous }: Pick<LaneStep, 'lane' | 'previous'>)
 });
 
 /** Returns the number of recent departures from the lane. */
-export const departuresOf = ({ turns }: Pick<LaneTrack, 'turns'>): number =>
+const departuresOf = ({ turns }: Pick<LaneTrack, 'turns'>): number =>
   turns.reduce((sum, count) => sum + count, 0);
 
 /**

@@ -2,23 +2,17 @@
  * Tracks the vehicles on each lane from induction loop counts. An advance loop counts vehicles in,
  * and a stop-line loop counts them out. Pure helper functions for `lane-counts.ts`.
  *
- * Vehicles change lanes between the two loops, so the counts are balanced per approach. In SUMO's
- * Cologne scenario, all vehicles of one approach enter on one lane and leave on two, and per-lane
- * counts missed half of the queue. Each lane receives arrivals in proportion to its recent
- * departures, starting with the vehicles from its own advance loop. Wrong assignments are corrected
- * later. A vehicle that departs from an unexpected lane is removed from the lane it was assigned
- * to. A vehicle that never reaches its stop line is reassigned to a lane with a stopped vehicle.
+ * An advance loop that feeds several lanes divides its vehicles in proportion to their recent
+ * departures. Vehicles also change lanes between the two loops, so one that departs from an
+ * unexpected lane is removed from the longest queue of its approach.
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
   advanceVehicles,
   CARS_MAX,
-  COUNT_DECAY_S,
-  departuresOf,
   distribute,
   finishStep,
-  type LaneShare,
   type LaneStep,
   type LaneTrack,
   shareOf,
@@ -26,12 +20,6 @@ import {
   trackClearance,
   VEHICLE_SPACE_M,
 } from './lane-track.ts';
-
-/**
- * Constant added to a loop's vehicle count when the lane-change rate is estimated. It keeps the
- * estimate low while only a few vehicles have been counted.
- */
-const LANE_CHANGE_PRIOR = 5;
 
 /**
  * Returns the tracking state of all lanes after one sensor update, in the same order as `steps`.
@@ -81,74 +69,26 @@ const groupByApproach = (
 interface Arrivals {
   readonly arrived: ReadonlyMap<string, number>;
   readonly credits: ReadonlyMap<string, number>;
-  readonly passed: ReadonlyMap<string, number>;
 }
 
 /** Assigns the vehicles that passed the advance loops of an approach to its lanes. */
 const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReading[]): Arrivals => {
-  const balances = advances.flatMap((loop) => {
-    const own = lanes.filter(({ lane }) => loop.lanes.includes(lane));
-    const [first] = own;
-    if (!first) return [];
-    const departures = own.reduce((sum, { previous }) => sum + departuresOf(previous), 0);
-    const difference = first.previous.passed - departures;
-    const passed = first.previous.passed * (1 - first.stepS / COUNT_DECAY_S) + loop.passed;
-    return [
-      {
-        loop,
-        own,
-        before: first.previous.passed,
-        passed,
-        surplus: difference,
-        deficit: -difference,
-      },
-    ];
-  });
-  const inDeficit = balances.filter(({ deficit }) => deficit > 0);
   const arrived = new Map<string, number>();
   let credits = new Map(lanes.map(({ lane, previous }) => [lane, previous.credit]));
-  for (const { loop, own, before, surplus } of balances) {
-    const laneChangeShare =
-      inDeficit.length > 0 && surplus > 0 ? surplus / (before + LANE_CHANGE_PRIOR) : 0;
-    const shares = [
-      ...divideShare(1 - laneChangeShare, [{ own, deficit: 1 }]),
-      ...(laneChangeShare > 0 ? divideShare(laneChangeShare, inDeficit) : []),
-    ];
+  for (const loop of advances) {
+    const shares = lanes.filter(({ lane }) => loop.lanes.includes(lane)).map(shareOf);
     const assigned = distribute(shares, loop.passed, credits);
     credits = assigned.credits;
     for (const lane of assigned.to) arrived.set(lane, (arrived.get(lane) ?? 0) + 1);
   }
-  const passed = balances.flatMap(({ own, passed }) =>
-    own.map(({ lane }) => [lane, passed] as const),
-  );
-  return { arrived, credits, passed: new Map(passed) };
-};
-
-/**
- * Distributes a fraction of the arriving vehicles over lanes in two steps. First, each advance loop
- * gets a share in proportion to its undercount (departures from its lanes minus vehicles counted by
- * the loop). Then each loop's share is divided among its lanes in proportion to their departures.
- */
-const divideShare = (
-  part: number,
-  loops: readonly { readonly own: readonly LaneStep[]; readonly deficit: number }[],
-): LaneShare[] => {
-  const totalDeficit = loops.reduce((sum, { deficit }) => sum + deficit, 0);
-  return loops.flatMap(({ own, deficit }) => {
-    const shares = own.map(shareOf);
-    const total = shares.reduce((sum, { weight }) => sum + weight, 0);
-    return shares.map(({ lane, weight }) => ({
-      lane,
-      weight: (part * deficit * weight) / totalDeficit / total,
-    }));
-  });
+  return { arrived, credits };
 };
 
 const trackApproach = (
   lanes: readonly LaneStep[],
   { loops, advances }: { loops: readonly LoopReading[]; advances: readonly LoopReading[] },
 ): LaneTrack[] => {
-  const { arrived, credits, passed } = assignArrivals(lanes, advances);
+  const { arrived, credits } = assignArrivals(lanes, advances);
   const balances = lanes.map((step) => {
     const own = loops.filter((loop) => loop.lanes.includes(step.lane));
     return trackLoopLane(step, own, arrived.get(step.lane) ?? 0);
@@ -159,7 +99,6 @@ const trackApproach = (
     ...track,
     cars: (cars.get(track.lane) ?? []).slice(0, capacity),
     credit: credits.get(track.lane) ?? 0,
-    passed: passed.get(track.lane) ?? 0,
     isMissing: missing > 0 && !isAnyStopped,
   }));
 };
@@ -171,10 +110,6 @@ const reconcileLanes = (
   const cars = new Map(balances.map(({ track }) => [track.lane, [...track.cars]]));
   const missing = balances.reduce((sum, balance) => sum + balance.missing, 0);
   const excess = balances.reduce((sum, balance) => sum + balance.excess, 0);
-  const stoppedLane = balances.find(({ track }) => track.isStopped);
-  for (let k = excess; k < missing && stoppedLane; k += 1) {
-    cars.get(stoppedLane.track.lane)?.push({ etaS: 0, waitedS: 0 });
-  }
   for (let k = missing; k < excess; k += 1) {
     const [longest] = balances
       .map(({ track }) => ({ list: cars.get(track.lane) ?? [], least: track.isStopped ? 1 : 0 }))

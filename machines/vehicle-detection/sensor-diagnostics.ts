@@ -69,7 +69,7 @@ const IDLE_FACTOR = 5;
 const PAUSES_MIN = 20;
 /**
  * A loop that has never detected anything has no history to compare with. It fails after the longest
- * no-activity time of NTCIP 1202. Control allows for it much earlier (`loop-demand.ts`).
+ * no-activity time of NTCIP 1202. Control allows for it much earlier (`presumed-flows.ts`).
  */
 const NEVER_ACTIVE_S_MAX = 255 * 60;
 /**

@@ -67,8 +67,6 @@ export const FREE_SPEED_SHARE = 0.95;
 const ACCELERATION_MPS2 = 2.6;
 /** Speed below which a vehicle counts as stopped. */
 export const STOPPED_MPS = 0.5;
-/** Distance within which a vehicle counts as being at the stop line. */
-const AT_LINE_M = 2;
 /**
  * If the first vehicle is stopped within this distance of the stop line, it is assumed to be
  * waiting for the signal.
@@ -332,7 +330,6 @@ const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
 
 /** Returns a vehicle's unimpeded travel time to the stop line, in seconds. */
 const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number => {
-  if (distanceM < AT_LINE_M) return 0;
   const isAtRest = speedMps < STOPPED_MPS;
   if (isAtRest) return distanceM < QUEUE_M ? 0 : distanceM / freeMps;
   const speedDeficitMps = Math.max(0, freeMps - speedMps);

@@ -1,12 +1,12 @@
 /**
- * Decides how far adaptive control trusts its cameras and vehicle trackers, and completes the
- * traffic estimate accordingly. Pure helper functions for `arrivals.ts`.
+ * Estimates the demand that the sensors do not see, for adaptive control. An unseen flow is either
+ * missed by a tracker (`detection-rate.ts`) or presumed behind a silent sensor (`presumed-flows.ts`).
+ * One queue model turns both into vehicles (`unseen-vehicles.ts`). A queue whose end a loop can
+ * observe needs no such model (`stop-line-queues.ts`). Pure helper functions for `arrivals.ts`.
  *
- * Until a tracker has proved that it detects nearly all vehicles, undetected ones are assumed, but
- * served only while no detected road user needs the signals. The intersection then keeps cycling in
- * the proportions of its program instead of resting. Rejected alternative: running the program until
- * the proof. In light traffic, the queues that provide the proof are too rare. Only a source that
- * says that it reports connected vehicles has to bring the proof first.
+ * A tracker that reports traffic is trusted until its queues show gaps. Rejected alternative: running
+ * the program until it has proved itself. In light traffic, the queues that provide the proof are too
+ * rare. Only a source that says that it reports connected vehicles has to bring the proof first.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -15,7 +15,7 @@ import {
   type ApproachActivity,
   initialApproachActivity,
   isAllSilent,
-  presumeBlindFlows,
+  listCameraStreams,
   reportSilentApproaches,
   updateApproachActivity,
 } from './blind-approaches.ts';
@@ -28,21 +28,37 @@ import {
 } from './detection-rate.ts';
 import { filedCapacitiesOf, hasOverflowingQueue } from './filed-capacity.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
+import {
+  initialLoopActivity,
+  type LoopActivity,
+  type LoopUpdate,
+  listLoopLanes,
+  listLoopStreams,
+  updateLoopActivity,
+} from './loop-activity.ts';
+import { presumeFlows } from './presumed-flows.ts';
+import {
+  addStopLineQueues,
+  advanceStopLineQueues,
+  type StopLineQueue,
+} from './stop-line-queues.ts';
 import { type EstimatorState, flowOf, type TrafficEstimate } from './traffic-estimate.ts';
 import { advanceUnseenTurns, type UnseenTurns } from './unseen-turns.ts';
 import {
   advanceUnseenQueues,
-  estimateUnseenFlows,
+  estimateMissedFlows,
   fillQueueGaps,
-  type UnseenQueues,
+  type UnseenQueue,
 } from './unseen-vehicles.ts';
 
 export interface UnseenDemand {
   readonly detection: DetectionRate;
   readonly activity: ApproachActivity;
-  /** The queues of vehicles that the tracker misses, and those on suspect approaches. */
-  readonly missed: UnseenQueues;
-  readonly blind: UnseenQueues;
+  readonly loops: LoopActivity;
+  readonly stopLines: readonly StopLineQueue[];
+  /** The queues of vehicles that the tracker misses, and those behind silent sensors. */
+  readonly missed: readonly UnseenQueue[];
+  readonly blind: readonly UnseenQueue[];
   readonly turns: UnseenTurns;
   /** Remaining time for which the program counts as overloaded, in seconds. */
   readonly overloadedS: number;
@@ -51,26 +67,22 @@ export interface UnseenDemand {
 export const initialUnseenDemand: UnseenDemand = {
   detection: initialDetectionRate,
   activity: initialApproachActivity,
+  loops: initialLoopActivity,
+  stopLines: [],
   missed: [],
   blind: [],
   turns: [],
   overloadedS: 0,
 };
 
-/**
- * This detected flow, as a share of the program's capacity, is more than a low detection rate could
- * explain. It proves the tracker of a busy street that rests in green, on which no queues form.
- */
-const HIGH_FLOW = 0.3;
 /** The estimated flow, as a share of capacity, at which a node stays on its program, or returns. */
 const NEAR_CAPACITY = { staying: 0.7, returning: 0.9 };
 /** Fewer detected vehicles say nothing about a flow. */
 const FLOW_VEHICLES_MIN = 10;
 /** After a queue has overflowed, the program counts as overloaded for this long. */
 const OVERLOADED_S = 900;
-const NO_FLOWS: ReadonlyMap<string, number> = new Map();
 
-interface Observation {
+interface Observation extends LoopUpdate {
   readonly read: SensorFrame;
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
@@ -80,8 +92,6 @@ interface Observation {
   readonly recalled: readonly string[];
   /** Signal groups for which the upstream neighbours have announced nobody. */
   readonly unfed: readonly string[];
-  /** True if no vehicle or pedestrian is detected or announced. */
-  readonly isIdle: boolean;
 }
 
 /**
@@ -93,42 +103,49 @@ export const estimateUnseenDemand = (
   previous: UnseenDemand,
   observation: Observation,
 ): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes']; inside: number } => {
-  const { read, lamps, estimator, detected, recalled, isIdle } = observation;
-  const { stepS, sensing } = read;
+  const { read, lamps, estimator, recalled, unfed } = observation;
+  const { stepS } = read;
   const { control = 'adaptive' } = intersection;
-  if (control !== 'adaptive' || sensing === 'loops')
-    return { unseen: initialUnseenDemand, lanes: detected, inside: 0 };
+  if (control !== 'adaptive')
+    return { unseen: initialUnseenDemand, lanes: observation.detected, inside: 0 };
+  const step = { lamps, estimator, stepS };
+  const loops = updateLoopActivity(previous.loops, observation);
+  const loopLanes = listLoopLanes(intersection, loops, observation);
+  const stopLines = advanceStopLineQueues(previous.stopLines, loopLanes, step);
+  const detected = addStopLineQueues(observation.detected, stopLines, estimator.lanes);
+
+  const hasCameras = read.sensing !== 'loops';
+  const activity = hasCameras
+    ? updateApproachActivity(intersection, previous.activity, { lanes: detected, stepS })
+    : initialApproachActivity;
   const detection = assessDetection(intersection, previous.detection, observation);
-  const activity = updateApproachActivity(intersection, previous.activity, {
-    lanes: detected,
-    stepS,
-  });
   const isPartial = missesVehicles(detection);
-  const isTrusted =
-    detection.level === 'complete' ||
-    (!isPartial && (!hasProgram(intersection) || hasFlow(intersection, observation, HIGH_FLOW)));
+  // An actuated program is no fallback for a dead tracker, so the signals cycle on assumed flows.
+  const isDead =
+    detection.level === 'unproven' && isAllSilent(activity) && hasProgram(intersection);
+  const isTrusted = !isPartial && !isDead;
   const missedFlows = isTrusted
-    ? NO_FLOWS
-    : estimateUnseenFlows(intersection, estimator, { rate: detectionRateOf(detection), stepS });
-  const missed = advanceUnseenQueues(intersection, previous.missed, {
-    lamps,
-    estimator,
-    stepS,
+    ? []
+    : estimateMissedFlows(intersection, estimator, { rate: detectionRateOf(detection), stepS });
+  const missed = advanceUnseenQueues(previous.missed, {
+    ...step,
     flows: missedFlows,
+    known: isPartial ? fillQueueGaps(detected, read) : detected,
     detected,
-    filled: isPartial
-      ? fillQueueGaps(intersection, detected, { read, flows: missedFlows })
-      : detected,
   });
-  const lanes = isPartial || isIdle ? missed.lanes : detected;
-  const blindFlows = isPartial ? NO_FLOWS : presumeBlindFlows(intersection, activity, observation);
-  const blind = advanceUnseenQueues(intersection, previous.blind, {
-    lamps,
-    estimator,
-    stepS,
+
+  const streams = [
+    ...listLoopStreams(intersection, loops, loopLanes),
+    ...(hasCameras && !isPartial ? listCameraStreams(intersection, activity, observation) : []),
+  ];
+  const blindFlows = presumeFlows(streams, unfed);
+  const known = missed.lanes;
+  const blind = advanceUnseenQueues(previous.blind, {
+    ...step,
     flows: blindFlows,
-    detected: lanes,
-    filled: lanes,
+    known,
+    // The vehicles that an advance loop has counted are part of the presumed flow.
+    detected: known.filter(({ lane }) => !loopLanes.some((one) => one.lane === lane)),
   });
   const { turns, inside } = advanceUnseenTurns(intersection, previous.turns, {
     lamps,
@@ -138,6 +155,8 @@ export const estimateUnseenDemand = (
   const unseen = {
     detection,
     activity: reportSilentApproaches(intersection, activity, { flows: blindFlows, recalled }),
+    loops,
+    stopLines,
     missed: missed.queues,
     blind: blind.queues,
     turns,

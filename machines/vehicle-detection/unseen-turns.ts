@@ -7,6 +7,7 @@
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type Pairs, valueAt } from '../collections/immutable-map.ts';
+import { type UnseenFlow, unseenFlowOf } from './unseen-vehicles.ts';
 
 /** The remaining red time in which each signal group's vehicles may still be turning, in seconds. */
 export type UnseenTurns = Pairs<number>;
@@ -19,11 +20,11 @@ const FLOW_PER_S_MIN = 0.01;
 export const advanceUnseenTurns = (
   { opposing = [] }: Pick<Intersection, 'opposing'>,
   previous: UnseenTurns,
-  { flows, lamps, stepS }: { flows: ReadonlyMap<string, number>; lamps: Lamps; stepS: number },
+  { flows, lamps, stepS }: { flows: readonly UnseenFlow[]; lamps: Lamps; stepS: number },
 ): { turns: UnseenTurns; inside: number } => {
   const remainingS = (group: string): number => {
     const lamp = lamps[group] ?? 'red';
-    if (lamp === 'green' || (flows.get(group) ?? 0) < FLOW_PER_S_MIN) return 0;
+    if (lamp === 'green' || unseenFlowOf(flows, group) < FLOW_PER_S_MIN) return 0;
     if (lamp === 'greenPermissive') return CLEARING_S;
     return (valueAt(previous, group) ?? 0) - (isLit(lamp) ? 0 : stepS);
   };

@@ -1,17 +1,16 @@
 /**
  * Adds the vehicles that the sensors are estimated to miss to the traffic estimate, so that the
- * adaptive planner gives them green time. Pure helper functions for `arrivals.ts`.
+ * adaptive planner gives them green time. Pure helper functions for `unseen-demand.ts`.
  *
- * Each signal group has a fluid queue of undetected vehicles, which grows with their flow and
+ * Each stream has a fluid queue of undetected vehicles, which grows with their flow and
  * discharges at green. A detected vehicle that has stopped corrects it: the space ahead of that
  * vehicle is full.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type Pairs, valueAt } from '../collections/immutable-map.ts';
 import { HEADWAY_S, START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
-import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
+import { filedCapacitiesOf } from './filed-capacity.ts';
 import { VEHICLE_SPACE_M } from './lane-track.ts';
 import {
   type EstimatorState,
@@ -20,22 +19,40 @@ import {
   type TrafficEstimate,
 } from './traffic-estimate.ts';
 
-/** The estimated number of undetected vehicles that wait at each signal group. */
-export type UnseenQueues = Pairs<number>;
+/** Traffic that forms one queue: that of a signal group, or with loops that of a lane. */
+export interface Stream {
+  readonly id: string;
+  readonly groups: readonly string[];
+  readonly lanes: readonly string[];
+  /** Capacity of a permissive green relative to a protected one. Default: 1. */
+  readonly permissiveWeight?: number;
+}
+
+export interface UnseenFlow {
+  readonly stream: Stream;
+  readonly perS: number;
+}
+
+/** The undetected vehicles of a stream that wait, and those that have left. Neither need be whole. */
+export interface UnseenQueue {
+  readonly id: string;
+  readonly waiting: number;
+  readonly departed: number;
+}
+
+/** Returns the undetected vehicles per second in the stream of a signal group. */
+export const unseenFlowOf = (flows: readonly UnseenFlow[], group: string): number =>
+  flows.find(({ stream }) => stream.id === group)?.perS ?? 0;
 
 type Lanes = TrafficEstimate['lanes'];
 type Vehicle = Lanes[number]['vehicles'][number];
 
 /** The degree of saturation of the program that is assumed before any vehicle is detected. */
 const PRIOR_SATURATION = 0.5;
-/** The lowest one that is assumed later. A needless green costs little in light traffic. */
-const SATURATION_MIN = 0.2;
 /** The weight of an assumed flow, in detected vehicles. */
 const PRIOR_VEHICLES = 2;
-/** Undetected vehicles are expected as far ahead as a sensor would detect them. */
-const LOOKAHEAD_S = 14;
-/** The queue that fits into the range of a sensor. */
-const LANE_QUEUE_MAX = 25;
+/** The longest estimated queue on one lane, in vehicles. */
+export const UNSEEN_QUEUE_MAX = 20;
 /** Time gap between moving vehicles in a discharging queue. */
 const TIME_GAP_S = 1.3;
 
@@ -43,11 +60,11 @@ const TIME_GAP_S = 1.3;
  * Returns the undetected vehicles per second of each signal group, given the detection rate. Few
  * detections say little, so the flows are pulled towards the proportions of the program.
  */
-export const estimateUnseenFlows = (
+export const estimateMissedFlows = (
   intersection: Intersection,
   estimator: EstimatorState,
   { rate, stepS }: { rate: number; stepS: number },
-): Map<string, number> => {
+): UnseenFlow[] => {
   const capacities = filedCapacitiesOf(intersection);
   const observedS = estimator.steps * stepS;
   const blend = (seenPerS: number, priorPerS: number) =>
@@ -57,31 +74,18 @@ export const estimateUnseenFlows = (
     sum(capacities.map(({ group }) => flowOf(estimator, group))),
     PRIOR_SATURATION * capacity,
   );
-  const saturation = Math.min(1, Math.max(SATURATION_MIN, total / capacity));
-  return new Map(
-    capacities.map((one) => [
-      one.group,
-      (1 - rate) * blend(flowOf(estimator, one.group), saturation * one.perS),
-    ]),
-  );
+  const saturation = Math.min(1, total / capacity);
+  return capacities.map(({ group, lanes, permissiveWeight, perS }) => ({
+    stream: { id: group, groups: [group], lanes, permissiveWeight },
+    perS: (1 - rate) * blend(flowOf(estimator, group), saturation * perS),
+  }));
 };
 
 const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
-/**
- * Inserts the vehicles that must be ahead of the detected vehicles that have stopped. They belong
- * to the lane's busiest signal group, because the turn of one vehicle says little about the others.
- */
-export const fillQueueGaps = (
-  intersection: Intersection,
-  lanes: Lanes,
-  { read: { readings }, flows }: { read: SensorFrame; flows: ReadonlyMap<string, number> },
-): Lanes =>
+/** Inserts the vehicles that must be ahead of the detected vehicles that have stopped. */
+export const fillQueueGaps = (lanes: Lanes, { readings }: SensorFrame): Lanes =>
   lanes.map(({ lane, vehicles }) => {
-    const laneFlowOf = (one: FiledCapacity) => (flows.get(one.group) ?? 0) / one.lanes.length;
-    const [busiest] = filedCapacitiesOf(intersection)
-      .filter((one) => one.lanes.includes(lane))
-      .sort((a, b) => laneFlowOf(b) - laneFlowOf(a));
     const tracked = readings
       .filter((one) => one.kind === 'vehicle')
       .filter((one) => one.place === 'approach' && one.lane === lane)
@@ -90,7 +94,7 @@ export const fillQueueGaps = (
       const { groups, etaS, waitedS } = vehicle;
       const count = waitedS > 0 ? countGap(tracked[k], tracked[k - 1]) : 0;
       const ahead = Array.from({ length: count }, (_, n) => ({
-        groups: busiest ? [busiest.group] : groups,
+        groups,
         etaS: (etaS * n) / count,
         waitedS,
       }));
@@ -109,56 +113,59 @@ const countGap = (rear?: VehicleReading, front?: VehicleReading): number => {
 };
 
 interface UnseenStep {
-  readonly flows: ReadonlyMap<string, number>;
+  readonly flows: readonly UnseenFlow[];
   readonly lamps: Lamps;
   readonly estimator: EstimatorState;
   readonly stepS: number;
-  /** The detected vehicles, and the same with their gaps filled. */
+  /** The vehicles that are known so far, and those of them that are no part of an unseen flow. */
+  readonly known: Lanes;
   readonly detected: Lanes;
-  readonly filled: Lanes;
 }
 
 /** Returns the queues after one sensor update, and the lanes including undetected vehicles. */
 export const advanceUnseenQueues = (
-  intersection: Intersection,
-  previous: UnseenQueues,
+  previous: readonly UnseenQueue[],
   step: UnseenStep,
-): { queues: UnseenQueues; lanes: Lanes } => {
-  const { flows, detected, filled, stepS } = step;
-  if (flows.size === 0) return { queues: [], lanes: filled };
-  const lanes = new Map(filled.map(({ lane, vehicles }) => [lane, [...vehicles]]));
-  const queues: [string, number][] = [];
-  for (const capacity of filedCapacitiesOf(intersection)) {
-    const { group, lanes: own } = capacity;
-    const perS = flows.get(group) ?? 0;
-    if (perS <= 0) continue;
-    const gaps = own.map(
-      (lane) => countVehicles(filled, lane, group) - countVehicles(detected, lane, group),
+): { queues: UnseenQueue[]; lanes: Lanes } => {
+  const { flows, known, detected, stepS } = step;
+  if (flows.length === 0) return { queues: [], lanes: known };
+  const lanes = new Map(known.map(({ lane, vehicles }) => [lane, vehicles]));
+  const lengthOf = (lane: string) => lanes.get(lane)?.length ?? 0;
+  const queues: UnseenQueue[] = [];
+  for (const { stream, perS } of flows) {
+    const { id, groups, lanes: own } = stream;
+    const { waiting: before = 0, departed = 0 } = previous.find((one) => one.id === id) ?? {};
+    // The signal groups of a shared lane take turns.
+    const groupAt = (k: number) => groups[(Math.round(departed) + k) % groups.length] ?? '';
+    const demand = before + perS * stepS;
+    const capacity = computeDischargePerS(stream, groupAt(0), step) * stepS;
+    const departures = Math.min(demand, capacity);
+    const revealed = countVehicles(known, stream) - countVehicles(detected, stream);
+    const waiting = Math.min(
+      Math.max(demand - departures, revealed),
+      UNSEEN_QUEUE_MAX * own.length,
     );
-    // Drivers join the shortest queue, so a lane without a detected vehicle has a similar one.
-    const revealed = (sum(gaps) * own.length) / Math.max(1, gaps.filter((gap) => gap > 0).length);
-    const netPerS = perS - computeDischargePerS(capacity, step);
-    const fluid = (valueAt(previous, group) ?? 0) + netPerS * stepS;
-    const queue = Math.min(Math.max(fluid, revealed), LANE_QUEUE_MAX * own.length);
-    queues.push([group, queue]);
-    const lengthOf = (lane: string) => lanes.get(lane)?.length ?? 0;
-    for (const vehicle of listArrivals(group, queue - sum(gaps), perS)) {
+    queues.push({ id, waiting, departed: departed + departures });
+    for (let k = revealed; k < Math.round(waiting); k += 1) {
+      // A vehicle has arrived when half of it was due.
+      const waitedS = Math.min(MAX_WAIT_AT_RED_S, (waiting - k - 0.5) / perS);
+      const vehicle = { groups: [groupAt(k)], etaS: 0, waitedS };
       const lane = own.reduce((best, one) => (lengthOf(one) < lengthOf(best) ? one : best));
-      lanes.set(lane, insertByArrival(lanes.get(lane) ?? [], vehicle));
+      lanes.set(lane, insertByWait(lanes.get(lane) ?? [], vehicle));
     }
   }
-  return {
-    queues: queues.sort(([a], [b]) => (a < b ? -1 : 1)),
-    lanes: [...lanes].map(([lane, vehicles]) => ({ lane, vehicles })),
-  };
+  return { queues, lanes: [...lanes].map(([lane, vehicles]) => ({ lane, vehicles })) };
 };
 
-const countVehicles = (lanes: Lanes, id: string, group: string): number =>
-  lanes.find(({ lane }) => lane === id)?.vehicles.filter(({ groups }) => groups.includes(group))
-    .length ?? 0;
+const countVehicles = (lanes: Lanes, stream: Stream): number =>
+  lanes
+    .flatMap(({ lane, vehicles }) => (stream.lanes.includes(lane) ? vehicles : []))
+    .filter(({ groups }) => groups.some((group) => stream.groups.includes(group))).length;
 
+/** Returns the vehicles per second that can leave a stream whose first vehicle needs `group`. */
 const computeDischargePerS = (
-  { group, lanes, permissiveWeight }: FiledCapacity,
+  { lanes, permissiveWeight = 1 }: Stream,
+  group: string,
   { lamps, estimator }: UnseenStep,
 ): number => {
   const greenS = estimator.groups.find((one) => one.group === group)?.greenS ?? 0;
@@ -166,18 +173,10 @@ const computeDischargePerS = (
   return ((lamps[group] === 'green' ? 1 : permissiveWeight) * lanes.length) / HEADWAY_S;
 };
 
-/** Converts a fluid queue and its inflow into vehicles. Each arrives when half of it is due. */
-const listArrivals = (group: string, queue: number, perS: number): Vehicle[] =>
-  Array.from({ length: Math.max(0, Math.round(queue + perS * LOOKAHEAD_S)) }, (_, k) => {
-    const inS = (k + 0.5 - queue) / perS;
-    const waitedS = Math.min(MAX_WAIT_AT_RED_S, Math.max(0, -inS));
-    return { groups: [group], etaS: Math.max(0, inS), waitedS };
-  });
-
-/** Inserts a vehicle behind those that have waited longer or arrive earlier. */
-const insertByArrival = (vehicles: readonly Vehicle[], added: Vehicle): Vehicle[] => {
-  const index = vehicles.findLastIndex(({ etaS, waitedS }) =>
-    waitedS > 0 ? waitedS >= added.waitedS : etaS <= added.etaS && added.waitedS === 0,
+/** Inserts a vehicle behind those that have waited longer. */
+const insertByWait = (vehicles: readonly Vehicle[], added: Vehicle): Vehicle[] =>
+  vehicles.toSpliced(
+    vehicles.findLastIndex(({ waitedS }) => waitedS >= added.waitedS) + 1,
+    0,
+    added,
   );
-  return vehicles.toSpliced(index + 1, 0, added);
-};

@@ -150,19 +150,9 @@ describe('a leading vehicle that stays stopped while its lane has green', () => 
 });
 
 describe('a departing vehicle', () => {
-  test('is removed only once, even if another vehicle arrives in the same step', () => {
+  test('is not confused with the next vehicle that arrives', () => {
     const steps = [...times(4, [stretch(1, 1)]), [stretch(0, 0)], [stretch(1, 0)]];
     expect(etas(estimateAfter('lanes', steps, { a: 'green' }))).toEqual([11]);
-    const at = (count: number) =>
-      etas(
-        estimateAfter('lanes', [...times(12, [stretch(1, 0)]), ...times(count, [stretch(1, 0)])], {
-          a: 'green',
-        }),
-      );
-    // If the camera still counts a vehicle two seconds after it should have reached the stop line,
-    // the estimator assumes that a new vehicle has just entered the lane.
-    expect(at(0)).toEqual([0]);
-    expect(at(2)).toEqual([11]);
   });
 
   test('is not assumed during red, when a lower count indicates a lane change', () => {
@@ -299,10 +289,6 @@ describe('loops', () => {
       loop('stopLine', { loop: 'l1', lanes: ['W_1'], ...second }),
     ];
     const upstream = (passed: number) => loop('advance', { lanes: ['W_0', 'W_1'], passed });
-    const counts = (expected: ReturnType<typeof estimateAfter>) =>
-      Object.fromEntries(
-        expected?.lanes.map(({ lane, vehicles }) => [lane, vehicles.length]) ?? [],
-      );
 
     test('distributes arrivals in proportion to earlier departures', () => {
       const busy = times(60, [...lines({ passed: 1, gapS: 0 }, {}), upstream(1)]);
@@ -312,13 +298,6 @@ describe('loops', () => {
       expect(expected?.lanes.find(({ lane }) => lane === 'W_0')?.vehicles.length).toBeGreaterThan(
         8,
       );
-    });
-
-    test('reassigns vehicles that did not arrive on one lane to the lane that has a queue', () => {
-      const occupied = { occupancy: 1, gapS: 0 };
-      const come = [...lines({}, occupied), upstream(4)];
-      const later = times(12, [...lines({}, occupied), upstream(0)]);
-      expect(counts(estimateAfter('loops', [come, ...later]))).toEqual({ W_1: 5 });
     });
   });
 });

@@ -68,28 +68,6 @@ const vehiclesAfter = (intersection: Intersection, steps: readonly Counted[], la
   return ['W_0', 'W_1'].map((id) => lanes.find(({ lane }) => lane === id)?.vehicles.length ?? 0);
 };
 
-/**
- * All vehicles pass the upstream loop in the first lane, and half of them cross the stop line in
- * the second lane.
- */
-const changing = Array.from(
-  { length: 300 },
-  (_, k): Counted => ({ came: [1, 0], left: k % 2 === 0 ? [1, 0] : [0, 1] }),
-);
-const quiet = Array.from({ length: 12 }, (): Counted => ({}));
-
-describe('vehicles that enter on one lane and leave on two', () => {
-  test('are expected on both lanes if the lanes belong to the same approach', () => {
-    const steps = [...changing, ...quiet, { came: [10, 0] } as const];
-    expect(vehiclesAfter(sideBySide, steps, 'green')).toEqual([5, 5]);
-  });
-
-  test('are expected only on the first lane if the lanes belong to different approaches', () => {
-    const steps = [...changing, ...quiet, { came: [10, 0] } as const];
-    expect(vehiclesAfter(apart, steps, 'green')).toEqual([10, 0]);
-  });
-});
-
 describe('a vehicle that was expected on another lane', () => {
   const come = { came: [3, 0] } as const;
   const leave = { left: [0, 1] } as const;
@@ -97,12 +75,6 @@ describe('a vehicle that was expected on another lane', () => {
   test('is removed from that lane when it leaves', () => {
     expect(vehiclesAfter(sideBySide, [come, leave], 'green')).toEqual([2, 0]);
     expect(vehiclesAfter(apart, [come, leave], 'green')).toEqual([3, 0]);
-  });
-
-  test('is moved to the lane with a queue if it does not reach its own stop line', () => {
-    const wait = Array.from({ length: 12 }, (): Counted => ({ stopped: [false, true] }));
-    expect(vehiclesAfter(sideBySide, [come, ...wait], 'red')).toEqual([0, 4]);
-    expect(vehiclesAfter(apart, [come, ...wait], 'red')).toEqual([0, 1]);
   });
 });
 

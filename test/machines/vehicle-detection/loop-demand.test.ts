@@ -159,11 +159,17 @@ test('a loop that its source reports as failed gets an estimate too', () => {
   expect(street.queueOn('b')).toBeGreaterThanOrEqual(5);
 });
 
-test('a signal group is not blocked while one of its lanes still discharges', () => {
-  const standing = { ...loop('z', OCCUPIED), groups: ['a'] };
-  const street = new Street().run(20, A, (second) => [loop('a', stream(second, 2)), standing]);
-  expect(street.expected.stuck).toEqual([]);
-  expect(street.run(5, A, () => [loop('a', EMPTY), standing]).expected.stuck).toEqual(['a']);
+test('a lane that most vehicles enter after its advance loop gets a queue from its own flow', () => {
+  const lanes = ['a', 'b'].map((id) => ({ id, speedMps: 13.9, approach: 'west' }));
+  const others = (second: number) => [
+    loop('a', EMPTY, 'advance'),
+    loop('b', stream(second, 2), 'advance'),
+    loop('b', stream(second, 4)),
+  ];
+  const street = new Street({ ...junction, lanes })
+    .run(120, A, (second) => [loop('a', stream(second, 4)), ...others(second)])
+    .run(30, B, (second) => [loop('a', OCCUPIED), ...others(second)]);
+  expect(street.queueOn('a')).toBeGreaterThanOrEqual(6);
 });
 
 describe('a vehicle that entered on a permissive green', () => {

@@ -134,8 +134,10 @@ describe('a vehicle tracker', () => {
     expect(site.fallsBack).toBeUndefined();
   });
 
-  test('that has proved nothing gets estimated vehicles, but only while it sees none', () => {
-    const site = new Site(tee).run(30, () => []);
+  test('that has reported nothing for a minute gets estimated vehicles until its first one', () => {
+    const site = new Site(tee).run(59, () => []);
+    expect(site.waiting('N')).toBe(0);
+    site.run(30, () => []);
     expect(site.waiting('N')).toBeGreaterThan(0);
     site.run(1, () => [car('W', 'x', 150, 13)]);
     expect(site.expected?.lanes.map(({ lane }) => lane)).toEqual(['W']);
