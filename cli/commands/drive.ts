@@ -295,7 +295,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   for (const finding of outcome.findings) process.stderr.write(`safety violation: ${finding}\n`);
   if (outcome.vehicles === 0) {
     process.stderr.write(
-      `warning: no vehicle departed; check the route files and the begin and end times in ${file}\n`,
+      `warning: no vehicle departed; check any --warm-up, the route files and the begin and end times in ${file}\n`,
     );
   }
   for (const warning of outcome.warnings) process.stderr.write(`${formatSumoWarning(warning)}\n`);

@@ -4,7 +4,9 @@
  * get the same amber and red clearance times as the other control modes in a comparison. They are
  * written to an additional file, because SUMO runs the program that it loads last.
  */
+import { withCrossingMinimums } from './import/crossing-minimums.ts';
 import { flattenRings } from './nema.ts';
+import { listRuns, measureRunS } from './phase-runs.ts';
 import { formatProgramFile } from './program-file.ts';
 import {
   ACTUATED_TYPES,
@@ -50,7 +52,7 @@ export const formatBaselinePrograms = (
   // If a traffic light has several programs, SUMO runs the last one.
   for (const program of programs) {
     if (!program.type.startsWith('rail_'))
-      lights.set(program.light, flattenRings(orderPhases(program)));
+      lights.set(program.light, flattenRings(orderPhases(withCrossingMinimums(program))));
   }
   const type = control === 'sumo-actuated' ? 'actuated' : 'static';
   const baselinePrograms = [...lights.values()].map((program): SumoProgram => {
@@ -65,7 +67,7 @@ export const formatBaselinePrograms = (
       const isActuatedGreen =
         type === 'actuated' && !hasYellow(adjusted) && /[gG]/.test(adjusted.state);
       const { durationS, state, minS, maxS } = adjusted;
-      const bounds = isActuatedGreen ? { minS: MIN_DURATION_S, maxS: MAX_DURATION_S } : {};
+      const bounds = isActuatedGreen ? computeBounds(program, k) : {};
       const ownBounds = keepsActuation && !hasYellow(adjusted) && { minS, maxS };
       return [...clearance, { durationS, state, ...bounds, ...ownBounds }];
     });
@@ -79,6 +81,22 @@ export const formatBaselinePrograms = (
     };
   });
   return formatProgramFile(baselinePrograms);
+};
+
+/**
+ * Returns the limits of an actuated phase. The phases of a green share its stated minimum in
+ * proportion to their durations. No phase shrinks if only the program protects a crossing.
+ */
+const computeBounds = ({ phases, stated }: SumoProgram, k: number) => {
+  const durationS = measureRunS(phases, [k]);
+  const sharesS = (stated?.minGreensS ?? []).flatMap((minGreenS, link) =>
+    [/g/i, /G/]
+      .flatMap((green) => listRuns(phases, ({ state }) => green.test(state[link] ?? '')))
+      .filter((run) => run.includes(k))
+      .map((run) => Math.ceil((minGreenS * durationS) / measureRunS(phases, run))),
+  );
+  const minS = Math.max(MIN_DURATION_S, ...sharesS, stated?.uncovered?.length ? durationS : 0);
+  return { minS, maxS: Math.max(MAX_DURATION_S, minS) };
 };
 
 /**

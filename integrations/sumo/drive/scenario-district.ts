@@ -21,6 +21,7 @@ import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
 import { selectLights } from './pilot.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
 import { alignWithScenario } from './scenario-time.ts';
+import { findUnkeptTimes } from './unkept-times.ts';
 
 /** The control strategy and the signal times of a run. Times are in seconds. */
 export interface SignalSettings {
@@ -140,7 +141,10 @@ const loadDistrictFile = (
   });
   return {
     district,
-    warnings: findUnusedPlans(district).map((message) => ({ place: file, message })),
+    warnings: [
+      ...findUnkeptTimes(district.intersections, scenario.roads, signals),
+      ...findUnusedPlans(district).map((message) => ({ place: file, message })),
+    ],
   };
 };
 

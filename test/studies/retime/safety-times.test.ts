@@ -2,6 +2,9 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { formatBaselinePrograms } from '../../../integrations/sumo/baseline-programs.ts';
+import { indexSignals } from '../../../integrations/sumo/drive/district-match.ts';
+import { findUnkeptTimes } from '../../../integrations/sumo/drive/unkept-times.ts';
 import { exportPrograms } from '../../../integrations/sumo/export/export-programs.ts';
 import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
 import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
@@ -146,6 +149,43 @@ describe('a stated crossing that no vehicle green covers', () => {
       { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.filed) } }] },
     ]);
     expect(warnings[0]?.message).toMatch(/crossing west, so the existing program is kept/);
+  });
+});
+
+describe('a stated crossing outside a retiming', () => {
+  const load = async (program: string) => {
+    const xml = buildNetwork({ links: ['W>E s', 'N>S s', 'E>N r'], foes: ['0-1'], program });
+    const roads = await readSumoNetwork([withParam(xml, 'crossing:3:west', '7 18')]);
+    return { roads, ...importNetwork(roads, { name: 'town' }).district };
+  };
+  const covered = '30 GrG, 3 yry, 2 rrr, 40 rGr, 3 ryr, 2 rrr';
+  const uncovered = '30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr';
+
+  test.each([covered, uncovered])('keeps its time under sumo-actuated: %s', async (program) => {
+    const xml = formatBaselinePrograms((await load(program)).roads, { control: 'sumo-actuated' });
+    expect(xml.match(/<phase .*/g)?.[3]).toContain('minDur="25"');
+  });
+
+  test.each([
+    [covered, []],
+    [uncovered, [{ message: expect.stringContaining('state that crossing again') }]],
+  ])('causes a warning only if an export loses it: %s', async (program, warnings) => {
+    const { roads, intersections } = await load(program);
+    expect(exportPrograms(intersections, roads).warnings).toMatchObject(warnings);
+  });
+
+  test.each([
+    [covered, /minimum green of 5 s.* need 25 s/],
+    [uncovered, /25 s of crossing west/],
+  ])('causes a warning if an edited district drops it: %s', async (program, message) => {
+    const { roads, intersections } = await load(program);
+    const edited = intersections.map((one) => ({
+      ...one,
+      control: 'adaptive' as const,
+      groups: one.groups.map((group) => ({ ...group, minGreenS: 5 })),
+    }));
+    expect(findUnkeptTimes(intersections, roads, indexSignals(roads))).toEqual([]);
+    expect(findUnkeptTimes(edited, roads, indexSignals(roads))[0]?.message).toMatch(message);
   });
 });
 
