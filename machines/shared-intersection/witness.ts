@@ -62,11 +62,20 @@ export interface Context extends WitnessInput {
   readonly offsets: readonly { readonly term: number; readonly offsetMs: number }[];
   /** The lamp state that the lamp driver last reported. */
   readonly shown: Lamps | null;
+  /** The latest reason for the control mode. */
+  readonly reason?: string | undefined;
 }
 
 export type Events =
   | InboundMessageOf<'phases.ask'>
-  | FactOf<'replica.committed' | 'timekeeper.synced' | 'lamps.shown' | 'lamps.lost' | 'clock.due'>;
+  | FactOf<
+      | 'replica.committed'
+      | 'timekeeper.synced'
+      | 'lamps.shown'
+      | 'lamps.lost'
+      | 'clock.due'
+      | 'mode.changed'
+    >;
 
 type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 
@@ -135,7 +144,7 @@ const createReports = (
   statusMessages(context.subscribers, at, {
     intersection: context.intersection?.id ?? '',
     mode: 'shared',
-    reason: 'sharedIntersection',
+    reason: context.reason ?? 'sharedIntersection',
     ...fields,
   });
 
@@ -192,6 +201,13 @@ export const witnessMachine = setup({
     recordLampState: assign(({ event }) => ({
       shown: event.type === 'lamps.shown' ? event.lamps : null,
     })),
+    reportReason: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'mode.changed');
+      const { reason, at } = event;
+      enqueue.assign({ reason });
+      const fields = { moment: 'asked' as const, ...findLitStage(context, at)?.status };
+      for (const report of createReports({ ...context, reason }, at, fields)) enqueue.emit(report);
+    }),
     /**
      * Replies to an operator immediately, and subscribes the operator to changes for the requested
      * duration.
@@ -265,6 +281,10 @@ export const witnessMachine = setup({
       description: 'Tracks the scheduled stages and the actual signal states.',
       initial: 'unwatched',
       on: {
+        'mode.changed': {
+          description: 'Reports the new reason for the control mode.',
+          actions: 'reportReason',
+        },
         'timekeeper.synced': {
           description: 'Records the offset of cluster time.',
           actions: 'recordClockOffset',

@@ -365,11 +365,6 @@ export const modeMachine = setup({
       on: {
         'phases.assessed': [
           {
-            description: 'Several nodes share the intersection.',
-            guard: 'isShared',
-            target: '.shared',
-          },
-          {
             description: 'An operator has ordered flash.',
             guard: 'hasFlashOrder',
             target: '.flash',
@@ -400,6 +395,11 @@ export const modeMachine = setup({
             target: '.startUp',
           },
           { description: 'The node is stopping.', guard: 'isStopping', target: '.stopping' },
+          {
+            description: 'Several nodes share the intersection.',
+            guard: 'isShared',
+            target: '.shared',
+          },
           {
             description: 'The stage that an operator ordered is green.',
             guard: 'servesManualCall',

@@ -921,9 +921,13 @@ export const phasesMachine = setup({
     },
     awaitingRightOfWay: {
       description: 'At a shared intersection, the holder machine controls the lamps.',
+      entry: { type: 'storeLampControl', params: { lampControl: 'running' } },
       on: {
         'lamps.refused': { description: 'Left to the holder machine.' },
-        'orders.changed': { description: 'Left to the holder machine.' },
+        'orders.changed': {
+          description: 'Only affects the reported mode.',
+          actions: 'storeOrders',
+        },
       },
     },
     startUp: {

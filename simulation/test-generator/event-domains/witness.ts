@@ -12,7 +12,7 @@ export const witness: EventDomain = {
     'a node': { id: 'b', intersection: sharedIntersection },
     'a node with an unshared intersection': { id: 'b', intersection: soleIntersection },
   },
-  leaves: ['replica.committed'],
+  leaves: ['replica.committed', 'mode.changed'],
   values: {
     'phases.ask forMs': [5_000, 0],
     'phases.ask alarms': [undefined],
@@ -31,5 +31,6 @@ export const witness: EventDomain = {
     committedEvent(grantRight('q', 2_000, 20_000), 4),
     committedEvent(callPreemption('p'), 5),
     committedEvent({ kind: 'term.open', leader: 'a' }, 6),
+    { type: 'mode.changed', mode: 'flash', reason: 'override' },
   ],
 };

@@ -85,6 +85,13 @@ describe('a subscribed operator', () => {
     ]);
   });
 
+  test('receives the reason for the control mode when it changes, and on request', () => {
+    const runner = startSubscribed();
+    const changed = { type: 'mode.changed', mode: 'flash', reason: 'override' } as const;
+    for (const event of [changed, subscribe()])
+      expect(reports(runner.send(event))).toMatchObject([{ mode: 'shared', reason: 'override' }]);
+  });
+
   test('also receives a `lit` report for a stage that starts at the time of subscription', () => {
     const runner = startSubscribed();
     runner.send(grant('ns', 12_000));

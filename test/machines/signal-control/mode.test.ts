@@ -113,6 +113,16 @@ test('an intersection without sensors, and a shared one, say so', () => {
   expect(listReports(ready(shared))).toEqual(['shared sharedIntersection']);
 });
 
+test.each<[string, Event, Event]>([
+  ['flash override', orders({ order: 'flash' }), orders()],
+  ['dark override', orders({ order: 'dark' }), orders()],
+  ['free lampDriverLost', { type: 'lamps.lost', reason: 'closed' }, { type: 'lamps.ready' }],
+])('a shared intersection reports "%s" while its cause lasts', (report, begin, end) => {
+  const runner = ready(shared);
+  for (const event of [begin, end]) runner.send(event);
+  expect(listReports(runner).slice(1)).toEqual([report, 'shared sharedIntersection']);
+});
+
 test('a sensor update that changes no condition does not run the statechart', () => {
   expect(only(start().send(estimate()), 'phases.assessed')).toEqual([]);
 });
