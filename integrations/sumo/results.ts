@@ -178,7 +178,9 @@ export class Results {
     if (this.#zones.length > 0) {
       const request = join(this.#folder, 'greenwave-request.add.xml');
       const output = join(this.#folder, EDGES_FILE);
-      const beginS = this.#options.measuredFromS ?? scenario.beginS;
+      const { measuredFromS = scenario.beginS } = this.#options;
+      // SUMO measures nothing in an interval that begins between two steps.
+      const beginS = scenario.beginS + Math.floor(measuredFromS - scenario.beginS);
       await writeFile(request, formatEdgeDataRequest(this.#zones, { beginS, output }));
       additional.push(request);
     }

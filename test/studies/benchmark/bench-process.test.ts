@@ -6,6 +6,8 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { hasSumo } from '../../../integrations/sumo/executables.ts';
+import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts';
 import { planPeriod } from '../../../studies/runner/study-period.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 import { Process } from '../../e2e/processes.ts';
@@ -89,6 +91,13 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
     expect(short.vehicles[1]).toBe(short.vehicles[0]);
     expect(short.vehicles[0]).toBeLessThan(0.8 * whole.vehicles[0]);
     expect((await compare('--warm-up', '2m')).stderr).toContain('shorter than the run of 120 s');
+  });
+
+  test('a warm-up that ends between two steps keeps the figures by intersection', async () => {
+    const scenario = { ...(await readScenario(join(square, 'square.sumocfg'))), endS: 120 };
+    const options = { control: 'filed', seed: 1, teleportS: 300, measuredFromS: 30.5 } as const;
+    const { intersections = [] } = await runBaselinePrograms(scenario, options);
+    expect(intersections.some(({ vehicles }) => vehicles > 0)).toBe(true);
   });
 
   test('a comparison of 20 minutes has only the warning', async () => {
