@@ -43,7 +43,6 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'replica.refused': 'operators: a rejected proposal and the reason',
   'lease.answered': 'the caller of the node’s `read` method',
   'phases.doubted': 'operators: adaptive control is temporarily suspended',
-  'mode.changed': 'operators: the control mode, and why it is not adaptive',
   'holder.changed': 'journal readers: the holder of the right of way at a shared intersection',
   'phases.tell': 'operator commands, which subscribe to the event bus of their observer node',
   'node.alarms': 'greenwave status: the active alarms of each node',

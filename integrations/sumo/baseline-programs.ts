@@ -4,7 +4,7 @@
  * get the same amber and red clearance times as the other control modes in a comparison. They are
  * written to an additional file, because SUMO runs the program that it loads last.
  */
-import { withCrossingMinimums } from './import/crossing-minimums.ts';
+import { withCrossingMinimums } from './crossing-minimums.ts';
 import { flattenRings } from './nema.ts';
 import { listRuns, measureRunS } from './phase-runs.ts';
 import { formatProgramFile } from './program-file.ts';

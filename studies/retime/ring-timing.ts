@@ -5,6 +5,8 @@
  * adjustable entry for each pair of concurrent phases, whose time is added to both. Whatever the
  * search chooses, every phase therefore has its minimum, and the rings add up at each barrier.
  */
+
+import { withCrossingMinimums } from '../../integrations/sumo/crossing-minimums.ts';
 import {
   type BarrierGroup,
   changeOf,
@@ -12,7 +14,6 @@ import {
   type DualRing,
   listRingIntervals,
 } from '../../integrations/sumo/dual-ring.ts';
-import { withCrossingMinimums } from '../../integrations/sumo/import/crossing-minimums.ts';
 import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { findShortestGreenS } from '../../integrations/sumo/phase-runs.ts';
 import type { SumoPhase, SumoProgram } from '../../integrations/sumo/signal-programs.ts';

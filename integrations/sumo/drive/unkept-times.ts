@@ -1,7 +1,7 @@
 /** Compares a district file with the safety times that the programs of a scenario state. */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { withCrossingMinimums } from '../import/crossing-minimums.ts';
+import { withCrossingMinimums } from '../crossing-minimums.ts';
 import { mergePrograms } from '../signal-programs.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { findLight, type SignalIndex } from './district-match.ts';

@@ -5,7 +5,7 @@
 import type { ActuatedController } from '../../synchro/actuation.ts';
 import { changeOf } from '../../synchro/phases.ts';
 import { buildSignalGroups, type PhasedGroup } from '../../synchro/signal-groups.ts';
-import { measureGreenS } from '../import/crossing-minimums.ts';
+import { measureGreenS } from '../crossing-minimums.ts';
 import { roundToMs } from '../import/program-greens.ts';
 import type { SumoProgram } from '../signal-programs.ts';
 import type { FittedLight } from './fit-district.ts';

@@ -11,10 +11,10 @@
 import type { Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { computeApproach } from '../approach-names.ts';
+import { withCrossingMinimums } from '../crossing-minimums.ts';
 import { flattenRings } from '../nema.ts';
 import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
-import { withCrossingMinimums } from './crossing-minimums.ts';
 import { describeUnknownRules, withPhaseMinimums } from './phase-minimums.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */

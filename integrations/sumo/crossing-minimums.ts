@@ -3,10 +3,11 @@
  * crossing, so its time becomes the minimum green of the parallel links, as on pedestrian recall.
  * If no green covers it, as in a pedestrian-only phase, the traffic light keeps its program.
  */
-import { findShortestGreenS, listRuns, measureRunS } from '../phase-runs.ts';
-import type { SumoProgram } from '../signal-programs.ts';
-import type { StatedCrossing } from '../stated-times.ts';
-import { roundToMs } from './program-greens.ts';
+
+import { roundToMs } from '../synchro/cycle-time.ts';
+import { findShortestGreenS, listRuns, measureRunS } from './phase-runs.ts';
+import type { SumoProgram } from './signal-programs.ts';
+import type { StatedCrossing } from './stated-times.ts';
 
 /** A minimum never exceeds the existing green, so that the program still runs. */
 export const withCrossingMinimums = (program: SumoProgram): SumoProgram => {
