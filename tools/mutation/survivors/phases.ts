@@ -30,6 +30,9 @@ export const phases = {
         'green sensing entry: action checkForecast removed',
         'green decided entry: action refreshMode removed',
       ],
+    'No test case receives an estimate while only a priority call rules out sensor control.': [
+      'isSensorControlled: without !activePriority(context.calls, event.at)',
+    ],
     'No test case changes the set of calls to serve at the start of a green.': [
       'beginGreen: ...callsToServe({ ...context, calls: re… is not assigned',
     ],
@@ -56,13 +59,14 @@ export const phases = {
         'entry: action refreshMode removed',
         'startUp entry: action storeStartUpCause removed',
         'orders.changed: .ordered becomes phases.startUp.clearing',
+        'dark lamps.ready: target awaitingRightOfWay removed',
+        'awaitingRightOfWay orders.changed: action storeOrders removed',
       ],
     'No test case loses its sensors while the adaptive planner is suspended.': [
       'green decided entry: action refreshMode removed',
     ],
     'The test cases check only emitted events, and the affected state emits none.': [
       'hasNoIntersection: is always false',
-      'dark lamps.ready: target awaitingRightOfWay removed',
     ],
     'No test case fires an unrelated timer at a time when it could be mistaken for the expected one.':
       [
