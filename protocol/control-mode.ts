@@ -22,7 +22,6 @@ export const MODE_REASONS = {
   sensorsLost: 'vehicle detection has failed',
   noDetections: 'the sensors detect no vehicles',
   lowDetectionRate: 'the sensors miss too many vehicles',
-  saturation: 'the loops have not shown spare capacity',
   misprediction: 'queues were much longer than predicted',
   externalController: 'an external controller selects the stages',
   notSteering: 'the NTCIP controller runs its own program',

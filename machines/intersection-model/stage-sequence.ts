@@ -90,7 +90,6 @@ export const changeDurationMs = (intersection: Intersection, change: Change): nu
   return transition(intersection, times, to, options).startMs;
 };
 
-/** Caches `changeMs`, which the adaptive planner needs for every pair of stages. */
 const changeCache = new WeakMap<Intersection, WeakMap<Stage, WeakMap<Stage, number>>>();
 
 /** Returns `changeDurationMs` for two stages. */

@@ -1,78 +1,84 @@
 /**
- * Plans the next minute of a single intersection: whether the current green ends now, and which
+ * Plans the next cycle of a single intersection: whether the current green ends now, and which
  * stage follows. The planner reruns at every sensor update, so only the first decision of each plan
  * is executed (a rolling horizon, as in SURTRAC: Xie et al. 2012).
  *
  * The planner compares candidate plans, on the order of a hundred. Each candidate either holds the
  * current green, or ends it now or slightly later and switches to another stage. A greedy rollout
  * completes the candidate by repeatedly choosing the stage with the highest discharge rate. The
- * cost of a plan is the delay of all detected vehicles plus a small penalty for each second until
- * its last stage ends.
+ * cost of a plan is the weighted delay of all known vehicles, plus penalties for its duration and for
+ * overrunning a waiting limit. A plan lasts until all queues are served, so the time that a change
+ * loses is charged to every vehicle that still waits.
  *
  * The work is bounded by candidates × stages × vehicles. The planner is deterministic: the same
  * input gives the same decision.
  *
  * Rejected alternatives: learned weights, which cannot be explained to road users; an exact search,
- * which is better in its own model but not on the road; and simulating the gaps that a permissive
- * movement finds, which did not reduce delay.
+ * which is better in its own model but not on the road; simulating the gaps that a permissive
+ * movement finds; and extra costs for each change, whose longer cycles overfill short links.
  */
 import type { Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { lampIn } from '../intersection-model/green-times.ts';
 import {
-  buildQueueSnapshot,
-  buildStageTable,
-  type QueueSnapshot,
-  type StageTable,
-  stageTableOf,
-  type TrafficView,
-} from './planner-input.ts';
-import { Discharge } from './queue-discharge.ts';
+  BUSY_COST,
+  CANDIDATE_ENDS_S,
+  HORIZON_S,
+  LATER_CHOICES,
+  QUEUE_GAP_S,
+} from '../intersection-model/tuning.ts';
+import { buildQueueSnapshot, type TrafficView } from './planner-input.ts';
+import { type GreenEstimate, Rollout } from './queue-discharge.ts';
+import { NOT_SERVED, type StageTable, stageTableOf } from './stage-table.ts';
 
-/** Planning horizon in seconds. */
-const HORIZON_S = 60;
-/** Candidate end times of the current green, in seconds from now. */
-const CANDIDATE_ENDS_S = [0, 1, 2, 3, 4, 6, 8, 10, 12, 14, 16, 18, 20];
 /** Maximum number of stages in one plan. */
 const STAGES_MAX = 12;
-/**
- * Lower bound on the stage duration used to compute discharge rates. Without it, the planner would
- * always prefer a very short stage that serves a single vehicle.
- */
-const MIN_STAGE_S = 3;
-/**
- * Penalty for each second until the last stage of a candidate plan ends, in vehicle-seconds of
- * delay. It accounts for vehicles that have not been detected yet but will arrive in that time. The
- * current green continues unless a stage change saves more delay than this penalty adds.
- */
-const BUSY_COST = 1;
 /** Minimum cost improvement for a plan to replace the best plan so far. */
 const EPSILON = 1e-9;
 
+/** One planner run. */
+interface Search {
+  readonly table: StageTable;
+  /** The stages that may follow the current one. */
+  readonly choices: readonly number[];
+  /** Total weight of all vehicles. */
+  readonly weight: number;
+  /** Starts a plan in which the current green lasts until `endS`. */
+  readonly start: (endS: number) => Rollout;
+}
+
+/** The first decision of a plan: when the current green ends, and which stage follows. */
+interface Candidate {
+  readonly endS: number;
+  readonly next: number;
+}
+
 /** Returns the stage to switch to now, or null to extend the current green. */
-export const planNextStage = (input: TrafficView): Stage | null => {
-  const view = applyForecasts(input);
-  const { table, currentIndex } = indexStages(view);
-  const overdue = findOverdueStage(table, view);
-  if (overdue !== undefined) return overdue === view.stage ? null : overdue;
+export const planNextStage = (view: TrafficView): Stage | null => {
+  const search = createSearch(applyForecasts(view));
+  const overdue = chooseOverdueStage(search, view);
+  if (overdue) return overdue.id === view.stage.id ? null : overdue;
+  return findImmediateChange(search);
+};
+
+const findImmediateChange = (search: Search): Stage | null => {
   let next: Stage | null = null;
-  for (const plan of searchPlans(table, buildQueueSnapshot(table, view), currentIndex)) {
+  for (const plan of searchPlans(search)) {
     // Any plan that beats all immediate changes extends the green, so the best one is not needed.
     if (plan?.endS !== 0) return null;
-    next = table.stages[plan.stageIndex] as Stage;
+    next = search.table.stages[plan.next] as Stage;
   }
   return next;
 };
 
-/**
- * Returns the number of detected vehicles that the best plan does not discharge within a minute.
- */
-export const predictResidualQueue = (view: TrafficView): number => {
-  const { table, currentIndex } = indexStages(view);
-  const snapshot = buildQueueSnapshot(table, view);
-  const candidate = findBestPlan(table, snapshot, currentIndex);
-  const rollout = candidate
-    ? simulatePlan(table, candidate, Number.POSITIVE_INFINITY)
-    : simulateCurrentGreen(snapshot, currentIndex, HORIZON_S);
+/** Returns the number of detected vehicles that the best plan does not discharge within `withinS`. */
+export const predictResidualQueue = (view: TrafficView, withinS: number): number => {
+  const search = createSearch(view);
+  const rollout = search.start(0);
+  for (const [k, { stage, fromS, untilS }] of listBestGreens(search, view.stage).entries()) {
+    if (fromS >= withinS) break;
+    if (k > 0) rollout.changeTo(search.table.stages.indexOf(stage));
+    rollout.extend(Math.min(untilS, withinS));
+  }
   return rollout.waiting;
 };
 
@@ -84,55 +90,62 @@ export interface PlannedGreen {
 }
 
 /**
- * Returns the stages of the best plan for the next minute, starting with the current stage. The
+ * Returns the stages of the best plan, starting with the current stage. The
  * last stage has no scheduled end, because no detected vehicle needs a further stage.
  */
-export const planAhead = (input: TrafficView): PlannedGreen[] => {
-  const view = applyForecasts(input);
-  const { table, currentIndex } = indexStages(view);
-  const candidate = findBestPlan(table, buildQueueSnapshot(table, view), currentIndex);
-  const greens = [{ stage: view.stage, fromS: 0, untilS: candidate?.endS ?? HORIZON_S }];
-  if (candidate) {
-    simulatePlan(table, candidate, Number.POSITIVE_INFINITY, (stageIndex, fromS, untilS) => {
-      greens.push({ stage: table.stages[stageIndex] as Stage, fromS, untilS });
-    });
-  }
+export const planAhead = (view: TrafficView): PlannedGreen[] =>
+  listBestGreens(createSearch(applyForecasts(view)), view.stage);
+
+const listBestGreens = (search: Search, stage: Stage): PlannedGreen[] => {
+  const best = [...searchPlans(search)].at(-1);
+  const greens = [{ stage, fromS: 0, untilS: best?.endS ?? HORIZON_S }];
+  if (best) simulatePlan(search, best, Number.POSITIVE_INFINITY, greens);
   return greens;
 };
 
-/**
- * Returns the first stage change of the best plan, or null if holding the current green for the
- * whole horizon is best.
- */
-const findBestPlan = (
-  table: StageTable,
-  snapshot: QueueSnapshot,
-  currentIndex: number,
-): Candidate | null => [...searchPlans(table, snapshot, currentIndex)].at(-1) ?? null;
+const createSearch = (view: TrafficView): Search => {
+  const { intersection, stage } = view;
+  const table = stageTableOf(intersection, stage);
+  const current = table.stages.findIndex(({ id }) => id === stage.id);
+  const snapshot = buildQueueSnapshot(table, view);
+  return {
+    table,
+    choices: table.choices.filter((index) => index !== current),
+    weight: snapshot.firsts.reduce((sum, { queueWeight }) => sum + queueWeight, 0),
+    start: (endS) => {
+      const rollout = new Rollout(snapshot, current);
+      rollout.extend(endS);
+      return rollout;
+    },
+  };
+};
 
 /**
  * Yields each plan that is better than all earlier ones, ordered by the end of the current green.
  * Null stands for holding the green.
  */
-function* searchPlans(
-  table: StageTable,
-  snapshot: QueueSnapshot,
-  currentIndex: number,
-): Generator<Candidate | null> {
+function* searchPlans(search: Search): Generator<Candidate | null> {
   let bestCost = Number.POSITIVE_INFINITY;
+  let best: number[] = [];
   for (const endS of CANDIDATE_ENDS_S) {
-    const baseRollout = simulateCurrentGreen(snapshot, currentIndex, endS);
-    for (const stageIndex of table.choices) {
-      if (stageIndex === currentIndex) continue;
-      const candidate = { baseRollout, from: currentIndex, endS, stageIndex };
-      const cost = computeCost(simulatePlan(table, candidate, bestCost), bestCost);
+    const rollout = search.start(endS);
+    const dueS = rollout.due[0]?.inS ?? HORIZON_S;
+    if (dueS > 0 && endS > Math.ceil(dueS)) break;
+    const ranked = search.choices
+      .map((next) => rollout.estimateGreen(next))
+      .sort((a, b) => b.rate - a.rate)
+      .map(({ stage }) => stage);
+    for (const next of endS === 0
+      ? ranked
+      : new Set([...best, ...ranked.slice(0, LATER_CHOICES)])) {
+      const cost = simulatePlan(search, { endS, next }, bestCost);
       if (cost >= bestCost - EPSILON) continue;
       bestCost = cost;
-      yield candidate;
+      best = [next];
+      yield { endS, next };
     }
   }
-  const holdCost = simulateCurrentGreen(snapshot, currentIndex, HORIZON_S).costAt(HORIZON_S);
-  if (holdCost < bestCost - EPSILON) yield null;
+  if (search.start(HORIZON_S).computeDelay(HORIZON_S) < bestCost - EPSILON) yield null;
 }
 
 /**
@@ -147,102 +160,75 @@ const applyForecasts = (view: TrafficView): TrafficView => {
 };
 
 /**
- * Returns the planner's numeric table of the intersection's stages, and the index of the current
- * stage in that table.
+ * Returns the stage that leads to a green for the signal group that has exceeded its maximum waiting
+ * time by the most. The planner chooses among the stages that give it green no later than its first
+ * protected stage would. Another stage may therefore run first, as during a long intergreen.
  */
-const indexStages = ({
-  intersection,
-  stage,
-}: TrafficView): { table: StageTable; currentIndex: number } => {
-  const table = stageTableOf(intersection);
-  const currentIndex = table.stages.indexOf(stage);
-  if (currentIndex >= 0) return { table, currentIndex };
-  const stages = [...table.stages.filter(({ id }) => id !== stage.id), stage];
-  return { table: buildStageTable(intersection, stages), currentIndex: stages.length - 1 };
-};
-
-/**
- * Finds the signal group that has exceeded its maximum waiting time by the most, and returns a
- * stage that serves it. A protected green is preferred to a permissive one.
- */
-const findOverdueStage = (
-  { stages }: StageTable,
+const chooseOverdueStage = (
+  search: Search,
   { stage, expected }: TrafficView,
 ): Stage | undefined => {
+  const { table, choices, start } = search;
   const [group] = expected.overdue;
   if (group === undefined) return undefined;
   if (stage.green.includes(group)) return stage;
-  return (
-    stages.find(({ green }) => green.includes(group)) ??
-    stages.find((candidate) => greenGroupsOf(candidate).includes(group))
-  );
+  const serving =
+    table.stages.find(({ green }) => green.includes(group)) ??
+    table.stages.find((one) => lampIn(one, group));
+  if (!serving || serving.id === stage.id) return serving;
+  const target = table.stages.indexOf(serving);
+  const deadlineS = start(0).changeTo(target);
+  const isInTime = (next: number) => {
+    const rollout = start(0);
+    const fromS = rollout.changeTo(next);
+    const lamp = lampIn(table.stages[next] as Stage, group);
+    return (lamp ? fromS : rollout.changeTo(target)) <= deadlineS;
+  };
+  const allowed = [...new Set([target, ...choices.filter(isInTime)])];
+  // The controller delays a change until it can run, so the current green continues meanwhile.
+  if (start(0).findChangeS(target) > 0)
+    return findImmediateChange({ ...search, choices: allowed }) ?? serving;
+  const costs = allowed.map((next) => ({
+    next,
+    cost: simulatePlan(search, { endS: 0, next }, Number.POSITIVE_INFINITY),
+  }));
+  return table.stages[costs.reduce((best, one) => (one.cost < best.cost ? one : best)).next];
 };
-
-const simulateCurrentGreen = (
-  snapshot: QueueSnapshot,
-  currentIndex: number,
-  untilS: number,
-): Discharge => {
-  const rollout = new Discharge(snapshot);
-  rollout.simulateGreen(currentIndex, { fromS: 0, untilS, previousStage: -1, previousEndS: 0 });
-  return rollout;
-};
-
-interface Candidate {
-  readonly baseRollout: Discharge;
-  /**
-   * Index of the stage that ends in this stage change, followed by its end time and the index of
-   * the next stage.
-   */
-  readonly from: number;
-  readonly endS: number;
-  readonly stageIndex: number;
-}
 
 /**
- * Simulates a candidate plan from its first stage change onwards, choosing each later stage
- * greedily. Stops early once the delay exceeds `costLimit`.
+ * Returns the cost of a candidate, choosing each later stage greedily. Stops early once the cost must
+ * exceed `costLimit`. The stages are appended to `greens`.
  */
 const simulatePlan = (
-  table: StageTable,
+  { table, start, weight }: Search,
   candidate: Candidate,
   costLimit: number,
-  visit?: (stageIndex: number, fromS: number, untilS: number) => void,
-): Discharge => {
-  const { choices, changeS, shortestS } = table;
-  const rollout = candidate.baseRollout.fork();
-  let { from, endS, stageIndex } = candidate;
-  for (let k = 0; k < STAGES_MAX && endS < HORIZON_S && stageIndex >= 0; k += 1) {
-    const fromS = endS + (changeS[from]?.[stageIndex] ?? 0);
-    const { untilS } = rollout.estimateDischarge(stageIndex, fromS);
-    const end = Math.max(untilS, fromS + (shortestS[from]?.[stageIndex] ?? 0));
-    rollout.simulateGreen(stageIndex, {
-      fromS,
-      untilS: end,
-      previousStage: from,
-      previousEndS: endS,
-    });
-    visit?.(stageIndex, fromS, end);
-    if (rollout.delay > costLimit) return rollout;
-    from = stageIndex;
-    endS = end;
-    stageIndex = -1;
-    let bestRate = 0;
-    for (const other of choices) {
-      if (other === from) continue;
-      const { untilS: clearS, count } = rollout.estimateDischarge(
-        other,
-        endS + (changeS[from]?.[other] ?? 0),
-      );
-      const rate = count / Math.max(MIN_STAGE_S, clearS - endS);
-      if (rate <= bestRate) continue;
-      bestRate = rate;
-      stageIndex = other;
-    }
+  greens?: PlannedGreen[],
+): number => {
+  const rollout = start(candidate.endS);
+  const computeCost = (atS: number) =>
+    rollout.computeDelay(atS) + BUSY_COST * rollout.nowS + weight * rollout.lateS;
+  let green: GreenEstimate | undefined = rollout.estimateGreen(candidate.next);
+  for (let k = 0; green && k < STAGES_MAX && rollout.nowS < HORIZON_S; k += 1) {
+    const fromS = rollout.changeTo(green.stage);
+    rollout.extend(green.untilS);
+    greens?.push({ stage: table.stages[green.stage] as Stage, fromS, untilS: rollout.nowS });
+    if (computeCost(rollout.nowS) > costLimit) break;
+    green = chooseGreedily(table, rollout);
   }
-  rollout.busyS = Math.min(endS, HORIZON_S);
-  return rollout;
+  return computeCost(Math.max(HORIZON_S, rollout.nowS));
 };
 
-const computeCost = (rollout: Discharge, costLimit: number): number =>
-  rollout.delay > costLimit ? rollout.delay : rollout.costAt(HORIZON_S) + BUSY_COST * rollout.busyS;
+/** Returns the green with the highest discharge rate, among those that a waiting limit leaves. */
+const chooseGreedily = ({ choices, serves }: StageTable, rollout: Rollout) => {
+  const [due] = rollout.due;
+  const isForced = due !== undefined && due.inS < rollout.nowS + QUEUE_GAP_S;
+  let best: GreenEstimate | undefined;
+  for (const stage of choices) {
+    if (stage === rollout.stage || (isForced && serves[stage]?.[due.group] === NOT_SERVED))
+      continue;
+    const green = rollout.estimateGreen(stage);
+    if (!best || green.rate > best.rate) best = green;
+  }
+  return isForced || best?.rate !== 0 ? best : undefined;
+};

@@ -10,9 +10,8 @@ import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
  */
 export const findEstimateDefect = (
   intersection: Intersection,
-  { isUnreliable, detection, isSaturated }: TrafficEstimate,
-): 'lowDetectionRate' | 'noDetections' | 'saturation' | undefined => {
-  if (isSaturated) return 'saturation';
+  { isUnreliable, detection }: TrafficEstimate,
+): 'lowDetectionRate' | 'noDetections' | undefined => {
   if (!isUnreliable) return undefined;
   if (!detection) return 'lowDetectionRate';
   const program = intersection.programs?.[0];

@@ -65,7 +65,10 @@ export const checkForecast = (
   const [due, ...later] = check.forecasts;
   const isDue = due !== undefined && at - due.atMs >= HORIZON_MS;
   const pending = isDue ? later : check.forecasts;
-  const forecasts = [...pending, { atMs: at, waiting: predictResidualQueue(view) }];
+  const forecasts = [
+    ...pending,
+    { atMs: at, waiting: predictResidualQueue(view, HORIZON_MS / 1000) },
+  ];
   if (!isDue) return { ...check, forecasts };
   const waiting = view.expected.lanes
     .flatMap(({ vehicles }) => vehicles)

@@ -124,7 +124,6 @@ export const modeMachine = setup({
     wantsCoordination: when(({ control }) => control === 'coordinated'),
     detectsNothing: when(({ detection }) => detection === 'noDetections'),
     detectsTooLittle: when(({ detection }) => detection === 'lowDetectionRate'),
-    isSaturated: when(({ detection }) => detection === 'saturation'),
     hasLostSensors: when(({ detection }) => detection === 'lost'),
     hasNoSensors: when(({ detection }) => detection === 'absent'),
     hasFlashOrder: when(({ orderedLamps }) => orderedLamps === 'amber'),
@@ -270,11 +269,6 @@ export const modeMachine = setup({
             target: '.lowDetectionRate',
           },
           {
-            description: 'The loops show no spare capacity.',
-            guard: 'isSaturated',
-            target: '.saturation',
-          },
-          {
             description: 'Queues were much longer than predicted.',
             guard: 'isPlannerSuspended',
             target: '.misprediction',
@@ -320,10 +314,6 @@ export const modeMachine = setup({
         lowDetectionRate: {
           description: 'Waits for a better detection rate.',
           entry: [{ type: 'setLimit', params: { reason: 'lowDetectionRate' } }, 'withholdEstimate'],
-        },
-        saturation: {
-          description: 'Waits for the queues to clear.',
-          entry: [{ type: 'setLimit', params: { reason: 'saturation' } }, 'withholdEstimate'],
         },
         misprediction: {
           description: 'The planner is suspended, and is retried later.',

@@ -4,151 +4,171 @@
  * helper class for `adaptive-planner.ts`.
  */
 import { START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
-import { NOT_SERVED, PERMISSIVE, type QueueSnapshot } from './planner-input.ts';
+import { FORCED_CHANGE_S, HORIZON_S, QUEUE_GAP_S } from '../intersection-model/tuning.ts';
+import type { DueGroup, QueuedVehicle, QueueSnapshot } from './planner-input.ts';
+import { LONG_AGO_S, NOT_SERVED } from './stage-table.ts';
 
-/** Discharge headway during a permissive green, in seconds. */
-const PERMISSIVE_HEADWAY_S = 2.5;
-/** Part of the amber interval in which vehicles still cross the stop line, in seconds. */
-const AMBER_USED_S = 1;
-/** Gap between vehicles that marks the end of a queue, in seconds. */
-const GAP_S = 3;
-/** Additional wait assumed for a vehicle that is still queued at the end of a plan, in seconds. */
-const RESIDUAL_WAIT_S = 30;
-/** Maximum time for which a simulated stage may discharge its queues, in seconds. */
-const MAX_DISCHARGE_S = 40;
-/** The time of the last departure on a lane that has had none. */
-const LONG_AGO_S = -Number.MAX_VALUE;
+/** An internal link, with the weight of the vehicles that the plan has stored on it. */
+interface LinkState {
+  room: number;
+  weight: number;
+  /** Weighted sum of the times at which they entered. */
+  enteredS: number;
+}
 
-/** The state of one queue discharge simulation. */
-export class Discharge {
+export interface GreenEstimate {
+  readonly stage: number;
+  /** The time at which its queues have cleared, or a waiting limit ends it. */
+  readonly untilS: number;
+  /** The weight that it discharges per second, including the time of the change. */
+  readonly rate: number;
+}
+
+/** One simulated plan. Times are in seconds from now. */
+export class Rollout {
   readonly #snapshot: QueueSnapshot;
-  /**
-   * Per lane, the index of the first queued vehicle and the time of the last departure. They are
-   * copied for every candidate plan, which is much slower with typed arrays.
-   */
-  readonly #first: number[];
-  readonly #lastDepartureS: number[];
-  /** Total delay of all departed vehicles, in weighted vehicle-seconds. */
-  delay = 0;
-  /** End time of the last stage of the simulated plan, in seconds from now. */
-  busyS = 0;
+  /** Per lane, the first queued vehicle and the time of the last departure. */
+  readonly #firsts: (QueuedVehicle | undefined)[];
+  readonly #departuresS: number[];
+  readonly #links: LinkState[];
+  /** Earliest start of each stage. */
+  readonly #readyS: number[];
+  /** Beginning of the last stage change, and the starts of the signal groups after it. */
+  #changeS = 0;
+  #startsS: readonly number[] | undefined;
+  /** Delay of the departed vehicles, in weighted vehicle-seconds. */
+  #delay = 0;
+  /** The stage that is green, and the time up to which it has been simulated. */
+  stage: number;
+  nowS = 0;
+  /** The signal groups that still wait, most urgent first, and the worst overrun of their limits. */
+  due: readonly DueGroup[];
+  lateS = 0;
 
-  constructor(snapshot: QueueSnapshot, from?: Discharge) {
+  constructor(snapshot: QueueSnapshot, stage: number) {
     this.#snapshot = snapshot;
-    const { lanes, starts } = snapshot.queues;
-    this.#first = from ? from.#first.slice() : starts.slice(0, lanes);
-    this.#lastDepartureS = from ? from.#lastDepartureS.slice() : this.#first.map(() => LONG_AGO_S);
-    if (from) this.delay = from.delay;
+    this.stage = stage;
+    this.due = snapshot.due;
+    this.#readyS = snapshot.readyS.slice();
+    this.#firsts = snapshot.firsts.slice();
+    this.#departuresS = snapshot.firsts.map(() => Number.NEGATIVE_INFINITY);
+    this.#links = snapshot.storage.room.map((room) => ({ room, weight: 0, enteredS: 0 }));
   }
 
-  /** Returns an independent copy of the simulation. */
-  fork(): Discharge {
-    return new Discharge(this.#snapshot, this);
+  /** Returns the earliest time at which the change to a stage can begin without waiting in red. */
+  findChangeS(to: number): number {
+    const { durationS } = this.#snapshot.table.changeOf(this.stage, to);
+    return Math.max(this.nowS, (this.#readyS[to] as number) - durationS);
   }
 
-  /**
-   * Simulates a green interval of `stage` that starts at `fromS`. Signal groups that were also
-   * green in the previous stage are treated as staying green during the stage change.
-   */
-  simulateGreen(
-    stage: number,
-    span: { fromS: number; untilS: number; previousStage: number; previousEndS: number },
-  ): void {
-    const { fromS, untilS, previousStage, previousEndS } = span;
-    const { queues, serves, stays } = this.#snapshot;
-    const { etaS, weight, group, starts, headwayS } = queues;
-    const row = serves[stage] as Uint8Array;
-    const staying = stays[previousStage]?.[stage];
-    const previousRow = previousStage < 0 ? undefined : serves[previousStage];
-    for (let lane = 0; lane < queues.lanes; lane += 1) {
-      const end = starts[lane + 1] as number;
-      const headway = headwayS[lane] as number;
-      let k = this.#first[lane] as number;
-      let lastDepartureS = this.#lastDepartureS[lane] as number;
-      for (; k < end; k += 1) {
-        const served = row[group[k] as number] as number;
-        if (served === NOT_SERVED) break;
-        const previousLevel = previousRow?.[group[k] as number] ?? NOT_SERVED;
-        const staysGreen = previousLevel !== NOT_SERVED && staying?.[group[k] as number] !== 0;
-        const sinceS = staysGreen ? previousEndS : fromS;
-        const eta = etaS[k] as number;
-        const gap = served === PERMISSIVE ? Math.max(headway, PERMISSIVE_HEADWAY_S) : headway;
-        const startS =
-          !staysGreen && sinceS > 0 && eta <= sinceS + 0.5 ? sinceS + START_UP_LOSS_S : sinceS;
-        const departureS = Math.max(eta, lastDepartureS + gap, startS);
-        if (departureS > untilS + AMBER_USED_S) break;
-        this.delay += (departureS - eta) * (weight[k] as number);
-        lastDepartureS = departureS;
-      }
-      this.#first[lane] = k;
-      this.#lastDepartureS[lane] = lastDepartureS;
-    }
+  /** Changes to a stage as soon as possible, and returns the time at which all of it is green. */
+  changeTo(to: number): number {
+    const { table, storage } = this.#snapshot;
+    const { durationS, minimumEndS, startsS, endsS, readyS } = table.changeOf(this.stage, to);
+    const changeS = this.findChangeS(to);
+    this.extend(changeS, endsS);
+    for (let k = 0; k < readyS.length; k += 1)
+      this.#readyS[k] = Math.max(this.#readyS[k] as number, changeS + (readyS[k] as number));
+    this.#links.forEach((link, k) => {
+      if (!storage.drains[to]?.[k]) return;
+      this.#delay += link.weight * (changeS + durationS) - link.enteredS;
+      this.#links[k] = { room: storage.capacity[k] as number, weight: 0, enteredS: 0 };
+    });
+    const row = table.serves[to] as Uint8Array;
+    const latestS = Math.max(0, this.due[0]?.inS ?? Number.POSITIVE_INFINITY) + FORCED_CHANGE_S;
+    this.lateS = Math.max(this.lateS, changeS + durationS - latestS);
+    this.due = this.due.filter(({ group }) => row[group] === NOT_SERVED);
+    this.stage = to;
+    this.#changeS = changeS;
+    this.#startsS = startsS;
+    this.nowS = changeS + minimumEndS;
+    return changeS + durationS;
   }
 
-  /**
-   * Returns the time at which a green of `stage` starting at `fromS` would clear its queues, and
-   * the weighted number of vehicles that it would discharge.
-   */
-  estimateDischarge(stage: number, fromS: number): { untilS: number; count: number } {
-    const { queues, serves } = this.#snapshot;
-    const { etaS, weight, group, starts, headwayS } = queues;
-    const row = serves[stage] as Uint8Array;
-    let untilS = fromS;
-    for (let lane = 0; lane < queues.lanes; lane += 1) {
-      let lastDepartureS = this.#lastDepartureS[lane] as number;
-      const end = starts[lane + 1] as number;
-      for (let k = this.#first[lane] as number; k < end; k += 1) {
-        if (row[group[k] as number] === NOT_SERVED) break;
+  /** Discharges the stage until `untilS`, and each signal group for its time in `endsS` longer. */
+  extend(untilS: number, endsS?: readonly number[]): void {
+    const row = this.#snapshot.serves[this.stage] as Uint8Array;
+    const drains = this.#snapshot.storage.drains[this.stage] as boolean[];
+    this.nowS = Math.max(this.nowS, untilS);
+    for (let lane = 0; lane < this.#firsts.length; lane += 1) {
+      let vehicle = this.#firsts[lane];
+      for (; vehicle && row[vehicle.column] !== NOT_SERVED; vehicle = vehicle.follower) {
+        const { etaS, weight, group, exit } = vehicle;
+        const startS = computeStartS(vehicle, this.#changeS, this.#startsS);
         const departureS = Math.max(
-          etaS[k] as number,
-          lastDepartureS + (headwayS[lane] as number),
-          fromS + START_UP_LOSS_S,
+          startS,
+          (this.#departuresS[lane] as number) + (vehicle.headwaysS[this.stage] as number),
         );
-        if (departureS > untilS + GAP_S || departureS > fromS + MAX_DISCHARGE_S) break;
-        lastDepartureS = departureS;
-        if (departureS > untilS) untilS = departureS;
+        if (departureS > this.nowS + (endsS?.[group] ?? 0)) break;
+        if (exit && !drains[exit.link]) {
+          const link = this.#links[exit.link] as LinkState;
+          if (link.room <= 0) break;
+          link.room -= exit.share;
+          link.weight += exit.share * weight;
+          link.enteredS += exit.share * weight * departureS;
+        }
+        this.#delay += (departureS - etaS) * weight;
+        this.#departuresS[lane] = departureS;
+      }
+      this.#firsts[lane] = vehicle;
+    }
+  }
+
+  /** Estimates the green of a stage if it came next. */
+  estimateGreen(to: number): GreenEstimate {
+    const { table, serves, storage } = this.#snapshot;
+    const { durationS, startsS, minimumEndS } = table.changeOf(this.stage, to);
+    const [row, drains] = [serves[to] as Uint8Array, storage.drains[to] as boolean[]];
+    const changeS = this.findChangeS(to);
+    const lit = table.serves[to] as Uint8Array;
+    const due = this.due.find(({ group }) => lit[group] === NOT_SERVED);
+    const limitS = Math.max(due?.inS ?? HORIZON_S, changeS + minimumEndS);
+    let untilS = changeS + durationS;
+    let weight = 0;
+    for (let k = 0; k < drains.length; k += 1)
+      if (drains[k]) weight += (this.#links[k] as LinkState).weight;
+    for (let lane = 0; lane < this.#firsts.length; lane += 1) {
+      let departureS = this.#departuresS[lane] as number;
+      let stored = 0;
+      let vehicle = this.#firsts[lane];
+      for (; vehicle && row[vehicle.column] !== NOT_SERVED; vehicle = vehicle.follower) {
+        const { exit } = vehicle;
+        departureS = Math.max(
+          computeStartS(vehicle, changeS, startsS),
+          departureS + (vehicle.headwaysS[to] as number),
+        );
+        if (departureS > untilS + QUEUE_GAP_S || departureS > limitS) break;
+        if (exit && !drains[exit.link]) {
+          if (stored >= (this.#links[exit.link] as LinkState).room) break;
+          stored += exit.share;
+        }
+        untilS = Math.max(untilS, departureS);
+        weight += vehicle.weight;
       }
     }
-    let count = 0;
-    for (let lane = 0; lane < queues.lanes; lane += 1) {
-      let lastDepartureS = this.#lastDepartureS[lane] as number;
-      const end = starts[lane + 1] as number;
-      for (let k = this.#first[lane] as number; k < end; k += 1) {
-        if (row[group[k] as number] === NOT_SERVED) break;
-        const departureS = Math.max(
-          etaS[k] as number,
-          lastDepartureS + (headwayS[lane] as number),
-          fromS + START_UP_LOSS_S,
-        );
-        if (departureS > untilS) break;
-        lastDepartureS = departureS;
-        count += weight[k] as number;
-      }
-    }
-    return { untilS, count };
+    return { stage: to, untilS, rate: weight / Math.max(QUEUE_GAP_S, untilS - this.nowS) };
   }
 
   /** Number of vehicles that have not departed. */
   get waiting(): number {
-    const { lanes, starts } = this.#snapshot.queues;
     let count = 0;
-    for (let lane = 0; lane < lanes; lane += 1) {
-      count += (starts[lane + 1] as number) - (this.#first[lane] as number);
-    }
+    for (let vehicle of this.#firsts) for (; vehicle; vehicle = vehicle.follower) count += 1;
     return count;
   }
 
-  /** Returns the total delay of all vehicles, including those still queued at `horizonS`. */
-  costAt(horizonS: number): number {
-    const { lanes, starts, etaS, weight } = this.#snapshot.queues;
-    let cost = this.delay;
-    for (let lane = 0; lane < lanes; lane += 1) {
-      const end = starts[lane + 1] as number;
-      for (let k = this.#first[lane] as number; k < end; k += 1) {
-        const waitedS = horizonS - (etaS[k] as number);
-        if (waitedS > 0) cost += (waitedS + RESIDUAL_WAIT_S) * (weight[k] as number);
-      }
-    }
-    return cost;
+  /** Returns the total delay if all remaining vehicles departed at `atS`. */
+  computeDelay(atS: number): number {
+    let delay = this.#delay;
+    for (const first of this.#firsts)
+      if (first) delay += Math.max(0, first.queueWeight * atS - first.queueEtaS);
+    for (const { weight, enteredS } of this.#links) delay += weight * atS - enteredS;
+    return delay;
   }
 }
+
+/** Returns the earliest departure of a vehicle after a stage change that begins at `changeS`. */
+const computeStartS = (
+  { etaS, group }: QueuedVehicle,
+  changeS: number,
+  startsS: readonly number[] | undefined,
+): number => Math.max(etaS, changeS, changeS + (startsS?.[group] ?? LONG_AGO_S) + START_UP_LOSS_S);

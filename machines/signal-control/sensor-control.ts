@@ -117,8 +117,8 @@ const createUpdate = (state: ControllerState, current: Green, at: number): Updat
   const { intersection, expected, walks } = state;
   if (!expected) return null;
   const transit = listTransitArrivals(state.calls, at);
-  const view = { intersection, stage: current.stage, expected, walks, transit };
   const atMs = at + COMMAND_LEAD_MS;
+  const view = { intersection, stage: current.stage, expected, walks, transit };
   return { state, view, current, atMs, nextAtMs: atMs + expected.stepS * 1000 };
 };
 
@@ -213,7 +213,7 @@ const followTraffic = (update: Update): DueChange | null => {
   const chosen = isOverdue
     ? null
     : state.sensorMode === 'adaptive'
-      ? chooseAdaptiveStage(view, update.atMs - update.current.fromMs)
+      ? chooseAdaptiveStage(withHistory(update), update.atMs - update.current.fromMs)
       : chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
   if (chosen) return timeChange(update, withoutUncalled(state, chosen), state.walks);
   // A crossing of the current stage gets another walk if nobody else is waiting (pedestrian
@@ -221,6 +221,11 @@ const followTraffic = (update: Update): DueChange | null => {
   if (own.length === 0 || (hasOtherDemand && !isOverdue)) return null;
   return timeChange(update, withoutUncalled(state, configuredStageOf(update)), own);
 };
+
+const withHistory = ({ state, view, current: { times }, atMs }: Update): TrafficView => ({
+  ...view,
+  history: { times, atMs, deadlines: findDeadlines(state, times, atMs) },
+});
 
 /** True if the minimum green of at least one signal group ends before the next sensor update. */
 const canEndSoon = ({ state, current, nextAtMs }: Update): boolean => {
@@ -305,9 +310,15 @@ const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueChange |
 export const delayForClearance = (
   state: ControllerState,
   next: Green,
-  { inside, stepS, at }: Pick<TrafficEstimate, 'inside' | 'stepS'> & { readonly at: number },
+  {
+    inside,
+    insideOnGreen = 0,
+    stepS,
+    at,
+  }: Pick<TrafficEstimate, 'inside' | 'insideOnGreen' | 'stepS'> & { readonly at: number },
 ): Green | null => {
-  if (inside === 0) return null;
+  // Traffic whose green continues is compatible with the next stage, so it need not clear.
+  if (inside <= insideOnGreen) return null;
   const period = { atMs: at + DELAY_NOTICE_MS, untilMs: at + stepS * 1000 + COMMAND_LEAD_MS };
   const times = postponeStarts(state.intersection, next.times, period);
   const startsMs = Object.keys(times).flatMap((group) => {

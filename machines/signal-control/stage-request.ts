@@ -8,13 +8,11 @@
  */
 
 import type { Stage } from '../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import { findNextCalledStage } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
-import { listHeldGroups } from './congestion-policy.ts';
-import { stageTableOf, type TrafficView } from './planner-input.ts';
-import { applyStageOrder } from './stage-order.ts';
+import type { TrafficView } from './planner-input.ts';
+import { stageTableOf } from './stage-table.ts';
 
 /** Returns the stage that the latest sensor frame requests, if the intersection has that stage. */
 export const findRequestedStage = ({
@@ -30,21 +28,12 @@ export const findRequestedStage = ({
 
 /**
  * Returns the stage to switch to now under adaptive control, or null to extend the current green,
- * which has lasted `greenMs`. Long waits and transit priority take precedence over a request, and
- * over a discharging queue and the stage order.
+ * which has lasted `greenMs`. Long waits and transit priority take precedence over a request.
  */
 export const chooseAdaptiveStage = (view: TrafficView, greenMs: number): Stage | null => {
   const { intersection, stage, expected, transit = [] } = view;
   const requested = findRequestedStage(view);
-  if (expected.overdue.length > 0 || transit.length > 0) return planNextStage(view);
-  if (!requested) {
-    const planned = planNextStage(view);
-    const next = planned && applyStageOrder(view, planned);
-    const isCut =
-      next &&
-      listHeldGroups(intersection, expected).some((id) => !greenGroupsOf(next).includes(id));
-    return isCut ? null : next;
-  }
+  if (!requested || expected.overdue.length > 0 || transit.length > 0) return planNextStage(view);
   if (requested.id !== stage.id) return requested;
   return greenMs >= maxGreenMs(intersection, stage) ? findNextCalledStage(view) : null;
 };

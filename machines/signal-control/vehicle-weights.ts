@@ -9,25 +9,12 @@
  * spare time to give, and the stages would have to run in their fixed order.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
+import {
+  PRIORITY_WEIGHT,
+  STORAGE_WEIGHT,
+  TRANSIT_ETA_S_MIN,
+} from '../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
-
-/**
- * The number of cars whose delay counts as much as that of a transit vehicle with priority. Long
- * queues at a saturated intersection outweigh it. Rejected alternative: a weight of 2000, which
- * always wins. In one run of SUMO's pasubio scenario, it led to gridlock, and the buses' delay was
- * 457 s instead of 256 s.
- */
-const PRIORITY_WEIGHT = 30;
-/**
- * A transit vehicle that has not checked out is assumed to be at least this far from the stop line,
- * so that the planner does not count on its crossing during amber.
- */
-const TRANSIT_ETA_S_MIN = 2;
-/**
- * The weight of a lane rises linearly from 1 at this storage ratio to `full` on a full link. On an
- * overloaded grid, values of `full` from 4 to 11 gave about the same delay.
- */
-const STORAGE_WEIGHT = { fromRatio: 0.3, full: 5 };
 
 /** A transit vehicle that has called for priority. */
 export interface TransitArrival {

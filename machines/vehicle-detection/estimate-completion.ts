@@ -9,13 +9,12 @@ import type { GreenUtilisation } from './green-utilisation.ts';
 import type { LoopUpdate } from './loop-activity.ts';
 import { pedestrianLanes } from './pedestrian-demand.ts';
 import { expectedFromNeighbours, type Neighbourhood, type Platoon } from './platoon-forecast.ts';
-import { addStorageRatios, findLinkStorageRatio } from './queue-storage.ts';
+import { addStorageRatios } from './queue-storage.ts';
 import { recallVehicles } from './recall.ts';
 import { findCompetingGroups, type SharedExits, updateSharedExits } from './shared-exits.ts';
-import { type FullStreet, findBlockedGroups, findInternallyBlockedGroups } from './spillback.ts';
+import { type FullStreet, findBlockedGroups } from './spillback.ts';
 import {
-  findDischargingGroups,
-  lacksSpareCapacity,
+  addQueueMeasurements,
   type StandingQueues,
   updateStandingQueues,
 } from './standing-queues.ts';
@@ -73,24 +72,21 @@ export const completeEstimate = (
     unfed,
   });
   const { unseen } = completed;
-  const standing = updateStandingQueues(intersection, previous.standing, { read, lamps });
   const tracks = estimator.lanes;
+  const standing = updateStandingQueues(previous.standing, {
+    read,
+    lamps,
+    lanes: expected.lanes,
+    tracks,
+  });
   const exits = updateSharedExits(intersection, previous.exits, { read, tracks, lamps });
   const lanes = [
-    ...addStorageRatios(completed.lanes, neighbourhood, standing),
+    ...addStorageRatios(addQueueMeasurements(completed.lanes, standing, read), neighbourhood),
     ...crossings,
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
   const competing = findCompetingGroups(intersection, exits);
-  const discharges = findDischargingGroups(standing, estimator).map(({ group, greenS }) => ({
-    group,
-    greenS,
-    storageRatio: findLinkStorageRatio(group, neighbourhood, lanes),
-  }));
-  const spillback = [
-    ...findBlockedGroups(observation.fullStreets, neighbourhood, at),
-    ...findInternallyBlockedGroups(intersection, expected, lamps),
-  ];
+  const spillback = findBlockedGroups(observation.fullStreets, neighbourhood, at);
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
@@ -98,8 +94,6 @@ export const completeEstimate = (
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
     ...(competing.length > 0 && { competing }),
-    ...(discharges.length > 0 && { discharges, discharging: discharges.map(({ group }) => group) }),
-    ...(lacksSpareCapacity(standing) && { isSaturated: true }),
     ...describeDetection(unseen),
   };
   return { estimate, state: { unseen, standing, exits } };

@@ -96,6 +96,8 @@ export interface LaneContext {
    * it.
    */
   readonly approachOf: (lane: string) => string | undefined;
+  /** The pairs of signal groups in which the first yields to the second. */
+  readonly yields?: readonly (readonly [string, string])[];
 }
 
 /** The input for one tracking update of a lane, including the lane's previous state. */
@@ -160,6 +162,10 @@ export const trackClearance = (
   const clearingS = isHeld ? PERMISSIVE_CLEAR_S : Math.max(0, (track.clearingS ?? 0) - stepS);
   return clearingS === (track.clearingS ?? 0) ? track : { ...track, clearingS };
 };
+
+/** True if every movement from a lane has green. */
+export const isAllGreen = ({ groups }: Pick<LaneTrack, 'groups'>, lamps: Lamps): boolean =>
+  groups.every((group) => isGreen(lamps[group]));
 
 export const createTrack = (lane: string, groups: readonly string[]): LaneTrack => ({
   lane,

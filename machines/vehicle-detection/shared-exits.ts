@@ -11,6 +11,7 @@ import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
+import { SHARED_EXIT_S } from '../intersection-model/tuning.ts';
 import type { LaneTrack } from './lane-track.ts';
 import { MAX_WAIT_AT_RED_S, NEAR_LINE_M, STOPPED_MPS, STUCK_AFTER_S } from './traffic-estimate.ts';
 
@@ -38,11 +39,6 @@ interface ExitUpdate {
 
 export const initialSharedExits: SharedExits = { stopped: [], blocked: [] };
 
-/** Time for which a lane counts as recently blocked. It spans two long cycles downstream. */
-const BLOCKED_RETENTION_S = 300;
-/** If a vehicle has not moved after this time, holding other traffic back does not help it. */
-const STOPPED_S_MAX = 300;
-
 /** Returns the state after one sensor update. Only adaptive control uses it. */
 export const updateSharedExits = (
   { control = 'adaptive' }: Intersection,
@@ -62,7 +58,7 @@ export const updateSharedExits = (
     .map(({ lane }) => lane);
   const earlier = previous.blocked
     .map(({ lane, agoS }) => ({ lane, agoS: agoS + stepS }))
-    .filter(({ lane, agoS }) => agoS < BLOCKED_RETENTION_S && !current.includes(lane));
+    .filter(({ lane, agoS }) => agoS < SHARED_EXIT_S && !current.includes(lane));
   return { stopped, blocked: [...earlier, ...current.map((lane) => ({ lane, agoS: 0 }))] };
 };
 
@@ -88,7 +84,7 @@ export const findCompetingGroups = (
   { stopped, blocked }: SharedExits,
 ): string[] => {
   const [starved] = stopped
-    .filter(({ stoppedS }) => stoppedS > MAX_WAIT_AT_RED_S && stoppedS < STOPPED_S_MAX)
+    .filter(({ stoppedS }) => stoppedS > MAX_WAIT_AT_RED_S && stoppedS < SHARED_EXIT_S)
     .filter(({ greenS }) => greenS >= STUCK_AFTER_S)
     .sort((a, b) => b.stoppedS - a.stoppedS || (a.lane < b.lane ? -1 : 1));
   if (!starved) return [];

@@ -12,9 +12,8 @@
  * traffic as the downstream queue grows. In twelve saturated generated districts, gating changed
  * delay by between -7 % and +6 %, with no overall gain.
  */
-import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
-import { streetOf } from '../../protocol/district/queries.ts';
+import { FULL_SHARE, INSIDE_M } from '../intersection-model/tuning.ts';
 import { VEHICLE_SPACE_M } from './lane-track.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
@@ -25,13 +24,6 @@ export interface FullStreet {
   readonly untilMs: number;
 }
 
-/**
- * Length, in metres, of the part of a link that lies inside the intersection and cannot store a
- * queue.
- */
-const INSIDE_M = 20;
-/** Spillback is reported when the queue fills this fraction of a link's storage capacity. */
-const FULL_SHARE = 0.9;
 /**
  * Validity period of a spillback report, in milliseconds. Reports are sent every two seconds, so a
  * single lost report is tolerated.
@@ -62,44 +54,6 @@ export const findFullStreets = (
   };
   const full = links.filter((link) => link.to === id && link.from !== id && isFull(link));
   return [...new Set(full.map(({ from }) => from))];
-};
-
-/**
- * Returns the signal groups that are blocked because every internal link that they lead into is
- * filled by a queue at a red signal. An internal link connects two junctions within one
- * intersection. Such links are short, and no neighbouring intersection reports on them.
- */
-export const findInternallyBlockedGroups = (
-  { groups, lanes: configuredLanes = [] }: Intersection,
-  { lanes }: Pick<TrafficEstimate, 'lanes'>,
-  lamps: Lamps,
-): string[] => {
-  const internalLanes = configuredLanes.filter(({ lengthM }) => lengthM !== undefined);
-  if (internalLanes.length === 0) return [];
-  const streets = new Map<string, { room: number; stopped: number }>();
-  for (const { id, lengthM = 0 } of internalLanes) {
-    const street = streets.get(streetOf(id)) ?? { room: 0, stopped: 0 };
-    const vehicles = lanes.find(({ lane }) => lane === id)?.vehicles ?? [];
-    streets.set(streetOf(id), {
-      room: street.room + lengthM / VEHICLE_SPACE_M,
-      stopped: street.stopped + vehicles.filter(({ waitedS }) => waitedS > 0).length,
-    });
-  }
-  const lit = groups.filter(({ id }) => isGreen(lamps[id]));
-  const moving = new Set(
-    lit.flatMap(({ movements = [] }) => movements.map(({ from }) => streetOf(from))),
-  );
-  const isFull = (lane: string): boolean => {
-    const street = streets.get(streetOf(lane));
-    return (
-      street !== undefined &&
-      street.stopped >= Math.max(1, FULL_SHARE * street.room) &&
-      !moving.has(streetOf(lane))
-    );
-  };
-  return groups
-    .filter(({ movements = [] }) => movements.length > 0 && movements.every(({ to }) => isFull(to)))
-    .map(({ id }) => id);
 };
 
 /** Updates the list of links with spillback from a neighbour's report. */

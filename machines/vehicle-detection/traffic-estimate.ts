@@ -11,7 +11,14 @@ import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import { trackLanes } from './lane-counts.ts';
-import { assignGroup, type LaneTrack, mayBeInside, QUEUE_M, turnShare } from './lane-track.ts';
+import {
+  assignGroup,
+  isAllGreen,
+  type LaneTrack,
+  mayBeInside,
+  QUEUE_M,
+  turnShare,
+} from './lane-track.ts';
 
 /** The estimator state that carries over between sensor updates. Lists are sorted by id. */
 export interface EstimatorState {
@@ -63,8 +70,6 @@ export type TrafficEstimate = Omit<FactOf<'arrivals.expected'>, 'at' | 'type'>;
 const DEFAULT_SPEED_MPS = 13.9;
 /** Free-flow speed as a fraction of the speed limit. */
 export const FREE_SPEED_SHARE = 0.95;
-/** Acceleration of a car from rest in m/s² (SUMO's default). */
-const ACCELERATION_MPS2 = 2.6;
 /** Speed below which a vehicle counts as stopped. */
 export const STOPPED_MPS = 0.5;
 /**
@@ -146,10 +151,11 @@ export const estimateTraffic = (
   const speedOf = (lane: string) =>
     Math.max((lanesById.get(lane)?.speedMps ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
   const approachOf = (lane: string) => lanesById.get(lane)?.approach;
+  const { yields } = intersection;
   const identifiesVehicles = read.sensing === 'vehicles';
   const observation = identifiesVehicles
-    ? observeVehicles(previous, read, speedOf)
-    : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf }));
+    ? observeVehicles(previous, read, { speedOf, lamps })
+    : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf, yields }));
   const steps = Math.min(FLOW_STEPS_MAX, previous.steps + 1);
   const crossings = new Map(read.people?.map(({ group, waiting }) => [group, waiting]));
   const missed = new Set(
@@ -176,6 +182,8 @@ export const estimateTraffic = (
   });
   const selectGroups = (matches: (state: GroupState) => boolean) =>
     groups.filter(matches).map(({ group }) => group);
+  const onGreen = observation.tracks.filter((one) => mayBeInside(one) && isAllGreen(one, lamps));
+  const due = listDueGroups(intersection, groups, crossings);
   const gaps = findStopLineGaps(read);
   return {
     estimator: {
@@ -192,9 +200,11 @@ export const estimateTraffic = (
       ...(gaps.length > 0 && { gaps }),
       flows: groups.map(({ group, flow }) => ({ group, perS: flow })),
       inside: observation.inside,
+      ...(onGreen.length > 0 && { insideOnGreen: onGreen.length }),
       stuck: selectGroups(({ stuckS }) => stuckS > 0),
       barred: selectGroups(({ barredS }) => barredS > 0),
-      overdue: findOverdueGroups(intersection, groups, crossings),
+      overdue: due.filter(({ inS }) => inS < 0).map(({ group }) => group),
+      ...(due.length > 0 && { due }),
     },
   };
 };
@@ -241,7 +251,7 @@ interface StepObservation {
 const observeVehicles = (
   previous: EstimatorState,
   { readings, stepS }: SensorFrame,
-  speedOf: (lane: string) => number,
+  { speedOf, lamps }: { speedOf: (lane: string) => number; lamps: Lamps },
 ): StepObservation => {
   const vehicles = readings.filter((reading) => reading.kind === 'vehicle');
   const near = vehicles.filter(({ place }) => place === 'approach').sort(compareByPosition);
@@ -255,12 +265,19 @@ const observeVehicles = (
   const lanes: TrafficEstimate['lanes'] = [];
   const firsts = new Map<string, FirstVehicle>();
   const arrived = new Map<string, number>();
+  const yielding = vehicles.filter(
+    ({ place, group, speedMps }) =>
+      place === 'inside' && speedMps < STOPPED_MPS && lamps[group] === 'greenPermissive',
+  );
   near.forEach((reading, k) => {
     const { lane, group, vehicle, speedMps, distanceM, occupants } = reading;
     if (!waited.has(vehicle)) arrived.set(group, (arrived.get(group) ?? 0) + 1);
     if (lanes.at(-1)?.lane !== lane) {
-      lanes.push({ lane, vehicles: [] });
-      firsts.set(group, { isStopped: speedMps < STOPPED_MPS, isNear: distanceM < NEAR_LINE_M });
+      const [isStopped, isNear] = [speedMps < STOPPED_MPS, distanceM < NEAR_LINE_M];
+      // A turning vehicle that waits beyond the stop line and blocks its lane is still its first.
+      const turn = isStopped && isNear ? yielding.find((one) => one.lane === lane) : undefined;
+      lanes.push({ lane, vehicles: turn ? [{ groups: [turn.group], etaS: 0, waitedS: 0 }] : [] });
+      firsts.set(turn?.group ?? group, { isStopped, isNear });
     }
     const etaS = estimateArrivalS(reading, speedOf(lane));
     const waitedS = waits[k]?.waitedS ?? 0;
@@ -329,14 +346,8 @@ const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
     : a.distanceM - b.distanceM || (a.vehicle < b.vehicle ? -1 : 1);
 
 /** Returns a vehicle's unimpeded travel time to the stop line, in seconds. */
-const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number => {
-  const isAtRest = speedMps < STOPPED_MPS;
-  if (isAtRest) return distanceM < QUEUE_M ? 0 : distanceM / freeMps;
-  const speedDeficitMps = Math.max(0, freeMps - speedMps);
-  const startS =
-    (speedDeficitMps / ACCELERATION_MPS2) * (1 - Math.min(1, speedMps / freeMps)) * 0.5;
-  return distanceM / freeMps + startS;
-};
+const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number =>
+  speedMps < STOPPED_MPS && distanceM < QUEUE_M ? 0 : distanceM / freeMps;
 
 type GroupTimers = Pick<GroupState, 'greenS' | 'redS' | 'waitAtRedS' | 'stuckS' | 'barredS'>;
 
@@ -361,15 +372,12 @@ const advanceGroupTimers = (
   return lamp === 'green' ? { ...lit, stuckS: STUCK_S } : { ...lit, barredS: BARRED_S };
 };
 
-/**
- * Returns the signal groups that have exceeded their maximum waiting time and must be served next,
- * most overdue first.
- */
-const findOverdueGroups = (
+/** Returns the time until each waiting signal group exceeds its maximum wait, earliest first. */
+const listDueGroups = (
   { groups: configured }: Intersection,
   groups: readonly GroupState[],
   crossings: ReadonlyMap<string, unknown>,
-): string[] => {
+): { group: string; inS: number }[] => {
   const undetected = new Set(
     configured
       .filter(({ id, kind, onCall, recall }) => {
@@ -378,13 +386,13 @@ const findOverdueGroups = (
       .map(({ id }) => id),
   );
   const heldMaxS = (group: string) => (crossings.has(group) ? MAX_RED_S : MAX_WAIT_AT_RED_S);
-  const overdueS = ({ group, waitAtRedS, redS, stuckS, hasMissingVehicle }: GroupState) =>
-    Math.max(
-      stuckS > 0 ? 0 : waitAtRedS - heldMaxS(group),
-      hasMissingVehicle || undetected.has(group) ? redS - MAX_RED_S : 0,
-    );
   return groups
-    .filter((state) => overdueS(state) > 0)
-    .sort((a, b) => overdueS(b) - overdueS(a) || (a.group < b.group ? -1 : 1))
-    .map(({ group }) => group);
+    .flatMap(({ group, waitAtRedS, redS, stuckS, hasMissingVehicle }) => {
+      const limitsS = [
+        ...(waitAtRedS > 0 && stuckS === 0 ? [heldMaxS(group) - waitAtRedS] : []),
+        ...(redS > 0 && (hasMissingVehicle || undetected.has(group)) ? [MAX_RED_S - redS] : []),
+      ];
+      return limitsS.length > 0 ? { group, inS: Math.min(...limitsS) } : [];
+    })
+    .sort((a, b) => a.inS - b.inS || (a.group < b.group ? -1 : 1));
 };

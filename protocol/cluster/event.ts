@@ -96,6 +96,10 @@ const expectedLanes = Type.Array(
     lane: text,
     /** The share of the link from a neighbouring intersection that the vehicles fill, up to 1. */
     storageRatio: Type.Optional(Type.Number()),
+    /** The time for which the queue at a stop-line loop has lasted without a gap. */
+    queueAgeS: Type.Optional(Type.Number()),
+    /** The measured discharge headway while one of these signal groups has a permissive green. */
+    permissive: Type.Optional(Type.Object({ groups: Type.Array(text), headwayS: Type.Number() })),
     vehicles: Type.Array(
       Type.Object({
         groups: Type.Array(text),
@@ -838,22 +842,20 @@ export const facts = {
         isOverloaded: Type.Boolean(),
       }),
     ),
-    /** True until the loops have shown spare capacity. Measured where stage changes are slow. */
-    isSaturated: Type.Optional(Type.Boolean()),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
     gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
-    /** The green signal groups that are discharging a long queue. */
+    /** Accepted for compatibility, and ignored. */
     discharging: Type.Optional(Type.Array(text)),
-    /** For each of them, the green time so far and the highest storage ratio on its link. */
-    discharges: Type.Optional(
-      Type.Array(Type.Object({ group: text, greenS: Type.Number(), storageRatio: Type.Number() })),
-    ),
+    /** The time until each waiting signal group is `overdue`, earliest first. */
+    due: Type.Optional(Type.Array(Type.Object({ group: text, inS: Type.Number() }))),
     /** The signal groups that lead only into full links. */
     spillback: Type.Optional(Type.Array(text)),
     /** The signal groups that fill an exit for which another approach has waited for minutes. */
     competing: Type.Optional(Type.Array(text)),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,
+    /** How many of `inside` were counted leaving a lane whose movements all still have green. */
+    insideOnGreen: Type.Optional(count),
     stuck: Type.Array(text),
     barred: Type.Array(text),
     overdue: Type.Array(text),
@@ -1137,7 +1139,6 @@ export const facts = {
       'external',
       'noDetections',
       'lowDetectionRate',
-      'saturation',
     ]),
     hasMispredicted: Type.Boolean(),
     hasProgram: Type.Boolean(),

@@ -24,9 +24,9 @@ const changes: readonly Partial<Conditions>[] = [
   ...(['waiting', 'lost', 'rejected', 'starting', 'released'] as const).map((lampControl) => ({
     lampControl,
   })),
-  ...(['lost', 'external', 'noDetections', 'lowDetectionRate', 'saturation'] as const).map(
-    (detection) => ({ detection }),
-  ),
+  ...(['lost', 'external', 'noDetections', 'lowDetectionRate'] as const).map((detection) => ({
+    detection,
+  })),
   ...(['manual', 'preemption'] as const).flatMap((call) => [
     { call },
     { call, isCallServed: true },

@@ -2,13 +2,8 @@
 
 import { describe, expect, test } from 'vitest';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import { listHeldGroups } from '../../../machines/signal-control/congestion-policy.ts';
 import { weighLane, weighVehicles } from '../../../machines/signal-control/vehicle-weights.ts';
-import {
-  addStorageRatios,
-  findLinkStorageRatio,
-} from '../../../machines/vehicle-detection/queue-storage.ts';
-import { initialStandingQueues } from '../../../machines/vehicle-detection/standing-queues.ts';
+import { addStorageRatios } from '../../../machines/vehicle-detection/queue-storage.ts';
 import type { Link, Stage } from '../../../protocol/district/district.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 
@@ -21,8 +16,8 @@ const linkTo = (group: string, lengthM = 170): Link => ({
   toGroups: [group],
 });
 const queue = (count: number) => Array<number>(count).fill(0);
-const estimate = (a: number, b: number, links: readonly Link[], standing = initialStandingQueues) =>
-  addStorageRatios(traffic(queue(a), queue(b)).lanes, { intersection: junction, links }, standing);
+const estimate = (a: number, b: number, links: readonly Link[]) =>
+  addStorageRatios(traffic(queue(a), queue(b)).lanes, { intersection: junction, links });
 
 describe('the storage ratio', () => {
   test.each([
@@ -37,11 +32,18 @@ describe('the storage ratio', () => {
   });
 
   test('grows while the queue at a loop lasts', () => {
-    const queues = [
-      { loop: 'b', lanes: ['B_0'], groups: ['b'], ageS: 70, discharged: 0, stalledS: 0 },
-    ];
-    const lanes = estimate(5, 5, [linkTo('a'), linkTo('b')], { queues });
+    const aged = traffic(queue(5), queue(5)).lanes.map((one, k) => ({ ...one, queueAgeS: 70 * k }));
+    const lanes = addStorageRatios(aged, {
+      intersection: junction,
+      links: [linkTo('a'), linkTo('b')],
+    });
     expect(lanes.map(({ storageRatio }) => storageRatio)).toEqual([0.25, 0.5]);
+  });
+
+  test('also applies between two junctions of the intersection', () => {
+    const intersection = { ...junction, lanes: [{ id: 'B_0', speedMps: 14, lengthM: 75 }] };
+    const lanes = addStorageRatios(traffic(queue(5), queue(5)).lanes, { intersection, links: [] });
+    expect(lanes.map(({ storageRatio }) => storageRatio)).toEqual([undefined, 0.5]);
   });
 
   test('also weighs a lane with passengers and a priority call', () => {
@@ -63,24 +65,5 @@ describe('of two equal queues, the one at red', () => {
     const expected = traffic([], [], { lanes: estimate(18, 18, links) });
     const stage = junction.stages[0] as Stage;
     expect(planNextStage({ intersection: junction, stage, expected, walks: [] })?.id).toBe(next);
-  });
-});
-
-describe('a discharging queue', () => {
-  test.each([
-    ['keeps its green while no link is close to spillback', 5, 13, ['a']],
-    ['loses that protection once one is', 5, 15, []],
-    ['keeps it if its own link is half full', 10, 15, ['a']],
-  ])('%s', (_, a, b, kept) => {
-    const links = [linkTo('a'), linkTo('b')];
-    const lanes = estimate(a, b, links);
-    const storageRatio = findLinkStorageRatio('a', { intersection: junction, links }, lanes);
-    const discharges = [{ group: 'a', greenS: 0.5, storageRatio }];
-    const groups = junction.groups.map((one) => ({
-      ...one,
-      movements: [{ link: 0, from: one.id, to: 'exit' }],
-    }));
-    const expected = traffic([], [], { lanes, discharging: ['a'], discharges });
-    expect(listHeldGroups({ ...junction, groups }, expected)).toEqual(kept);
   });
 });

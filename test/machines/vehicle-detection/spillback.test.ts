@@ -7,7 +7,6 @@ import {
   applyFullStreets,
   findBlockedGroups,
   findFullStreets,
-  findInternallyBlockedGroups,
 } from '../../../machines/vehicle-detection/spillback.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
@@ -76,37 +75,5 @@ describe('a signal group', () => {
   test('is not blocked by reports from unlinked intersections or about other streets', () => {
     expect(reportedFull('liar')).toEqual([]);
     expect(applyFullStreets([], street, { from: 'y', full: ['elsewhere'], at: 0 })).toEqual([]);
-  });
-});
-
-describe('a short street between two junctions of one intersection', () => {
-  const movement = (from: string, to: string) => ({ from, to, link: 0 });
-  const inward = { ...group('a', []), movements: [movement('W_0', 'middle_0')] };
-  const outward = { ...group('b', []), movements: [movement('middle_0', 'E_0')] };
-  const other = {
-    ...group('c', []),
-    movements: [movement('N_0', 'middle_0'), movement('N_0', 'S_0')],
-  };
-  const wide: Intersection = {
-    ...junction,
-    groups: [inward, outward, other],
-    lanes: [
-      { id: 'W_0', speedMps: 14 },
-      { id: 'middle_0', speedMps: 14, lengthM: 30 },
-    ],
-  };
-  const red = { a: 'red', b: 'red', c: 'red' } as const;
-  const blocked = (count: number, waitedS: number, lamps = {}) =>
-    findInternallyBlockedGroups(
-      wide,
-      { lanes: [lane('middle_0', count, waitedS)] },
-      { ...red, ...lamps },
-    );
-
-  test('blocks the signal groups that lead only into it while it is full and its exit is red', () => {
-    expect(blocked(4, 9)).toEqual(['a']);
-    expect(blocked(3, 9)).toEqual([]);
-    expect(blocked(4, 0)).toEqual([]);
-    expect(blocked(4, 9, { b: 'green' })).toEqual([]);
   });
 });

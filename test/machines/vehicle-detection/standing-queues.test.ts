@@ -1,161 +1,106 @@
-/** Tests how adaptive control with loops protects the green of a saturated lane. */
+/** Tests what vehicle detection measures of a queue: its age, its discharge, and what blocks it. */
 
 import { describe, expect, test } from 'vitest';
-import { listHeldGroups } from '../../../machines/signal-control/congestion-policy.ts';
-import { chooseAdaptiveStage } from '../../../machines/signal-control/stage-request.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
-import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type {
+  Reading,
+  Sensing,
+  VehicleReading,
+} from '../../../protocol/cabinet/sensor-readings.ts';
 import { MachineRunner, only } from '../machine-runner.ts';
-import { junction, traffic } from '../signal-control/traffic-estimates.ts';
+import { junction } from '../signal-control/traffic-estimates.ts';
 
-/** The program gives each signal group 27 s of green in a cycle of 60 s. */
-const program = {
-  id: 'day',
-  offsetS: 0,
-  steps: junction.stages.map(({ id }) => ({ stage: id, greenS: 27, splitS: 30 })),
-};
-const timed: Intersection = {
-  ...junction,
-  groups: junction.groups.map((group) => ({
-    ...group,
-    movements: [{ link: 0, from: group.id, to: 'exit' }],
-  })),
-  programs: [program],
-};
+type Source = (second: number) => Reading[];
 
-type Values = Pick<LoopReading, 'passed' | 'occupancy' | 'gapS'>;
-const STANDING = (): Values => ({ passed: 0, occupancy: 1, gapS: 0 });
-const FLOWING = (second: number): Values => ({ passed: second % 2, occupancy: 0.5, gapS: 0.5 });
-const EMPTY = (second: number): Values => ({ passed: 0, occupancy: 0, gapS: second + 1 });
+const loop = (id: string, passed: number, occupancy: number, gapS = 0): Reading => ({
+  kind: 'loop',
+  place: 'stopLine',
+  loop: id,
+  distanceM: 2,
+  lanes: [id],
+  groups: [id],
+  passed,
+  occupancy,
+  gapS,
+});
+const car = (k: number, rest: Partial<VehicleReading> = {}): Reading => ({
+  kind: 'vehicle',
+  place: 'approach',
+  vehicle: `v${k}`,
+  lane: 'a',
+  group: 'a',
+  distanceM: 1,
+  speedMps: 0,
+  ...rest,
+});
 
-/** The stop-line loop of signal group `a`. */
-class Lane {
-  readonly #runner;
-  readonly #source;
-
-  constructor(intersection = timed, source: Partial<SensorFrame> = {}) {
-    this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
-    this.#source = source;
-  }
-
-  run(seconds: number, a: 'green' | 'red', valuesAt: (second: number) => Values): this {
-    this.#runner.send({ type: 'lamps.shown', lamps: { a, b: 'red' } });
-    const site = { loop: 'a', distanceM: 2, lanes: ['a'], groups: ['a'] };
+/** Returns a function that feeds readings for some seconds, and returns the last estimate. */
+const startDetection = (sensing: Sensing, intersection = junction) => {
+  const runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  return (seconds: number, lamps: Lamps, source: Source) => {
+    runner.send({ type: 'lamps.shown', lamps: { a: 'red', b: 'red', ...lamps } });
     for (let second = 0; second < seconds; second += 1) {
-      const reading: LoopReading = {
-        kind: 'loop',
-        place: 'stopLine',
-        ...site,
-        ...valuesAt(second),
-      };
-      const frame = { sensing: 'loops' as const, stepS: 1, readings: [reading], ...this.#source };
-      this.#runner.pass(1000);
-      this.#runner.send({ type: 'sensors.read', ...frame });
+      runner.pass(1000);
+      runner.send({ type: 'sensors.read', sensing, stepS: 1, readings: source(second) });
     }
-    return this;
-  }
+    return only(
+      runner.emitted.map(({ event }) => event),
+      'arrivals.expected',
+    ).at(-1);
+  };
+};
 
-  /** Runs four cycles of 60 s, each of which begins with its green. */
-  cycle(greenS: number): this {
-    this.run(1, 'red', STANDING);
-    for (let k = 0; k < 4; k += 1)
-      this.run(greenS, 'green', FLOWING).run(60 - greenS, 'red', STANDING);
-    return this;
-  }
+test('the queue at a loop lasts across greens, until a gap ends it', () => {
+  const run = startDetection('loops');
+  const stand = () => run(20, {}, () => [loop('a', 0, 1)])?.lanes[0]?.queueAgeS;
+  expect(stand()).toBe(20);
+  run(10, { a: 'green' }, (second) => [loop('a', second % 2, 0.5)]);
+  expect(stand()).toBe(50);
+  run(5, { a: 'green' }, (second) => [loop('a', 0, 0, second)]);
+  expect(stand()).toBe(20);
+});
 
-  get held() {
-    return this.expected && listHeldGroups(timed, this.expected);
-  }
+describe.each<[Sensing, Source]>([
+  ['loops', (second) => [loop('a', second % 5 === 2 ? 1 : 0, 1)]],
+  ['vehicles', (second) => [car(Math.floor(second / 5))]],
+])('with %s, a queue that loses a vehicle every 5 s', (sensing, source) => {
+  const measure = (seconds: number, lamps: Lamps) =>
+    startDetection(sensing)(seconds, lamps, source)?.lanes[0]?.permissive;
 
-  get events() {
-    return this.#runner.emitted.map(({ event }) => event);
-  }
-
-  get expected() {
-    return only(this.events, 'arrivals.expected').at(-1);
-  }
-}
-
-describe('a queue that discharges', () => {
-  const discharging = (redS = 70) =>
-    new Lane().run(redS, 'red', STANDING).run(10, 'green', FLOWING);
-
-  test('is left to the planner if it formed recently', () => {
-    expect(discharging(30).held).toEqual([]);
+  test('gradually sets the headway of a permissive green', () => {
+    expect(measure(10, { a: 'greenPermissive' })?.headwayS).toBeCloseTo(3, 0);
+    expect(measure(200, { a: 'greenPermissive' })?.headwayS).toBeCloseTo(5, 0);
   });
 
-  test('keeps its green until the green of the program is over', () => {
-    const lane = discharging();
-    expect(lane.run(16, 'green', FLOWING).held).toEqual(['a']);
-    expect(lane.run(1, 'green', FLOWING).held).toEqual([]);
-  });
-
-  test('keeps it across one missed vehicle', () => {
-    expect(discharging().run(4, 'green', EMPTY).held).toEqual(['a']);
-  });
-
-  test('ends with a gap, and later arrivals do not renew it', () => {
-    const lane = discharging().run(5, 'green', EMPTY).run(6, 'green', FLOWING);
-    expect(lane.held).toEqual([]);
-  });
-
-  test('loses its green when it is blocked', () => {
-    expect(discharging().run(5, 'green', STANDING).held).toEqual([]);
-  });
-
-  test.each([
-    [{}, 'B'],
-    [{ discharging: ['a'] }, undefined],
-    [{ discharging: ['a'], overdue: ['b'] }, 'B'],
-    [{ discharging: ['a'], requestedStage: 'B' }, 'B'],
-  ])('overrules only the planner: %j', (rest, next) => {
-    const expected = traffic([], [0, 0, 0], rest);
-    const view = { intersection: timed, stage: timed.stages[0] as Stage, expected, walks: [] };
-    expect(chooseAdaptiveStage(view, 10_000)?.id).toBe(next);
+  test('sets none during a protected green', () => {
+    expect(measure(20, { a: 'green' })).toBeUndefined();
   });
 });
 
-test('a queue that never clears starts no fallback, because the program may be overloaded too', () => {
-  const { expected } = new Lane().cycle(16);
-  expect(expected).toBeDefined();
-  expect(expected?.isSaturated).toBeUndefined();
+test('a vehicle behind a waiting turn needs the protected turn, and its exit is not blocked', () => {
+  const source = () => [car(1, { place: 'inside', group: 'b' }), car(2)];
+  const expected = startDetection('vehicles')(8, { a: 'green', b: 'greenPermissive' }, source);
+  expect(expected).toMatchObject({ stuck: [], barred: ['b'] });
+  expect(expected?.lanes[0]?.vehicles.map(({ groups }) => groups)).toEqual([['b'], ['a']]);
 });
 
-describe('an intersection with slow stage changes', () => {
-  const greens = { a: [{ fromS: 0, untilS: 18 }], b: [{ fromS: 30, untilS: 57 }] };
-  const exact = { ...program, timetable: { cycleS: 60, greens } };
-  const slow: Intersection = { ...timed, programs: [exact], intergreensS: { a: { b: 12 } } };
+test('the estimate says when a waiting signal group will be overdue', () => {
+  const expected = startDetection('vehicles')(20, {}, () => [car(1)]);
+  expect(expected?.due).toEqual([{ group: 'a', inS: 100 }]);
+});
 
-  test('runs its program for the first 15 minutes, without an alarm', () => {
-    const lane = new Lane(slow).run(899, 'green', FLOWING);
-    expect(lane.expected?.isSaturated).toBe(true);
-    expect(lane.run(1, 'green', FLOWING).expected?.isSaturated).toBeUndefined();
-    expect(only(lane.events, 'phases.doubted')).toEqual([]);
+test.each<[string, [string, string][], number]>([
+  ['does not hold an unrelated turn inside the junction', [], 1],
+  ['still holds a turn that yields to it', [['a', 'b']], 2],
+])('traffic whose green continues %s', (_, yields, inside) => {
+  const lanes = ['a', 'b'].map((id) => ({ id, approach: id, speedMps: 14 }));
+  const run = startDetection('loops', { ...junction, lanes, yields });
+  const passing = (count: number) => () => [loop('a', count, 0), loop('b', 1, 0.5)];
+  run(2, { a: 'greenPermissive', b: 'green' }, passing(1));
+  expect(run(3, { a: 'amber', b: 'green' }, passing(0))).toMatchObject({
+    inside: 2,
+    insideOnGreen: 1,
   });
-
-  test('returns to it at a saturated lane, until 15 minutes after that has cleared', () => {
-    const lane = new Lane(slow).run(900, 'green', FLOWING).cycle(26);
-    expect(lane.expected?.isSaturated).toBe(true);
-    expect(lane.run(900, 'green', EMPTY).expected?.isSaturated).toBe(true);
-    expect(lane.run(10, 'green', EMPTY).expected?.isSaturated).toBeUndefined();
-  });
-
-  test.each<[string, Partial<Intersection>, Partial<SensorFrame>]>([
-    ['intergreens of only 10 s', { intergreensS: { a: { b: 10 } } }, {}],
-    ['an actuated program', { programs: [{ ...exact, actuated: true }] }, {}],
-    ['actuated control', { control: 'actuated' }, {}],
-    ['an external controller', {}, { requestedStage: 'A' }],
-    ['no timetable', { programs: [program] }, {}],
-    [
-      'a crossing',
-      { groups: slow.groups.map((one) => (one.id === 'b' ? { ...one, kind: 'pedestrian' } : one)) },
-      {},
-    ],
-    ['a vehicle tracker', {}, { sensing: 'vehicles', readings: [] }],
-  ])('does not start on its program if it has %s', (_, changes, source) => {
-    const { expected } = new Lane({ ...slow, ...changes }, source).run(10, 'green', FLOWING);
-    expect(expected).toBeDefined();
-    expect(expected?.isSaturated).toBeUndefined();
-  });
+  expect(run(3, { b: 'green' }, passing(0))).toMatchObject({ inside, insideOnGreen: 1 });
 });

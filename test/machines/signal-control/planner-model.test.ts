@@ -1,0 +1,117 @@
+/** Tests what the adaptive planner knows of intergreens, waiting limits, storage and capacity. */
+import { describe, expect, test } from 'vitest';
+import { planAhead, planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import type { TrafficView } from '../../../machines/signal-control/planner-input.ts';
+import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
+import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
+import { junction, traffic } from './traffic-estimates.ts';
+
+const group = (id: string, rest: Partial<Group> = {}): Group => ({
+  ...(junction.groups[0] as Group),
+  id,
+  ...rest,
+});
+const stage = (id: string): Stage => ({ id, green: [...id] });
+
+const threeStages: Intersection = {
+  ...junction,
+  groups: [group('a'), group('b'), group('c')],
+  conflicts: [
+    ['a', 'b'],
+    ['a', 'c'],
+    ['b', 'c'],
+  ],
+  stages: ['a', 'b', 'c'].map(stage),
+  intergreensS: {},
+};
+const withCrossing: Intersection = {
+  ...threeStages,
+  groups: [...threeStages.groups, group('p', { kind: 'pedestrian' })],
+  conflicts: [...threeStages.conflicts, ['p', 'b'], ['p', 'c']],
+  stages: ['ap', 'b', 'c'].map(stage),
+};
+
+/** The first stage is green, and each signal group has one lane with a queue of the given length. */
+const createView = (
+  intersection: Intersection,
+  queues: Record<string, number>,
+  rest: Partial<TrafficEstimate> = {},
+): TrafficView => {
+  const lanes = Object.entries(queues).map(([id, length]) => ({
+    lane: `${id}_0`,
+    vehicles: Array.from({ length }, () => ({ groups: [id], etaS: 0, waitedS: 0 })),
+  }));
+  const expected = traffic([], [], { lanes, ...rest });
+  return { intersection, stage: intersection.stages[0] as Stage, expected, walks: [] };
+};
+
+describe.each([
+  ['without crossings', threeStages],
+  ['with a crossing', withCrossing],
+])('at an intersection %s', (_, plain) => {
+  const slow = { ...plain, intergreensS: { c: { b: 60 } } };
+  /** The green of `c` ended 10 s ago, so `b` cannot start for 50 s. */
+  const green = { lamp: 'green', fromMs: 0, sinceMs: 0, untilMs: 10_000 } as const;
+  const history = { atMs: 20_000, times: { c: [green] } };
+
+  test('the longest queue is next, unless that order has a long intergreen', () => {
+    expect(planNextStage(createView(plain, { b: 2, c: 8 }))?.id).toBe('c');
+    expect(planNextStage(createView(slow, { b: 2, c: 8 }))?.id).toBe('b');
+  });
+
+  test('a plan waits for the intergreen of an earlier stage', () => {
+    const greens = planAhead({ ...createView(slow, { b: 8 }), history });
+    expect(greens.find((one) => one.stage.id === 'b')?.fromS).toBe(50);
+  });
+
+  test('no stage runs that would delay an overdue signal group', () => {
+    const view = createView(slow, { b: 1, c: 20 }, { overdue: ['b'] });
+    expect(planNextStage({ ...view, history })?.id).toBe('b');
+  });
+
+  test('another stage uses the intergreen before an overdue signal group', () => {
+    const intersection = { ...plain, intergreensS: { a: { b: 60 } } };
+    expect(planNextStage(createView(intersection, { b: 1, c: 8 }, { overdue: ['b'] }))?.id).toBe(
+      'c',
+    );
+  });
+
+  test('a stage is not started if a waiting limit would end it at once', () => {
+    const due = [{ group: 'b', inS: 2 }];
+    expect(planNextStage(createView(plain, { b: 2, c: 20 }))?.id).toBe('c');
+    expect(planNextStage(createView(plain, { b: 2, c: 20 }, { due }))?.id).toBe('b');
+  });
+});
+
+test.each([
+  ['ends when the link is full', 30, 'b'],
+  ['continues while the link has room', 300, undefined],
+])('a green into a link between two junctions %s', (_, lengthM, next) => {
+  const leading = (id: string, to: string) =>
+    group(id, { movements: [{ link: 0, from: `${id}_0`, to }] });
+  const intersection: Intersection = {
+    ...junction,
+    groups: [leading('a', 'b_0'), leading('b', 'exit_0')],
+    stages: ['a', 'b'].map(stage),
+    lanes: [{ id: 'b_0', speedMps: 14, lengthM }],
+  };
+  expect(planNextStage(createView(intersection, { a: 4, b: 4 }))?.id).toBe(next);
+});
+
+test.each([
+  [2, undefined],
+  [6, 'b'],
+])(
+  'with a permissive headway of %d s, a queue of turns changes the stage to %s',
+  (headwayS, next) => {
+    const stages = [{ ...stage('a'), permissive: ['b'] }, stage('b')];
+    const view = createView(
+      { ...junction, conflicts: [], yields: [['b', 'a']], stages },
+      { a: 1, b: 15 },
+    );
+    const lanes = view.expected.lanes.map((one, k) =>
+      k === 0 ? one : { ...one, permissive: { groups: ['b'], headwayS } },
+    );
+    expect(planNextStage({ ...view, expected: { ...view.expected, lanes } })?.id).toBe(next);
+  },
+);
