@@ -42,7 +42,7 @@ import {
   advanceStopLineQueues,
   type StopLineQueue,
 } from './stop-line-queues.ts';
-import { type EstimatorState, flowOf, type TrafficEstimate } from './traffic-estimate.ts';
+import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
 import { advanceUnseenTurns, type UnseenTurns } from './unseen-turns.ts';
 import {
   advanceUnseenQueues,
@@ -75,10 +75,6 @@ export const initialUnseenDemand: UnseenDemand = {
   overloadedS: 0,
 };
 
-/** The estimated flow, as a share of capacity, at which a node stays on its program, or returns. */
-const NEAR_CAPACITY = { staying: 0.7, returning: 0.9 };
-/** Fewer detected vehicles say nothing about a flow. */
-const FLOW_VEHICLES_MIN = 10;
 /** After a queue has overflowed, the program counts as overloaded for this long. */
 const OVERLOADED_S = 900;
 
@@ -118,7 +114,7 @@ export const estimateUnseenDemand = (
   const activity = hasCameras
     ? updateApproachActivity(intersection, previous.activity, { lanes: detected, stepS })
     : initialApproachActivity;
-  const detection = assessDetection(intersection, previous.detection, observation);
+  const detection = updateDetectionRate(intersection, previous.detection, read);
   const isPartial = missesVehicles(detection);
   // An actuated program is no fallback for a dead tracker, so the signals cycle on assumed flows.
   const isDead =
@@ -168,24 +164,6 @@ export const estimateUnseenDemand = (
   return { unseen, lanes: blind.lanes, inside };
 };
 
-/**
- * Returns the detection rate after one sensor update. With connected vehicles, an intersection near
- * capacity runs its program, because there the errors of an estimate cost more than it gains.
- */
-const assessDetection = (
-  intersection: Intersection,
-  previous: DetectionRate,
-  observation: Observation,
-): DetectionRate => {
-  const { read } = observation;
-  const detection = updateDetectionRate(intersection, previous, read);
-  if (!read.connectedOnly || detection.level !== 'partial') return detection;
-  const share = previous.level === 'poor' ? NEAR_CAPACITY.staying : NEAR_CAPACITY.returning;
-  return hasFlow(intersection, observation, share * detectionRateOf(detection))
-    ? { ...detection, level: 'poor' }
-    : detection;
-};
-
 /** Returns the fields of an estimate that report poor detection. */
 export const describeDetection = ({
   detection: { level },
@@ -200,10 +178,3 @@ export const describeDetection = ({
 /** Without a program, nothing says how much traffic to expect, so silence is no cause for doubt. */
 const hasProgram = (intersection: Intersection): boolean =>
   intersection.programs?.[0] !== undefined && filedCapacitiesOf(intersection).length > 0;
-
-/** True if the detected flow of a signal group reaches a share of its capacity under the program. */
-const hasFlow = (intersection: Intersection, { estimator, read }: Observation, share: number) =>
-  filedCapacitiesOf(intersection).some(({ group, perS }) => {
-    const flow = flowOf(estimator, group);
-    return flow >= share * perS && flow * estimator.steps * read.stepS >= FLOW_VEHICLES_MIN;
-  });

@@ -209,20 +209,9 @@ describe('a source of connected vehicles', () => {
     expect(new Site(tee, CONNECTED).queue(1, [195]).fallsBack).toBe(true);
   });
 
-  test.each([
-    ['takes over if the program has spare capacity', 120, undefined],
-    ['leaves a program that is near capacity in place', 10, true],
-  ])('that sees part of each queue %s', (_, pauseS, isUnreliable) => {
-    const site = new Site(tee, CONNECTED).run(1, mainStreet);
-    for (let k = 0; k < 10; k += 1) site.run(pauseS, () => []).queue(1, PART_OF_A_QUEUE);
-    expect(site.fallsBack).toBe(isUnreliable);
-  });
-
-  test('returns the signals to the program when the traffic reaches its capacity', () => {
-    const site = new Site(tee, CONNECTED).run(1, mainStreet);
-    for (let k = 0; k < 10; k += 1) site.run(120, () => []).queue(1, PART_OF_A_QUEUE);
+  test('that sees part of each queue takes over, even in heavy traffic', () => {
+    const site = new Site(tee, CONNECTED).run(300, mainStreet).queue(10, PART_OF_A_QUEUE);
     expect(site.fallsBack).toBeUndefined();
-    expect(site.run(300, mainStreet).fallsBack).toBe(true);
   });
 });
 
