@@ -4,7 +4,7 @@
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
-import { VEHICLE_SPACE_M } from '../vehicle-detection/lane-track.ts';
+import { VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import { NOT_SERVED } from './stage-table.ts';
 

@@ -5,6 +5,11 @@
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import {
+  ALL_SILENT_AFTER_S,
+  CONCURRENT_FACTOR,
+  SUSPECT_AFTER_S,
+} from '../intersection-model/tuning.ts';
 import { type FiledCapacity, filedCapacitiesOf } from './filed-capacity.ts';
 import { type GreenUtilisation, greenUtilisationOf } from './green-utilisation.ts';
 import type { SensedStream } from './presumed-flows.ts';
@@ -21,16 +26,6 @@ export interface ApproachActivity {
 
 export const initialApproachActivity: ApproachActivity = { elapsedS: 0, active: [], reported: [] };
 
-/**
- * An approach is suspect if it has reported no moving vehicle this long after the start. A side
- * street with 60 vehicles an hour is silent for one minute in 37 % of the cases, and for five minutes
- * in less than 1 %. Until then, the waiting limit serves it.
- */
-const SUSPECT_AFTER_S = 300;
-/** If no approach reports anything, the program runs after this time. That delays nobody detected. */
-const ALL_SILENT_AFTER_S = 60;
-/** A suspect approach is presumed at most this many times as saturated as a concurrent one. */
-const CONCURRENT_FACTOR = 4;
 /** Operators are notified after this much silence, if this many vehicles were presumed in it. */
 const REPORT_AFTER = { silentS: 900, vehicles: 30 };
 

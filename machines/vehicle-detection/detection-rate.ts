@@ -11,7 +11,24 @@
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { type Pairs, valueAt, withPair } from '../collections/immutable-map.ts';
-import { STOPPED_MPS } from './traffic-estimate.ts';
+import {
+  BUS_SPACING_M_MAX,
+  CAR_SPACING_M_MAX,
+  COMPLETE_RATE,
+  CONNECTED_SEEN_MIN,
+  DETECTION_PRIOR,
+  FRONT_M_MAX,
+  OUTLIERS,
+  PARTIAL,
+  PROOF_SAMPLES,
+  RATE_MIN,
+  SAMPLE_AFTER_S,
+  SAMPLE_RANGE_M,
+  SAMPLES_MAX,
+  SPACING_M_MIN,
+  STOPPED_MPS,
+  UNSEEN_WEIGHT,
+} from '../intersection-model/tuning.ts';
 
 /**
  * - `unproven`: too few queues have been observed.
@@ -43,44 +60,12 @@ export const initialDetectionRate: DetectionRate = {
   frontsM: [],
 };
 
-/** Each vehicle is sampled once, when it has stood for this long. */
-const SAMPLE_AFTER_S = 2;
-/** Farther upstream, vehicles too often stop for other reasons than the signal. */
-const SAMPLE_RANGE_M = 100;
-/** Maximum distance between the fronts of two queued vehicles, if the first is a car or a bus. */
-const CAR_SPACING_M_MAX = 11;
-const BUS_SPACING_M_MAX = 22;
-/** A vehicle that is ahead by less than this is alongside, or is the head of its queue. */
-const SPACING_M_MIN = 5;
-/** Assumed position of the head of a queue until one is observed. Stop lines may be set back. */
-const FRONT_M_MAX = 20;
-/** Number of samples after which an old sample has about one third of its weight. */
-const SAMPLES_MAX = 50;
-/** Weight of samples of one kind that proves a tracker complete, or poor. */
-const PROOF_SAMPLES = 1.5;
-/** The first undetected vehicles prove nothing if they are a small share of all stops. */
-const OUTLIERS = { samples: 5, share: 0.15 };
-/** About half of the undetected vehicles are in samples that are skipped as doubtful. */
-const UNSEEN_WEIGHT = 2;
-/** The detection rate that is assumed without samples, and its weight in samples. */
-const PRIOR = { rate: 0.1, samples: 2 };
-/** The samples cannot resolve a lower detection rate. */
-const RATE_MIN = 0.05;
-/** The detection rate from which the tracker counts as complete. */
-const COMPLETE_RATE = 0.6;
-/** The evidence that the level `partial` needs, and the detection rate at which it ends again. */
-const PARTIAL = { seen: 2.5, rate: 0.12, untilRate: 0.08 };
-/**
- * The evidence that a source of connected vehicles needs to leave the level `poor`. With less, a
- * share of 5 % is often overestimated by chance.
- */
-const CONNECTED_SEEN_MIN = 8;
-
 /** Returns the estimated share of vehicles that are detected. */
 export const detectionRateOf = ({ seen, unseen }: Pick<DetectionRate, 'seen' | 'unseen'>): number =>
   Math.max(
     RATE_MIN,
-    (seen + PRIOR.rate * PRIOR.samples) / (seen + UNSEEN_WEIGHT * unseen + PRIOR.samples),
+    (seen + DETECTION_PRIOR.rate * DETECTION_PRIOR.samples) /
+      (seen + UNSEEN_WEIGHT * unseen + DETECTION_PRIOR.samples),
   );
 
 /** True if the tracker is known to miss many vehicles. */

@@ -5,8 +5,7 @@
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { computeGreenWeights, HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { VEHICLE_SPACE_M } from './lane-track.ts';
-import { STOPPED_MPS } from './traffic-estimate.ts';
+import { OVERFLOW_FACTOR, STOPPED_MPS, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 
 export interface FiledCapacity {
   readonly group: string;
@@ -71,9 +70,6 @@ const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): F
     };
   });
 };
-
-/** A queue overflows if it is this many times as long as the one that a green discharges. */
-const OVERFLOW_FACTOR = 1.6;
 
 /** True if a vehicle has stopped much farther back than the program serves in one cycle. */
 export const hasOverflowingQueue = (

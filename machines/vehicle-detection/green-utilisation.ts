@@ -14,6 +14,7 @@ import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import { computeGreenWeights } from '../intersection-model/lane-groups.ts';
+import { AT_LINE_S, UTILISATION_STEPS_MAX } from '../intersection-model/tuning.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 /** The green utilisation of one signal group on one of its lanes. */
@@ -25,22 +26,10 @@ export interface LaneUtilisation {
 }
 
 export interface GreenUtilisation {
-  /** Number of sensor updates included in the moving averages, at most `STEPS_MAX`. */
+  /** Number of sensor updates included in the moving averages, at most `UTILISATION_STEPS_MAX`. */
   readonly steps: number;
   readonly uses: readonly LaneUtilisation[];
 }
-
-/**
- * Averaging window, in sensor updates (one per second). It equals the minimum time for which a plan
- * stays in effect.
- */
-const STEPS_MAX = 300;
-/**
- * A moving vehicle counts towards green utilisation if it can reach the stop line within this many
- * seconds. A vehicle that was previously stopped always counts, because it belongs to the
- * discharging queue, and queue headways on high-speed roads can exceed this limit.
- */
-const AT_LINE_S = 2;
 
 export const initialGreenUtilisation = ({
   groups,
@@ -57,7 +46,7 @@ export const updateGreenUtilisation = (
   previous: GreenUtilisation,
   { expected, lamps }: { expected: TrafficEstimate; lamps: Lamps },
 ): GreenUtilisation => {
-  const steps = Math.min(STEPS_MAX, previous.steps + 1);
+  const steps = Math.min(UTILISATION_STEPS_MAX, previous.steps + 1);
   const weights = currentGreenWeights(intersection, lamps);
   const usedLanes = new Set(
     expected.lanes.flatMap(({ lane, vehicles: [first] }) => {

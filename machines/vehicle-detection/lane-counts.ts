@@ -10,6 +10,12 @@ import type {
   SensorFrame,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import {
+  LONG_ZONE_M,
+  NO_DEPARTURE_S,
+  QUEUE_M,
+  UNSEEN_STEPS,
+} from '../intersection-model/tuning.ts';
+import {
   type AreaCounts,
   advanceVehicles,
   createTrack,
@@ -19,8 +25,6 @@ import {
   type LaneContext,
   type LaneStep,
   type LaneTrack,
-  NO_DEPARTURE_S,
-  QUEUE_M,
   shareOf,
   type TrackedVehicle,
 } from './lane-track.ts';
@@ -80,17 +84,6 @@ const trackByAreas = (steps: readonly LaneStep[], areas: readonly LaneReading[])
     return trackAreaLane(step, laneReadings, sharedVehicles.get(step.lane) ?? []);
   });
 };
-
-/**
- * Minimum length, in metres, of a detection zone whose count is used without smoothing. In a zone
- * this long, one vehicle rarely leaves during the same sensor update in which another enters.
- */
-const LONG_ZONE_M = 30;
-/**
- * Maximum number of sensor updates for which a vehicle between two detection zones may go
- * uncounted.
- */
-const UNSEEN_STEPS = 2;
 
 /**
  * Tracks one lane from its detection zones. `sharedVehicles` is this lane's share of the vehicles

@@ -15,6 +15,7 @@
  * that has already cleared).
  */
 import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
+import { COUNT_DECAY_S, OTHER_GREEN_S } from '../intersection-model/tuning.ts';
 
 /**
  * A tracked vehicle: the earliest time at which it can reach the stop line, and how long it has
@@ -109,31 +110,12 @@ export interface LaneStep extends LaneContext {
 }
 
 /**
- * If the first vehicle stays stopped for this many seconds during a green of its lane, it is
- * assumed to need a different signal group.
- */
-const OTHER_GREEN_S = 4;
-/**
- * A vehicle stopped within this distance of the stop line is treated as queued, with no remaining
- * travel time. In metres.
- */
-export const QUEUE_M = 60;
-/** Length of lane that a stopped vehicle occupies, in metres. */
-export const VEHICLE_SPACE_M = 7.5;
-/** Time without a departure after which a lane is considered not to be discharging, in seconds. */
-export const NO_DEPARTURE_S = 3;
-/**
  * Time in seconds that a vehicle needs to clear the intersection after crossing the stop line. One
  * value applies to protected movements, and the other to permissive movements, which may wait
  * inside the intersection.
  */
 const PROTECTED_CLEAR_S = 1;
 const PERMISSIVE_CLEAR_S = 5;
-/**
- * Time constant of the exponential decay of departure counts, in seconds. After this time a
- * departure has about one third of its weight.
- */
-export const COUNT_DECAY_S = 600;
 export const CARS_MAX = 100;
 
 /**

@@ -6,8 +6,16 @@ import type { LoopReading, SensorFrame } from '../../protocol/cabinet/sensor-rea
 import type { Intersection } from '../../protocol/district/district.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
+import {
+  COUNT_DECAY_S,
+  EXPECTED_MIN,
+  FLOW_MARGIN,
+  OBSERVED_S_MIN,
+  SILENT_COUNT,
+  UNDERCOUNT_SHARE,
+} from '../intersection-model/tuning.ts';
 import { groupCapacityOf } from './filed-capacity.ts';
-import { COUNT_DECAY_S, groupByLane } from './lane-track.ts';
+import { groupByLane } from './lane-track.ts';
 import type { SensedStream } from './presumed-flows.ts';
 import type { Diagnosis } from './sensor-diagnostics.ts';
 
@@ -18,20 +26,6 @@ export interface LoopActivity {
 }
 
 export const initialLoopActivity: LoopActivity = { observedS: 0, counts: [] };
-
-/** Flows are averaged over at least this time, so that the first few vehicles do not distort them. */
-const OBSERVED_S_MIN = 60;
-/** A loop is silent below this count: it has counted nothing for half an hour, or never. */
-const SILENT_COUNT = 0.05;
-/**
- * A lane is expected to have had a vehicle once this many should have arrived. With random arrivals,
- * that is wrong in 5 % of the cases.
- */
-const EXPECTED_MIN = 3;
-/** An advance loop is not relied on if it counts less than this share of its lanes' departures. */
-const UNDERCOUNT_SHARE = 0.25;
-/** Reserve capacity for a lane whose queue cannot be observed, because arrivals vary. */
-const FLOW_MARGIN = 1.2;
 
 export interface LoopUpdate {
   /** The frame as received, including the readings of failed sensors. */

@@ -9,6 +9,13 @@
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
+  COUNTED_QUEUE_MIN,
+  COVERED_OCCUPANCY,
+  LOOP_EMPTY_S,
+  LOOP_FULL_S,
+  VEHICLE_SPACE_M,
+} from '../intersection-model/tuning.ts';
+import {
   advanceVehicles,
   CARS_MAX,
   distribute,
@@ -19,7 +26,6 @@ import {
   shareOf,
   type TrackedVehicle,
   trackClearance,
-  VEHICLE_SPACE_M,
 } from './lane-track.ts';
 
 /**
@@ -129,18 +135,6 @@ const reconcileLanes = (
   return cars;
 };
 
-/** Loop occupancy at or above which a vehicle is considered stopped on the loop. */
-export const COVERED_OCCUPANCY = 0.95;
-/** Overdue vehicles are discarded once the stop-line loop has been unoccupied for this long. */
-const EMPTY_S = 3;
-/** Fewer overdue vehicles may all have changed lanes or turned off. This many are a queue. */
-const QUEUE_MIN = 4;
-/**
- * If a vehicle is stopped on the advance loop for this many seconds, the queue is assumed to reach
- * that loop.
- */
-const FULL_S = 3;
-
 /**
  * Returns how many vehicles an unoccupied stop-line loop may discard in one sensor update. The loop
  * is also unoccupied if it misses the first vehicle of a queue, or if that vehicle stops short of it.
@@ -153,7 +147,7 @@ const limitMissing = (
   { groups, lamps, stepS }: LaneStep,
   cars: readonly TrackedVehicle[],
 ): number => {
-  if (cars.filter(({ etaS }) => etaS === 0).length < QUEUE_MIN) return cars.length;
+  if (cars.filter(({ etaS }) => etaS === 0).length < COUNTED_QUEUE_MIN) return cars.length;
   return groups.some((group) => isGreen(lamps[group])) ? Math.max(1, Math.round(stepS)) : 0;
 };
 
@@ -194,15 +188,16 @@ const trackLoopLane = (
   }
   const isStopped = (stopLine?.occupancy ?? 0) >= COVERED_OCCUPANCY;
   if (isStopped && cars[0]?.etaS !== 0) cars.unshift({ etaS: 0, waitedS: stepS });
-  const isEmpty = stopLine !== undefined && stopLine.occupancy === 0 && stopLine.gapS > EMPTY_S;
+  const isEmpty =
+    stopLine !== undefined && stopLine.occupancy === 0 && stopLine.gapS > LOOP_EMPTY_S;
   const missingMax = limitMissing(step, cars);
   let missing = 0;
-  while (isEmpty && missing < missingMax && cars[0] && cars[0].waitedS > EMPTY_S) {
+  while (isEmpty && missing < missingMax && cars[0] && cars[0].waitedS > LOOP_EMPTY_S) {
     cars.shift();
     missing += 1;
   }
   const fullS = advance && advance.occupancy >= COVERED_OCCUPANCY ? previous.fullS + stepS : 0;
-  if (advance && fullS >= FULL_S) {
+  if (advance && fullS >= LOOP_FULL_S) {
     const least = Math.floor(advance.distanceM / VEHICLE_SPACE_M / advance.lanes.length);
     while (cars.length < least) cars.push({ etaS: 0, waitedS: 0 });
   }

@@ -14,16 +14,13 @@ import type {
   VehicleReading,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import {
+  NEAR_LINE_M,
   PARKED_AFTER_S,
   PARKED_AT_LINE_AFTER_S,
   START_WAVE_MPS,
-} from '../intersection-model/tuning.ts';
-import {
-  type GroupState,
-  MAX_WAIT_AT_RED_S,
-  NEAR_LINE_M,
   STOPPED_MPS,
-} from './traffic-estimate.ts';
+} from '../intersection-model/tuning.ts';
+import { type GroupState, MAX_WAIT_AT_RED_S } from './traffic-estimate.ts';
 
 /** A stopped vehicle, or a detection zone with one, and the green that it has left unused. */
 export interface Standstill {

@@ -21,8 +21,14 @@ import { SENSOR_RANGE_M, type SensorFrame } from '../../protocol/cabinet/sensor-
 import { FORECAST_S_MAX, type Message } from '../../protocol/cluster/event.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
+import {
+  FLOW_STEPS_MAX,
+  FREE_SPEED_SHARE,
+  PLATOON_LOOKAHEAD_S,
+  PLATOON_STEPS_MIN,
+} from '../intersection-model/tuning.ts';
 import { lowDiscrepancyValue } from './lane-track.ts';
-import { FREE_SPEED_SHARE, type TrafficEstimate } from './traffic-estimate.ts';
+import type { TrafficEstimate } from './traffic-estimate.ts';
 
 /**
  * The vehicles that one neighbouring intersection has reported on the link to this intersection.
@@ -52,17 +58,6 @@ export interface Neighbourhood {
 
 export type Forecast = Extract<Message, { type: 'arrivals.forecast' }>;
 
-/**
- * Forecast vehicles are passed to the planner if they will enter sensor range within this many
- * seconds.
- */
-const LOOKAHEAD_S = 10;
-/**
- * Maximum averaging window, in sensor updates. An average is not used until it covers `STEPS_MIN`
- * updates.
- */
-const STEPS_MAX = 600;
-const STEPS_MIN = 120;
 /**
  * Age in milliseconds at which an upstream departure is discarded, because the vehicle has either
  * arrived or will never arrive.
@@ -129,7 +124,7 @@ export const advancePlatoons = (
 ): Platoon[] =>
   platoons.map((platoon): Platoon => {
     const departures = platoon.departMs.filter((ms) => ms <= at && ms > at - stepS * 1000).length;
-    const steps = Math.min(STEPS_MAX, platoon.steps + 1);
+    const steps = Math.min(FLOW_STEPS_MAX, platoon.steps + 1);
     const perS = platoon.perS + (departures / stepS - platoon.perS) / steps;
     const departMs = platoon.departMs.filter((ms) => ms > at - RETENTION_MS);
     return { ...platoon, departMs, perS, steps, departed: platoon.departed + departures };
@@ -151,7 +146,7 @@ export const expectedFromNeighbours = (
   const lanes = new Map<string, TrafficEstimate['lanes'][number]>();
   for (const { from, departMs, perS, steps, departed } of platoons) {
     const link = links.find((one) => one.from === from && one.to === intersection.id);
-    if (!link || steps < STEPS_MIN || perS <= 0) continue;
+    if (!link || steps < PLATOON_STEPS_MIN || perS <= 0) continue;
     const linkFlows = expected.flows.filter(({ group }) => link.toGroups?.includes(group));
     const arrivalsPerS = linkFlows.reduce((sum, one) => sum + one.perS, 0);
     const arrivalShare = Math.min(1, arrivalsPerS / perS);
@@ -163,7 +158,7 @@ export const expectedFromNeighbours = (
       // The quasi-random value is derived from the vehicle's sequence number, so that a vehicle
       // gets the same value in every sensor update.
       const sample = lowDiscrepancyValue(departed - pastDepartures + k);
-      if (etaS <= rangeS || etaS > rangeS + LOOKAHEAD_S || sample >= arrivalShare) return;
+      if (etaS <= rangeS || etaS > rangeS + PLATOON_LOOKAHEAD_S || sample >= arrivalShare) return;
       const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);
       const lane = chooseLane(intersection, group, lanes);
       const existing = lanes.get(lane) ?? { lane, vehicles: [] };

@@ -8,8 +8,7 @@
  * The rule needs no messages, so it also works if the neighbour has failed.
  */
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
-import { QUEUE_GROWTH_S, STORAGE_M_MIN } from '../intersection-model/tuning.ts';
-import { VEHICLE_SPACE_M } from './lane-track.ts';
+import { QUEUE_GROWTH_S, STORAGE_M_MIN, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
 import { storageLengthOf } from './spillback.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';

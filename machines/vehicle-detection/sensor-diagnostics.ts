@@ -28,7 +28,7 @@ import {
   type SensorFault,
   type SensorFrame,
 } from '../../protocol/cabinet/sensor-readings.ts';
-import { COVERED_OCCUPANCY } from './loop-counts.ts';
+import { COVERED_OCCUPANCY } from '../intersection-model/tuning.ts';
 
 /** The diagnostic state of one sensor. Times are in seconds. */
 export interface SensorState {

@@ -11,9 +11,14 @@ import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
-import { SHARED_EXIT_S } from '../intersection-model/tuning.ts';
+import {
+  NEAR_LINE_M,
+  SHARED_EXIT_S,
+  STOPPED_MPS,
+  STUCK_AFTER_S,
+} from '../intersection-model/tuning.ts';
 import type { LaneTrack } from './lane-track.ts';
-import { MAX_WAIT_AT_RED_S, NEAR_LINE_M, STOPPED_MPS, STUCK_AFTER_S } from './traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S } from './traffic-estimate.ts';
 
 export interface SharedExits {
   readonly stopped: readonly StoppedVehicle[];

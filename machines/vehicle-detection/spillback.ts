@@ -13,8 +13,7 @@
  * delay by between -7 % and +6 %, with no overall gain.
  */
 import type { Intersection, Link } from '../../protocol/district/district.ts';
-import { FULL_SHARE, INSIDE_M } from '../intersection-model/tuning.ts';
-import { VEHICLE_SPACE_M } from './lane-track.ts';
+import { FULL_SHARE, INSIDE_M, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 

@@ -9,8 +9,12 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { HEADWAY_PRIOR_VEHICLES, QUEUE_GAP_S } from '../intersection-model/tuning.ts';
-import { COUNT_DECAY_S, isAllGreen, type LaneTrack } from './lane-track.ts';
+import {
+  COUNT_DECAY_S,
+  HEADWAY_PRIOR_VEHICLES,
+  QUEUE_GAP_S,
+} from '../intersection-model/tuning.ts';
+import { isAllGreen, type LaneTrack } from './lane-track.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 type Lanes = TrafficEstimate['lanes'];

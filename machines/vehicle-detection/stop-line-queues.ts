@@ -7,10 +7,10 @@
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
+import { STOP_LINE_GAP, UNSEEN_QUEUE_MAX } from '../intersection-model/tuning.ts';
 import { assignGroup, type LaneTrack } from './lane-track.ts';
 import { type LoopLane, lacksAdvanceLoop } from './loop-activity.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
-import { UNSEEN_QUEUE_MAX } from './unseen-vehicles.ts';
 
 export interface StopLineQueue {
   readonly lane: string;
@@ -23,11 +23,6 @@ export interface StopLineQueue {
 }
 
 const EMPTY = { vehicles: 0, waitedS: 0, discharged: 0 };
-/**
- * The gap that ends a queue at a stop-line loop. It is longer while more than a few vehicles are
- * expected, because a slow vehicle also leaves a gap (gap reduction, as in volume-density control).
- */
-const STOP_LINE_GAP = { shortS: 3, longS: 4.5, vehicles: 2 };
 
 interface Step {
   readonly lamps: Lamps;

@@ -10,15 +10,18 @@ import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
-import { trackLanes } from './lane-counts.ts';
 import {
-  assignGroup,
-  isAllGreen,
-  type LaneTrack,
-  mayBeInside,
+  BARRED_S,
+  FLOW_STEPS_MAX,
+  FREE_SPEED_SHARE,
+  NEAR_LINE_M,
   QUEUE_M,
-  turnShare,
-} from './lane-track.ts';
+  STOPPED_MPS,
+  STUCK_AFTER_S,
+  STUCK_S,
+} from '../intersection-model/tuning.ts';
+import { trackLanes } from './lane-counts.ts';
+import { assignGroup, isAllGreen, type LaneTrack, mayBeInside, turnShare } from './lane-track.ts';
 
 /** The estimator state that carries over between sensor updates. Lists are sorted by id. */
 export interface EstimatorState {
@@ -68,15 +71,6 @@ export type TrafficEstimate = Omit<FactOf<'arrivals.expected'>, 'at' | 'type'>;
 
 /** Default speed limit (50 km/h), used if the district file specifies none. */
 const DEFAULT_SPEED_MPS = 13.9;
-/** Free-flow speed as a fraction of the speed limit. */
-export const FREE_SPEED_SHARE = 0.95;
-/** Speed below which a vehicle counts as stopped. */
-export const STOPPED_MPS = 0.5;
-/**
- * If the first vehicle is stopped within this distance of the stop line, it is assumed to be
- * waiting for the signal.
- */
-export const NEAR_LINE_M = 12;
 /**
  * A vehicle inside the intersection that is slower than this is considered to block the traffic of
  * the next stage.
@@ -93,23 +87,10 @@ const BLOCKING_MPS = 2;
 const JAMMED_AFTER_S = 10;
 const JAMMED_MPS = 4;
 /**
- * The first vehicle in a queue is assumed to be blocked if it is still stopped after this many
- * seconds of green.
- */
-export const STUCK_AFTER_S = 6;
-/**
- * Seconds for which a signal group is treated as blocked after its first vehicle fails to move
- * during a permissive green (`BARRED_S`) or a protected green (`STUCK_S`).
- */
-const BARRED_S = 20;
-const STUCK_S = 8;
-/**
  * Maximum time that the first vehicle in a queue may wait at red. After this time, its signal group
  * must be served next.
  */
 export const MAX_WAIT_AT_RED_S = 120;
-/** Averaging window for flows, in sensor updates (one per second). */
-const FLOW_STEPS_MAX = 600;
 /**
  * Maximum red time, in seconds, of a signal group that may have undetected demand: it has no
  * sensors, it is on recall, or the sensors have lost track of one of its vehicles. This is also the

@@ -11,6 +11,7 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { OVERLOADED_S } from '../intersection-model/tuning.ts';
 import {
   type ApproachActivity,
   initialApproachActivity,
@@ -74,9 +75,6 @@ export const initialUnseenDemand: UnseenDemand = {
   turns: [],
   overloadedS: 0,
 };
-
-/** After a queue has overflowed, the program counts as overloaded for this long. */
-const OVERLOADED_S = 900;
 
 interface Observation extends LoopUpdate {
   readonly read: SensorFrame;

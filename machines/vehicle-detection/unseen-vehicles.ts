@@ -10,8 +10,14 @@ import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { HEADWAY_S, START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
+import {
+  PRIOR_SATURATION,
+  PRIOR_VEHICLES,
+  TIME_GAP_S,
+  UNSEEN_QUEUE_MAX,
+  VEHICLE_SPACE_M,
+} from '../intersection-model/tuning.ts';
 import { filedCapacitiesOf } from './filed-capacity.ts';
-import { VEHICLE_SPACE_M } from './lane-track.ts';
 import {
   type EstimatorState,
   flowOf,
@@ -46,15 +52,6 @@ export const unseenFlowOf = (flows: readonly UnseenFlow[], group: string): numbe
 
 type Lanes = TrafficEstimate['lanes'];
 type Vehicle = Lanes[number]['vehicles'][number];
-
-/** The degree of saturation of the program that is assumed before any vehicle is detected. */
-const PRIOR_SATURATION = 0.5;
-/** The weight of an assumed flow, in detected vehicles. */
-const PRIOR_VEHICLES = 2;
-/** The longest estimated queue on one lane, in vehicles. */
-export const UNSEEN_QUEUE_MAX = 20;
-/** Time gap between moving vehicles in a discharging queue. */
-const TIME_GAP_S = 1.3;
 
 /**
  * Returns the undetected vehicles per second of each signal group, given the detection rate. Few
