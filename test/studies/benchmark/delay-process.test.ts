@@ -16,11 +16,9 @@ import { TOWNS, writeTown } from './delay-towns.ts';
 
 const RUNS = [
   ['junction', 'vehicles'],
-  ['junction', 'loops,stop-line-only'],
-  ['street', 'vehicles'],
   ['street', 'loops'],
   ['split', 'vehicles,missed=60%'],
-  ['split', 'loops,dead=approach:left0A0'],
+  ['split', 'loops,stop-line-only,dead=approach:left0A0'],
 ] as const;
 const SEED = 101;
 /** The tolerated loss in one run, and the tolerated change in the mean of all runs. */

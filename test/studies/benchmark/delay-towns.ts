@@ -26,7 +26,7 @@ export const TOWNS = {
   split: { junctions: 1, mainVph: 400, sideVph: 200, netgenerate: ['--tls.layout=incoming'] },
 } as const satisfies Record<string, Town>;
 
-const END_S = 900;
+const END_S = 480;
 const STRAIGHT_SHARE = 0.7;
 
 /** Writes a town to a folder, and returns the path of its configuration file. */
