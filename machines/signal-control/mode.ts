@@ -18,19 +18,19 @@ import type { Conditions } from './mode-conditions.ts';
 
 export type Events = FactOf<'phases.assessed'>;
 
-interface GreenTiming {
+export interface GreenTiming {
   readonly mode: 'external' | 'adaptive' | 'actuated' | 'coordinated' | 'fixed' | 'free';
   /** Set if sensors, not a plan, select the stages. */
   readonly sensorMode?: 'adaptive' | 'actuated';
   readonly runsProgram?: boolean;
 }
 
-interface Limit {
+export interface Limit {
   readonly reason?: ModeReason;
   readonly ignoresSensors?: boolean;
 }
 
-interface Interrupt {
+export interface Interrupt {
   readonly mode?: 'shared' | 'flash' | 'dark' | 'manual' | 'preempted';
   readonly reason?: ModeReason;
 }
