@@ -58,7 +58,6 @@ const events = {
   'phases.assessed, detection noDetections': {
     ...usual['phases.assessed'], detection: 'noDetections',
   },
-  'phases.assessed, detection saturation': { ...usual['phases.assessed'], detection: 'saturation' },
   'phases.assessed, hasFixedOrder true': { ...usual['phases.assessed'], hasFixedOrder: true },
   'phases.assessed, hasMispredicted true': { ...usual['phases.assessed'], hasMispredicted: true },
   'phases.assessed, lampControl lost': { ...usual['phases.assessed'], lampControl: 'lost' },
@@ -138,10 +137,6 @@ given('a node', `
     timing.mode = fixed; timing.runsProgram = true; limit.reason = lowDetectionRate;
       limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
       = lowDetectionRate
-  phases.assessed, detection saturation → timing.program & limit.saturation & interrupt.none
-    says mode.changed {mode: fixed, reason: saturation}
-    timing.mode = fixed; timing.runsProgram = true; limit.reason = saturation; limit.ignoresSensors
-      = false; interrupt.reason = null; reported.mode = fixed; reported.reason = saturation
   phases.assessed, call manual → timing.adaptive & limit.none & interrupt.enteringManual
     says mode.changed {mode: adaptive, reason: override}
     timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
@@ -248,10 +243,6 @@ given('a node; phases.assessed', `
     timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
       lowDetectionRate; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
       lowDetectionRate
-  phases.assessed, detection saturation → timing.program & limit.saturation
-    says mode.changed {mode: fixed, reason: saturation}
-    timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
-      saturation; limit.ignoresSensors = false; reported.mode = fixed; reported.reason = saturation
   phases.assessed, call manual → interrupt.enteringManual
     says mode.changed {mode: adaptive, reason: override}
     interrupt.reason = override; reported.reason = override
@@ -396,9 +387,6 @@ given('a node; phases.assessed, control fixed', `
     says mode.changed {mode: fixed, reason: lowDetectionRate}
     limit.reason = lowDetectionRate; limit.ignoresSensors = false; reported.reason =
       lowDetectionRate
-  phases.assessed, detection saturation → limit.saturation
-    says mode.changed {mode: fixed, reason: saturation}
-    limit.reason = saturation; limit.ignoresSensors = false; reported.reason = saturation
   phases.assessed, hasMispredicted true → limit.misprediction
     says mode.changed {mode: fixed, reason: misprediction}
     limit.reason = misprediction; limit.ignoresSensors = false; reported.reason = misprediction
@@ -485,11 +473,6 @@ given('a node; phases.assessed, detection noDetections', `
 given('a node; phases.assessed, detection lowDetectionRate', `
   in timing.program & limit.lowDetectionRate & interrupt.none
   phases.assessed, detection lowDetectionRate → stays
-`);
-
-given('a node; phases.assessed, detection saturation', `
-  in timing.program & limit.saturation & interrupt.none
-  phases.assessed, detection saturation → stays
 `);
 
 given('a node; phases.assessed, call manual', `

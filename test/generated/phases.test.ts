@@ -359,42 +359,24 @@ given('a node with a shared intersection', `
     plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
       = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
-      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: shared, reason:
-      sharedIntersection}}; conditions = {control: shared, lampControl: waiting, orderedLamps: none,
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = {control: shared, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}; subscribers = []; orders = []
-  lamps.lost → stays
-    says phases.assessed {control: shared, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = lost; conditions.lampControl = lost
   phases.ask → stays; subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5000}]
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: shared, lampControl: released, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    lampControl = released; conditions.lampControl = released
   lamps.ready → awaitingRightOfWay
-  lamps.ready, canOverride false → awaitingRightOfWay
-  replica.committed → stays
-    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  replica.restored → stays
-    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  orders.changed, orders x flash → stays
-    says phases.assessed {control: shared, lampControl: waiting, orderedLamps: amber, hasFixedOrder:
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
       false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    conditions.orderedLamps = amber; orders = [{intersection: x, order: flash}]
+    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
+      conditions.lampControl = running
+  lamps.ready, canOverride false → awaitingRightOfWay
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
+      conditions.lampControl = running
 `);
 
 given('a node without lamps', `
@@ -566,6 +548,20 @@ given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
       keepsActuation: false}
     expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
       conditions.detection = lost
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
 `);
 
@@ -596,6 +592,16 @@ given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q
     expected = null; hasLostSensors = true; conditions.detection = lost
 `);
 
+given('a node with a shared intersection; timekeeper.synced', `
+  in dark
+  lamps.ready → awaitingRightOfWay
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
+      conditions.lampControl = running
+`);
+
 given('a node with a shared intersection; lamps.lost', `
   in dark
   lamps.lost → stays
@@ -610,6 +616,18 @@ given('a node with a shared intersection; lamps.ready', `
   in awaitingRightOfWay
   lamps.refused → stays
   orders.changed → stays
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
+      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
 `);
 
 given('a node without lamps; lamps.shown', `
@@ -833,6 +851,22 @@ given('a node with fixed-time control; arrivals.lost; arrivals.expected, flows q
     expected = null; conditions.detection = lost
 `);
 
+given('a node with a shared intersection; timekeeper.synced; lamps.ready', `
+  in awaitingRightOfWay
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
+      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
 given('a node without lamps; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
   arrivals.lost → stays; expected = null
@@ -896,6 +930,11 @@ given('a node; lamps.ready; wait; lamps.shown', `
 
 given('a node; lamps.ready; wait; orders.changed, orders x flash', `
   in ordered
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; conditions.lampControl = lost
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -905,6 +944,13 @@ given('a node; lamps.ready; wait; orders.changed, orders x flash', `
     lampControl = rejected; conditions.lampControl = rejected
   clock.due → stays
   clock.due, atMs 1 → stays
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    lampControl = released; conditions.lampControl = released
   orders.changed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:

@@ -44,6 +44,7 @@ const usual = {
   'clock.due': { type: 'clock.due', id: 'witness:stranger', atMs: 1 },
   'lamps.lost': { type: 'lamps.lost', reason: 'a reason' },
   'lamps.shown': { type: 'lamps.shown', lamps: { p: 'green', q: 'red' } },
+  'mode.changed': { type: 'mode.changed', mode: 'flash', reason: 'override' },
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
     reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
@@ -104,6 +105,7 @@ given('a node', `
   replica.committed → stays
     stages = [{term: 1, fromMs: 2000, groups: [p], status: {stage: P}, isReported: false}]
   replica.committed, command right.grant → stays
+  mode.changed → stays; reason = override
 `);
 
 given('a node with an unshared intersection', `
@@ -119,6 +121,7 @@ given('a node with an unshared intersection', `
   replica.committed, command right.grant → stays
   replica.committed, command preempt.call fire, index 5 → stays
   replica.committed, command term.open, index 6 → stays
+  mode.changed → stays
 `);
 
 given('a node; timekeeper.synced', `
@@ -147,7 +150,16 @@ given('a node; phases.ask', `
   replica.committed, command preempt.call fire, index 5 → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
       shared, reason: sharedIntersection, moment: taken, call: fire}}
+  mode.changed → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
+      shared, reason: override, moment: asked}}
+    reason = override
   wait → present.unwatched
+`);
+
+given('a node; mode.changed', `
+  in present.unwatched
+  mode.changed → stays
 `);
 
 given('a node; timekeeper.synced; phases.ask', `
@@ -170,12 +182,4 @@ given('a node; timekeeper.synced; phases.ask; replica.committed', `
       shared, reason: sharedIntersection, moment: taken, call: fire}}
     says clock.wake {id: witness:turn, atMs: 2000}
   wait → stays
-`);
-
-given('a node; timekeeper.synced; lamps.shown; phases.ask; replica.committed', `
-  in present.watched
-  wait → stays
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x, mode:
-      shared, reason: sharedIntersection, moment: lit, stage: P}}
-    stages = [{term: 1, fromMs: 2000, groups: [p], status: {stage: P}, isReported: true}]
 `);
