@@ -161,8 +161,8 @@ const applyForecasts = (view: TrafficView): TrafficView => {
 
 /**
  * Returns the stage that leads to a green for the signal group that has exceeded its maximum waiting
- * time by the most. The planner chooses among the stages that give it green no later than its first
- * protected stage would. Another stage may therefore run first, as during a long intergreen.
+ * time by the most. The green is protected if possible, and starts no later than after a direct
+ * change to the first such stage. Another stage may run before it, as during a long intergreen.
  */
 const chooseOverdueStage = (
   search: Search,
@@ -182,6 +182,8 @@ const chooseOverdueStage = (
     const rollout = start(0);
     const fromS = rollout.changeTo(next);
     const lamp = lampIn(table.stages[next] as Stage, group);
+    // A permissive green would end the wait, and with it the claim to the protected one.
+    if (lamp && lamp !== lampIn(serving, group)) return false;
     return (lamp ? fromS : rollout.changeTo(target)) <= deadlineS;
   };
   const allowed = [...new Set([target, ...choices.filter(isInTime)])];

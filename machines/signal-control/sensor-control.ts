@@ -310,15 +310,9 @@ const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueChange |
 export const delayForClearance = (
   state: ControllerState,
   next: Green,
-  {
-    inside,
-    insideOnGreen = 0,
-    stepS,
-    at,
-  }: Pick<TrafficEstimate, 'inside' | 'insideOnGreen' | 'stepS'> & { readonly at: number },
+  { inside, stepS, at }: Pick<TrafficEstimate, 'inside' | 'stepS'> & { readonly at: number },
 ): Green | null => {
-  // Traffic whose green continues is compatible with the next stage, so it need not clear.
-  if (inside <= insideOnGreen) return null;
+  if (inside === 0) return null;
   const period = { atMs: at + DELAY_NOTICE_MS, untilMs: at + stepS * 1000 + COMMAND_LEAD_MS };
   const times = postponeStarts(state.intersection, next.times, period);
   const startsMs = Object.keys(times).flatMap((group) => {

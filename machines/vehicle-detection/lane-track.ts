@@ -97,8 +97,6 @@ export interface LaneContext {
    * it.
    */
   readonly approachOf: (lane: string) => string | undefined;
-  /** The pairs of signal groups in which the first yields to the second. */
-  readonly yields?: readonly (readonly [string, string])[];
 }
 
 /** The input for one tracking update of a lane, including the lane's previous state. */

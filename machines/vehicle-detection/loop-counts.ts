@@ -20,7 +20,6 @@ import {
   CARS_MAX,
   distribute,
   finishStep,
-  isAllGreen,
   type LaneStep,
   type LaneTrack,
   shareOf,
@@ -41,16 +40,9 @@ export const trackByLoops = (
   );
   const found = new Map(tracks.map((track) => [track.lane, track]));
   const departing = tracks.filter(({ noDepartureS }) => noDepartureS === 0);
-  return steps.flatMap(({ lane, groups, lamps, yields = [], approachOf, stepS }) => {
+  return steps.flatMap(({ lane, approachOf, stepS }) => {
     const track = found.get(lane);
-    // A green that outlasts the lane's own may be at another junction.
-    const isUnrelated = (other: LaneTrack) =>
-      isAllGreen(other, lamps) &&
-      !groups.some((group) => isGreen(lamps[group])) &&
-      !yields.some(([turn, priority]) => groups.includes(turn) && other.groups.includes(priority));
-    const hasOncoming = departing.some(
-      (other) => approachOf(other.lane) !== approachOf(lane) && !isUnrelated(other),
-    );
+    const hasOncoming = departing.some((other) => approachOf(other.lane) !== approachOf(lane));
     return track ? [trackClearance(track, { hasOncoming, stepS })] : [];
   });
 };

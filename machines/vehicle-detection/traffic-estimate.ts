@@ -21,7 +21,7 @@ import {
   STUCK_S,
 } from '../intersection-model/tuning.ts';
 import { trackLanes } from './lane-counts.ts';
-import { assignGroup, isAllGreen, type LaneTrack, mayBeInside, turnShare } from './lane-track.ts';
+import { assignGroup, type LaneTrack, mayBeInside, turnShare } from './lane-track.ts';
 
 /** The estimator state that carries over between sensor updates. Lists are sorted by id. */
 export interface EstimatorState {
@@ -132,11 +132,10 @@ export const estimateTraffic = (
   const speedOf = (lane: string) =>
     Math.max((lanesById.get(lane)?.speedMps ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
   const approachOf = (lane: string) => lanesById.get(lane)?.approach;
-  const { yields } = intersection;
   const identifiesVehicles = read.sensing === 'vehicles';
   const observation = identifiesVehicles
     ? observeVehicles(previous, read, { speedOf, lamps })
-    : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf, yields }));
+    : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf }));
   const steps = Math.min(FLOW_STEPS_MAX, previous.steps + 1);
   const crossings = new Map(read.people?.map(({ group, waiting }) => [group, waiting]));
   const missed = new Set(
@@ -163,7 +162,6 @@ export const estimateTraffic = (
   });
   const selectGroups = (matches: (state: GroupState) => boolean) =>
     groups.filter(matches).map(({ group }) => group);
-  const onGreen = observation.tracks.filter((one) => mayBeInside(one) && isAllGreen(one, lamps));
   const due = listDueGroups(intersection, groups, crossings);
   const gaps = findStopLineGaps(read);
   return {
@@ -181,7 +179,6 @@ export const estimateTraffic = (
       ...(gaps.length > 0 && { gaps }),
       flows: groups.map(({ group, flow }) => ({ group, perS: flow })),
       inside: observation.inside,
-      ...(onGreen.length > 0 && { insideOnGreen: onGreen.length }),
       stuck: selectGroups(({ stuckS }) => stuckS > 0),
       barred: selectGroups(({ barredS }) => barredS > 0),
       overdue: due.filter(({ inS }) => inS < 0).map(({ group }) => group),

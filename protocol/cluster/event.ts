@@ -854,8 +854,6 @@ export const facts = {
     competing: Type.Optional(Type.Array(text)),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,
-    /** How many of `inside` were counted leaving a lane whose movements all still have green. */
-    insideOnGreen: Type.Optional(count),
     stuck: Type.Array(text),
     barred: Type.Array(text),
     overdue: Type.Array(text),

@@ -28,18 +28,14 @@ describe('adaptive control', () => {
   });
 
   test('delays the next green while vehicles are inside the intersection, but only for a few seconds', () => {
-    const changeMs = (inside: number, insideOnGreen = 0) => {
-      const site = new SensedIntersection().drive(30, () =>
-        traffic([], [0], { inside, insideOnGreen }),
-      );
+    const changeMs = (inside: number) => {
+      const site = new SensedIntersection().drive(30, () => traffic([], [0], { inside }));
       const [first, second] = greensOf(site.runner);
       return (second?.fromMs ?? 0) - (first?.fromMs ?? 0);
     };
     const waitedMs = changeMs(1) - changeMs(0);
     expect(waitedMs).toBeGreaterThan(4000);
     expect(waitedMs).toBeLessThan(7500);
-    expect(changeMs(1, 1), 'traffic whose green continues').toBe(changeMs(0));
-    expect(changeMs(2, 1)).toBe(changeMs(1));
   });
 
   test('rests in the current green while no vehicle is detected, regardless of the plan', () => {

@@ -89,18 +89,3 @@ test('the estimate says when a waiting signal group will be overdue', () => {
   const expected = startDetection('vehicles')(20, {}, () => [car(1)]);
   expect(expected?.due).toEqual([{ group: 'a', inS: 100 }]);
 });
-
-test.each<[string, [string, string][], number]>([
-  ['does not hold an unrelated turn inside the junction', [], 1],
-  ['still holds a turn that yields to it', [['a', 'b']], 2],
-])('traffic whose green continues %s', (_, yields, inside) => {
-  const lanes = ['a', 'b'].map((id) => ({ id, approach: id, speedMps: 14 }));
-  const run = startDetection('loops', { ...junction, lanes, yields });
-  const passing = (count: number) => () => [loop('a', count, 0), loop('b', 1, 0.5)];
-  run(2, { a: 'greenPermissive', b: 'green' }, passing(1));
-  expect(run(3, { a: 'amber', b: 'green' }, passing(0))).toMatchObject({
-    inside: 2,
-    insideOnGreen: 1,
-  });
-  expect(run(3, { b: 'green' }, passing(0))).toMatchObject({ inside, insideOnGreen: 1 });
-});
