@@ -1,7 +1,8 @@
 /**
  * Keeps the time of crossings that a program states but the network lacks. Nobody can call such a
  * crossing, so its time becomes the minimum green of the parallel links, as on pedestrian recall.
- * If no green covers it, as in a pedestrian-only phase, the traffic light keeps its program.
+ * If no green covers it, as in a pedestrian-only phase, its phases are marked, and the import
+ * gives it a signal group.
  */
 
 import { roundToMs } from '../synchro/cycle-time.ts';
@@ -23,7 +24,11 @@ export const withCrossingMinimums = (program: SumoProgram): SumoProgram => {
     ),
   );
   const uncovered = stated.crossings.filter((crossing) => !isCovered(program, crossing));
-  return { ...program, stated: { ...stated, minGreensS, uncovered } };
+  const marked = phases.map((phase, k) => {
+    const crossings = uncovered.filter((crossing) => crossing.phases.includes(k));
+    return crossings.length > 0 ? { ...phase, crossings } : phase;
+  });
+  return { ...program, phases: marked, stated: { ...stated, minGreensS, uncovered } };
 };
 
 /** An overlap covers nothing if it is also green with traffic that stops for the crossing. */

@@ -84,6 +84,7 @@ export const listRingIntervals = (
         endS += splitsS[k] ?? 0;
         const show = (signal: string, beforeEndS: number) => ({
           state: phase.state.replaceAll('G', signal.toUpperCase()).replaceAll('g', signal),
+          crossings: signal === 'g' ? phase.crossings : undefined,
           untilMs: Math.round((endS - beforeEndS) * 1000),
         });
         return [show('g', changeOf(phase)), show('y', phase.nema?.redS ?? 0), show('r', 0)];
@@ -92,10 +93,13 @@ export const listRingIntervals = (
     const endsMs = [...new Set(timelines.flat().map(({ untilMs }) => untilMs))].sort(
       (a, b) => a - b,
     );
-    return endsMs.map((endMs, k) => ({
-      durationS: (endMs - (endsMs[k - 1] ?? 0)) / 1000,
-      state: combineStates(
-        timelines.flatMap((line) => line.find(({ untilMs }) => untilMs >= endMs)?.state ?? []),
-      ),
-    }));
+    return endsMs.map((endMs, k) => {
+      const shown = timelines.flatMap((line) => line.find(({ untilMs }) => untilMs >= endMs) ?? []);
+      const crossings = shown.flatMap((one) => one.crossings ?? []);
+      return {
+        durationS: (endMs - (endsMs[k - 1] ?? 0)) / 1000,
+        state: combineStates(shown.map(({ state }) => state)),
+        ...(crossings.length > 0 && { crossings }),
+      };
+    });
   });

@@ -40,8 +40,15 @@ const mergeConcurrentPhases = (concurrent: readonly SumoPhase[]): SumoPhase[] =>
   const redS = longest(({ nema }) => nema?.redS ?? 0);
   const minS = longest((phase) => phase.minS ?? 0);
   const maxS = longest((phase) => phase.maxS ?? phase.durationS);
+  const crossings = concurrent.flatMap((phase) => phase.crossings ?? []);
   return [
-    { durationS: maxS, state, ...(minS > 0 && { minS }), maxS },
+    {
+      durationS: maxS,
+      state,
+      ...(minS > 0 && { minS }),
+      maxS,
+      ...(crossings.length > 0 && { crossings }),
+    },
     ...(yellowS > 0 ? [{ durationS: yellowS, state: state.replaceAll(/[Gg]/g, 'y') }] : []),
     ...(redS > 0 ? [{ durationS: redS, state: state.replaceAll(/[Gg]/g, 'r') }] : []),
   ];

@@ -3,7 +3,12 @@
  * programs, SUMO runs the one that it loaded last.
  */
 import { type Element, readNumberAttribute, readTextAttribute, splitList } from './element.ts';
-import { addStatedTime, STATED_PREFIX, type StatedTimes } from './stated-times.ts';
+import {
+  addStatedTime,
+  STATED_PREFIX,
+  type StatedCrossing,
+  type StatedTimes,
+} from './stated-times.ts';
 
 export interface SumoPhase {
   readonly durationS: number;
@@ -16,6 +21,8 @@ export interface SumoPhase {
   readonly earliestEndS?: number;
   /** Index of the following phase, if it is not the next one in the list. */
   readonly next?: number;
+  /** The crossings of `stated.uncovered` in this phase. Unlike an index, this survives reordering. */
+  readonly crossings?: readonly StatedCrossing[];
   /**
    * NEMA attributes: the phase number, the yellow and red times, and the vehicle extension
    * (`vehext`).

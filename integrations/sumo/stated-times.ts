@@ -11,6 +11,8 @@ export interface StatedCrossing {
   /** The indices of the phases in which it runs, and the time that they need together. */
   readonly phases: readonly number[];
   readonly neededS: number;
+  /** The part of that time that precedes the walk, such as a red clearance. */
+  readonly delayS?: number;
 }
 
 export interface StatedTimes {
@@ -20,7 +22,7 @@ export interface StatedTimes {
   readonly intergreensS?: Readonly<Record<number, readonly number[]>>;
   readonly crossings?: readonly StatedCrossing[];
   /** The crossings that `minGreensS` cannot protect. The import derives them; no file has them. */
-  readonly uncovered?: readonly Pick<StatedCrossing, 'id' | 'neededS'>[];
+  readonly uncovered?: readonly StatedCrossing[];
 }
 
 export const STATED_PREFIX = 'greenwave.';
@@ -30,9 +32,9 @@ export const formatStatedTimes = (stated: StatedTimes = {}): [key: string, value
   return [
     ...(minGreensS ? [['minGreens', minGreensS.join(' ')]] : []),
     ...Object.entries(intergreensS).map(([link, row]) => [`intergreens:${link}`, row.join(' ')]),
-    ...crossings.map(({ id, walkS, clearanceS, neededS, phases }) => [
+    ...crossings.map(({ id, walkS, clearanceS, neededS, delayS, phases }) => [
       `crossing:${phases.join(',')}:${id}`,
-      `${walkS} ${clearanceS} ${neededS}`,
+      `${walkS} ${clearanceS} ${neededS}${delayS ? ` ${delayS}` : ''}`,
     ]),
   ].map(([key, value = '']) => [`${STATED_PREFIX}${key}`, value]);
 };
@@ -56,7 +58,14 @@ export const addStatedTime = (
   if (!phases || !id)
     return fail(`${key} is unknown; use minGreens, intergreens:LINK or crossing:PHASES:NAME`);
   if (timesS.length < 2) fail(`${key} must list the walk and the pedestrian clearance`);
-  const [walkS = 0, clearanceS = 0, neededS = walkS + clearanceS] = timesS;
-  const crossing = { id, walkS, clearanceS, neededS, phases: phases.split(',').map(Number) };
+  const [walkS = 0, clearanceS = 0, neededS = walkS + clearanceS, delayS] = timesS;
+  const crossing = {
+    id,
+    walkS,
+    clearanceS,
+    neededS,
+    ...(delayS && { delayS }),
+    phases: phases.split(',').map(Number),
+  };
   return { ...stated, crossings: [...(stated?.crossings ?? []), crossing] };
 };

@@ -4,6 +4,7 @@
  */
 
 import { type ApproachZone, findApproachZones } from '../../integrations/sumo/approach-zones.ts';
+import { withCrossingMinimums } from '../../integrations/sumo/crossing-minimums.ts';
 import { readDualRing } from '../../integrations/sumo/dual-ring.ts';
 import {
   type ConvertedLight,
@@ -74,7 +75,9 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
         return { problem: 'its greens are too short for its safety times' };
       // The splits of a dual-ring controller decide which phases overlap, so its rules are by phase.
       const groups = rings && description.groups.map((group) => withPhaseTimes(group, rings));
-      const original = groups ? { ...description, groups, intergreensS: {} } : rules;
+      const original = groups
+        ? { ...description, groups, intergreensS: selectCrossingIntergreens(description) }
+        : rules;
       const problem = findBrokenRule(original, converted.timetable);
       return problem ? { problem } : { program: converted };
     };
@@ -109,8 +112,20 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
   });
 };
 
+/** A stated crossing may start during a red clearance of the other ring. */
+const selectCrossingIntergreens = ({ groups, intergreensS = {} }: TimingRules) => {
+  const crossings = groups.filter(({ movements }) => !movements).map(({ id }) => id);
+  return Object.fromEntries(
+    Object.entries(intergreensS).map(([from, row]) => [
+      from,
+      Object.fromEntries(Object.entries(row).filter(([to]) => crossings.includes(to))),
+    ]),
+  );
+};
+
 const createIntervalTiming = (source: SumoProgram) => {
-  const program = flattenRings(orderPhases(source));
+  const { phases } = withCrossingMinimums(source);
+  const program = flattenRings(orderPhases({ ...source, phases }));
   const toSumo = (timing: LightTiming) => applyTiming(program, timing);
   return { program, filed: timingOf(program), toSumo, toFixedTime: toSumo };
 };

@@ -17,7 +17,7 @@ export const estimatePedestrianDelays = (
   people: number,
 ): number[] => {
   const crossings = lights.map(({ rules }) =>
-    rules.groups.filter(({ kind }) => kind === 'pedestrian'),
+    rules.groups.filter(({ kind, movements }) => kind === 'pedestrian' && movements),
   );
   const perCrossing = people / (crossings.flat().length || 1);
   return timing.map((one, k) => {

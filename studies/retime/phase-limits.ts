@@ -147,7 +147,7 @@ const listNeeds = ({ phases, stated }: SumoProgram, groups: readonly Group[]) =>
     }));
   return [
     ...groups
-      .filter(({ kind }) => kind === 'pedestrian')
+      .filter(({ kind, movements }) => kind === 'pedestrian' && movements)
       .flatMap((one) =>
         listForLink(
           linksOf(one)[0] ?? 0,

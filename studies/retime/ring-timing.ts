@@ -42,7 +42,8 @@ export const createRingTiming = (
 ): RingTiming => {
   const { program: source, barriers, isCoordinated } = rings;
   const { light, id, phases } = source;
-  const { minGreensS: statedS, uncovered = [] } = withCrossingMinimums(source).stated ?? {};
+  const marked = withCrossingMinimums(source);
+  const { minGreensS: statedS, uncovered = [] } = marked.stated ?? {};
   const existingS = alignRings(barriers, phases.map(splitOf));
   const minSplitsS = phases.map((phase, k) => {
     const neededS = Math.ceil(roundToMs(findNeededGreenS(source, k, groups) + changeOf(phase)));
@@ -94,7 +95,7 @@ export const createRingTiming = (
     adjustable: pairs.map((_, n) => fixed.length + n),
     minimumsS: [...fixedS, ...pairs.map((_, n) => (n === 0 ? fractionS : 0))],
     toFixedTime: (timing) => {
-      const intervals = listRingIntervals(rings, toSplitsS(timing));
+      const intervals = listRingIntervals({ ...rings, program: marked }, toSplitsS(timing));
       const minGreensS = listLinkMinimums(phases, intervals).map((minS, link) =>
         Math.max(minS, Math.min(statedS?.[link] ?? 0, findShortestGreenS(intervals, link))),
       );

@@ -131,7 +131,9 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
         : [
             ...listIntervals(retimed),
             ...listSplits(retimed),
-            ...retimed.after.groups.flatMap((group) => listGroupTimes(group, retimed)),
+            ...retimed.after.groups
+              .filter(({ movements }) => movements)
+              .flatMap((group) => listGroupTimes(group, retimed)),
             ...listIntergreens(retimed),
           ]),
       ...listStatedCrossings(retimed).flatMap(

@@ -49,11 +49,12 @@ export const applyTiming = (program: SumoProgram, timing: LightTiming): SumoProg
   type: 'static',
   offsetS: timing.offsetS,
   ...(program.stated && { stated: program.stated }),
-  phases: program.phases.map(({ state, name, minS, maxS }, k) => {
+  phases: program.phases.map(({ state, name, minS, maxS, crossings }, k) => {
     const durationS = timing.durationsS[k] ?? 0;
     return {
       durationS,
       state,
+      ...(crossings && { crossings }),
       ...(name !== undefined && { name }),
       ...(minS !== undefined && { minS }),
       ...(maxS !== undefined && { maxS: Math.max(maxS, durationS) }),

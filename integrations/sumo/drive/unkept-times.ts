@@ -2,7 +2,9 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { withCrossingMinimums } from '../crossing-minimums.ts';
+import { sanitiseId } from '../import/ids.ts';
 import { mergePrograms } from '../signal-programs.ts';
+import type { StatedCrossing } from '../stated-times.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import { findLight, type SignalIndex } from './district-match.ts';
 
@@ -24,10 +26,20 @@ export const findUnkeptTimes = (
         ? `${id} has a minimum green of ${minGreenS} s, but the scenario's safety times need ${statedS} s; raise minGreenS`
         : [];
     });
-    const crossings = (intersection.control === 'fixed' ? [] : uncovered).map(
-      ({ id, neededS }) =>
-        `only its program guarantees the ${neededS} s of crossing ${id}; set "control" to "fixed"`,
-    );
+    const isKept = ({ id, walkS, clearanceS }: StatedCrossing) =>
+      intersection.groups.some(
+        (group) =>
+          group.id === sanitiseId(id) &&
+          // The existing program may itself be too short, which the import reports.
+          (intersection.control === 'fixed' ||
+            (group.minGreenS >= walkS && group.amberS >= clearanceS)),
+      );
+    const crossings = uncovered
+      .filter((crossing) => !isKept(crossing))
+      .map(
+        ({ id, neededS }) =>
+          `no signal group guarantees the ${neededS} s of crossing ${id}; import the scenario again`,
+      );
     return [...crossings, ...greens].map((message) => ({ place: intersection.id, message }));
   });
 };

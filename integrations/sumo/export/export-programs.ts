@@ -88,29 +88,7 @@ export const exportPrograms = (
     const stated = listSafetyTimes(fitted, phases, spans);
     return [complete({ light: light.id, type: 'static', offsetS, phases, stated })];
   });
-  return { programs, warnings: [...warnings, ...describeKeptPrograms(lights)] };
-};
-
-/** The SUMO import protects a crossing without a parallel green only by setting `fixed` control. */
-const describeKeptPrograms = (lights: readonly FittedLight[]): Warning[] => {
-  const [first, ...others] = lights.filter(
-    (fitted) => fitted.intersection.control === 'fixed' && isFromSumo(fitted),
-  );
-  if (!first) return [];
-  const message =
-    '"control": "fixed" is not exported; if it protects a crossing without a signal group, ' +
-    'state that crossing again with a greenwave.crossing parameter, or drive and retime may shorten it' +
-    (others.length > 0 ? ` (and ${others.length} similar)` : '');
-  return [{ place: first.intersection.id, message }];
-};
-
-const isFromSumo = ({ intersection, light }: FittedLight): boolean => {
-  const lanes = light.signals.flatMap(({ movements }) =>
-    movements.map(({ from, fromLane }) => `${from}_${fromLane}`),
-  );
-  return intersection.groups.some(({ movements }) =>
-    movements?.some(({ from }) => lanes.includes(from)),
-  );
+  return { programs, warnings };
 };
 
 /** Gives each intersection without a program the splits of the first plan that covers it. */

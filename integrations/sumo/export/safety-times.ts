@@ -43,7 +43,7 @@ export const listSafetyTimes = (
 
 /**
  * A crossing runs while no conflicting group is lit, and during the green of the vehicle group with
- * its number, if there is one. Its own greens are no guide, because it may run on call.
+ * its number, if there is one. Otherwise its own greens are the guide, unless it runs on call.
  */
 const locateCrossing = (
   crossing: Group,
@@ -69,7 +69,13 @@ const locateCrossing = (
   const alone = listRuns(spans, isFree)
     .sort((a, b) => measureRunS(spans, b) - measureRunS(spans, a))
     .filter((run, rank) => rank === 0 || measureRunS(spans, run) >= walkS + clearanceS);
-  return (beside.length > 0 ? beside : alone).map((run) => {
+  const shown = crossing.onCall ? [] : listRuns(spans, ({ lamps }) => id in lamps);
+  const runs = [beside, shown].find(({ length }) => length > 0) ?? alone;
+  const longestS = Math.max(
+    clearanceS,
+    ...vehicles.map((foe) => intergreenS(intersection, crossing, foe)),
+  );
+  return runs.map((run) => {
     const ending = listFoes(spans.at((run[0] ?? 0) - 1)?.lamps);
     const starting = listFoes(spans[((run.at(-1) ?? 0) + 1) % spans.length]?.lamps);
     const beforeS = Math.max(
@@ -82,12 +88,20 @@ const locateCrossing = (
     );
     const own = [...new Set(run.flatMap((k) => spans[k]?.phase ?? []))];
     const outsideS = measureRunS(phases, own) - measureRunS(spans, run);
+    const earlierS = measureRunS(
+      spans,
+      [...spans.keys()].filter((k) => spans[k]?.phase === own[0] && k < (run[0] ?? 0)),
+    );
+    // After its own clearance, a crossing needs no more of the last phase than its buffer.
+    const laterS = Math.min(outsideS - earlierS, runs === shown ? longestS - afterS : outsideS);
+    const delayS = roundToMs(earlierS + beforeS);
     return {
       id,
       walkS,
       clearanceS,
       phases: own,
-      neededS: roundToMs(beforeS + walkS + afterS + outsideS),
+      neededS: roundToMs(delayS + walkS + afterS + laterS),
+      ...(delayS > 0 && { delayS }),
     };
   });
 };

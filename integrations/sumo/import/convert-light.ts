@@ -2,9 +2,17 @@
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import type { Lane } from '../../../protocol/district/lane.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
+import { checkTimetable } from '../../../protocol/district/timetable.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { SumoLane, SumoNetwork } from '../sumo-network.ts';
 import { generateAdaptiveStages } from './adaptive-stages.ts';
+import {
+  describeCrossing,
+  findCrossingWindows,
+  withCrossingLinks,
+  withCrossingTimes,
+} from './crossing-groups.ts';
+import { sanitiseId } from './ids.ts';
 import { computeIntergreens } from './intergreens.ts';
 import type { Light } from './lights.ts';
 import { isMetering } from './metering.ts';
@@ -14,7 +22,7 @@ import { computeGroupRelations, groupSignals, type SignalGroup } from './signal-
 import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
 import { buildStages } from './stages.ts';
 import { findFiledTraps, findMaxWait, findOpposingPairs, withStatedRules } from './stated-rules.ts';
-import { buildSchedule } from './timetable.ts';
+import { buildSchedule, describeInvalidTimetable } from './timetable.ts';
 
 export interface ConvertedLight {
   readonly course: ProgramGreens;
@@ -23,7 +31,7 @@ export interface ConvertedLight {
   readonly isMeter: boolean;
   /** The faults of the program, and what the import changed. */
   readonly warnings: readonly Warning[];
-  /** Names the stated crossings that only the program itself protects. */
+  /** Names the stated crossings that no vehicle green covers. */
   readonly crossingWarnings: readonly Warning[];
 }
 
@@ -51,11 +59,13 @@ export const convertLight = (
   const signalGroups = groupSignals(light, phases, edges);
   const pairs = computeGroupRelations(light, signalGroups, phases);
   const grouped = { light, groups: signalGroups, pairs };
+  const windows = findCrossingWindows(signalGroups, phases);
+  const staged = withCrossingLinks(grouped, phases, windows);
   const {
     stages,
     programs: [stepped],
     warnings,
-  } = buildStages(grouped, checked);
+  } = buildStages(staged, { ...checked, phases: staged.phases });
   const programs = light.programs.filter((program) => phases.some((p) => p.program === program));
   const course = extractGreens(signalGroups, phases, pairs);
   const isMeter = stepped !== undefined && isMetering(grouped, course);
@@ -81,28 +91,44 @@ export const convertLight = (
     { ...rules, groups: timedGroups },
     overrides,
   );
-  const { timetable, isValid } = schedule;
+  const { groups, intergreensS, timetable } = withCrossingTimes(
+    {
+      ...rules,
+      groups: withStatedRules({ groups: schedule.groups, yields }, schedule.timetable),
+      timetable: schedule.timetable,
+    },
+    windows,
+    stepped ? stepped.offsetS - (programs[0]?.offsetS ?? 0) : 0,
+  );
+  const allRules = {
+    groups,
+    conflicts: staged.pairs.conflicts,
+    yields: staged.pairs.yields,
+    intergreensS,
+  };
+  const [problem] =
+    schedule.isValid && windows.length > 0 ? checkTimetable(allRules, timetable) : [];
+  const isValid = schedule.isValid && !problem;
   const program = stepped && {
     ...stepped,
     id: sanitiseId(stepped.id),
     ...(isValid && { timetable }),
   };
-  const groups = withStatedRules({ groups: schedule.groups, yields }, timetable);
   const opposing = findOpposingPairs(grouped);
   const yellowTraps = program ? findFiledTraps(opposing, stages, program) : [];
   const lanes = listIncomingLanes(groups, roads.lanes);
   // Ignore transition phases here. Otherwise, a permissive green that exists only during a
   // transition could be extended to a whole stage.
   const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
-  const adaptive = keepsProgram
-    ? []
-    : generateAdaptiveStages({ ...grouped, pairs: stagePairs }, stages, edges);
+  const adaptive =
+    keepsProgram || windows.length > 0
+      ? []
+      : generateAdaptiveStages({ ...grouped, pairs: stagePairs }, stages, edges);
   const [x, y] = light.position;
   const description = {
     position: [roundToCm(x), roundToCm(y)] as [number, number],
     ...(keepsProgram && { control: 'fixed' as const }),
-    groups,
-    ...rules,
+    ...allRules,
     opposing,
     ...(yellowTraps.length > 0 && { yellowTraps }),
     ...findMaxWait(groups, timetable),
@@ -123,6 +149,7 @@ export const convertLight = (
         `has a yellow trap: the permissive green of ${turn} ends while ${oncoming} stays green`,
     ),
     ...(overrides.asFiled || isUnexpected ? schedule.messages : []),
+    ...(problem ? [describeInvalidTimetable(problem)] : []),
   ];
   const place = `${light.id} program ${stepped?.id}`;
   return {
@@ -130,14 +157,11 @@ export const convertLight = (
     course,
     groups: signalGroups,
     isMeter,
-    crossingWarnings: uncovered.map(({ id, neededS }) => ({
+    crossingWarnings: uncovered.map((crossing) => ({
       place: light.id,
       message:
-        `has no vehicle green that covers the ${neededS} s of crossing ${id}, ` +
-        (keepsProgram && isValid
-          ? 'so the existing program is kept under every control'
-          : 'and its program cannot run unchanged, so that time is not guaranteed') +
-        '; lengthen the parallel green, or add the crossing to the network',
+        describeCrossing(crossing, windows, groups) +
+        (keepsProgram ? '; control is set to fixed' : ''),
     })),
     warnings: [
       ...checked.warnings,
@@ -178,11 +202,5 @@ const listMovements = ({ signals }: SignalGroup, programs: Light['programs']) =>
       ...(mayTurn && { stopThenTurn: true }),
     }));
   });
-
-export const sanitiseId = (id: string): string =>
-  id
-    .trim()
-    .replaceAll(/[\s/\\\p{Cc}]+/gu, '_')
-    .replace(/^(__proto__|\.\.?)$/, '_') || '_';
 
 const roundToCm = (metres: number): number => Math.round(metres * 100) / 100;

@@ -19,7 +19,8 @@ import {
   type Warning,
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
-import { convertLight, indexLanes, sanitiseId } from './convert-light.ts';
+import { convertLight, indexLanes } from './convert-light.ts';
+import { toUniqueIds } from './ids.ts';
 import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
 import { extractLights } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
@@ -39,7 +40,6 @@ export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   readonly skipsRecall?: boolean;
 }
 
-const ID_CHARACTERS_MAX = 200;
 const intersectionValidator = schemaCheck(intersectionSchema);
 
 /**
@@ -123,18 +123,4 @@ const formatNoLightError = ([first, ...others]: readonly Warning[]): string => {
   const noun = others.length === 1 ? 'warning' : 'warnings';
   const more = others.length > 0 ? ` (and ${others.length} more ${noun})` : '';
   return `no traffic light can be imported: ${first.place} ${first.message}${more}`;
-};
-
-/** Returns unique ids without forbidden characters. SUMO's ids are kept wherever possible. */
-const toUniqueIds = (ids: readonly string[]): string[] => {
-  const taken = new Set<string>();
-  return ids.map((id) => {
-    const truncated = sanitiseId(id).slice(0, ID_CHARACTERS_MAX);
-    let candidate = truncated;
-    for (let k = 2; taken.has(candidate); k++) {
-      candidate = `${truncated.slice(0, ID_CHARACTERS_MAX - `${k}`.length - 1)}~${k}`;
-    }
-    taken.add(candidate);
-    return candidate;
-  });
 };

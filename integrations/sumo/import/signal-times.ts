@@ -37,12 +37,12 @@ const AMBER_S = 3;
 const MIN_GREEN_S = 5;
 const MAX_GREEN_S = 50;
 const SECONDS_MAX = 600;
-const RED_CLEARANCE_S_MAX = 60;
+export const RED_CLEARANCE_S_MAX = 60;
 const RED_AMBER_S_MAX = 10;
 const WALK_MPS = 1.2;
 const CROSSING_M_MAX = 200;
 /** Minimum time from the end of pedestrian clearance to a conflicting green (MUTCD 2009, 4E.06). */
-const BUFFER_S = 3;
+export const BUFFER_S = 3;
 /** The shortest amber or pedestrian clearance that is inserted into a program that has none. */
 const INSERTED_S_MIN = 1;
 

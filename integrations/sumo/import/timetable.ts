@@ -5,6 +5,7 @@
  * green, so the cycle length and all other greens are unchanged. A green is not shortened if the
  * red after it is long enough to hold the interval.
  */
+import type { Problem } from '../../../protocol/assert.ts';
 import type {
   Group,
   Intersection,
@@ -75,7 +76,7 @@ export const buildSchedule = (
   });
   const [problem] = checkTimetable({ ...rules, groups: timedGroups }, timetable);
   if (problem) {
-    const message = `cannot be run with its exact timing because ${problem.message}; its stages are run instead`;
+    const message = describeInvalidTimetable(problem);
     const crossing = groups.find(({ id, kind }) => kind === 'pedestrian' && id === problem.path[1]);
     const lacksPedestrianClearance =
       crossing !== undefined && !overrides.asFiled && hasShortfall(course, crossing, rules);
@@ -89,6 +90,9 @@ export const buildSchedule = (
     messages: describeChanges(course, rules),
   };
 };
+
+export const describeInvalidTimetable = ({ message }: Problem): string =>
+  `cannot be run with its exact timing because ${message}; its stages are run instead`;
 
 const hasShortfall = ({ shown }: ProgramGreens, group: Group, rules: Rules): boolean =>
   shown.some((one) => one.group === group.id && computeShortfallS(one.gaps, group, rules) > 0);

@@ -12,7 +12,11 @@ import { formatProgramFile } from '../../../integrations/sumo/program-file.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { readActuatedControllers } from '../../../integrations/synchro/actuation.ts';
 import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { withDefaults } from '../../../protocol/district/resolved-district.ts';
+import { validateImport } from '../../../runtime/import/import-result.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { type FiledLight, listFiledLights } from '../../../studies/retime/filed-lights.ts';
 import {
   buildRetimedDistrict,
@@ -148,7 +152,106 @@ describe('a stated crossing that no vehicle green covers', () => {
     expect(district.intersections).toMatchObject([
       { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.filed) } }] },
     ]);
-    expect(warnings[0]?.message).toMatch(/crossing west, so the existing program is kept/);
+    expect(warnings[0]?.message).toMatch(
+      keptS < 25
+        ? /only 4 s of walk and 18 s of clearance at crossing west/
+        : /crossing west, so it gets a signal group/,
+    );
+  });
+
+  const build = (program: string) =>
+    buildNetwork({ links: ['W>E s', 'N>S s', 'E>N r'], foes: ['0-1'], program });
+  const buildNema = (...greens: [state: string, greenS: number][]) => {
+    const params = Object.entries({
+      ring1: '1,2,4',
+      ring2: '1,2,4',
+      barrierPhases: '4,4',
+      barrier2Phases: '2,2',
+    }).map(([key, value]) => `<param key="${key}" value="${value}"/>`);
+    const phases = greens.map(
+      ([state, s], k) =>
+        `<phase name="${2 ** k}" state="${state}" duration="${s}" minDur="5" maxDur="${s}" yellow="3" red="2"/>`,
+    );
+    return build('1 rrr')
+      .replace('"static"', '"NEMA"')
+      .replace(/<phase .*?>/, [...params, ...phases].join(''));
+  };
+  const load = async (xml: string) => {
+    const roads = await readSumoNetwork([xml]);
+    return { roads, ...validateImport('town', importNetwork(roads, { name: 'town' })) };
+  };
+
+  describe.each([
+    ['pedestrian-only', build('30 GrG, 3 yry, 2 rrr, 25 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 7],
+    ['first phase', build('25 rrr, 20 rGr, 3 ryr, 2 rrr, 30 GrG, 3 yry, 2 rrr'), 0, 7],
+    ['overlap', build('30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr'), 3, 7],
+    ['too short', build('30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 4],
+    ['NEMA, pedestrian-only', buildNema(['GrG', 30], ['rrr', 30], ['rGr', 20]), 1, 7],
+    ['NEMA, overlap', buildNema(['GrG', 30], ['rrG', 30], ['rGr', 20]), 1, 7],
+  ])('%s', (_, network, phase, walkS) => {
+    const xml = withParam(network, `crossing:${phase}:west`, '7 18');
+
+    test('survives repeated export, import and retiming', async () => {
+      const { roads, district } = await load(xml);
+      const retimeExport = async (intersection: Intersection) => {
+        const { programs, warnings } = exportPrograms([intersection], roads);
+        expect(warnings).toEqual([]);
+        const { light, after } = await shorten(
+          network.replace(/<tlLogic.*<\/tlLogic>/, formatProgramFile(programs)),
+        );
+        expect(light.keptBecause).toBeUndefined();
+        return after;
+      };
+      const imported = district.intersections[0] as Intersection;
+      const { after } = await shorten(xml);
+      for (const one of [
+        imported,
+        after,
+        await retimeExport(imported),
+        await retimeExport(after),
+      ]) {
+        expect(one.groups.at(-1)).toMatchObject({ id: 'west', minGreenS: walkS, amberS: 18 });
+        expect(one.programs?.[0]?.timetable?.greens).toHaveProperty('west');
+        expect(one.intergreensS).toMatchObject({ 'W-s': { west: 5 } });
+        expect(one.conflicts).toContainEqual(['N-s', 'west']);
+      }
+    });
+
+    test('is not cut by a preemption', async () => {
+      let lamps: Lamps = {};
+      const simulation = createSimulation({
+        seed: 1,
+        district: withDefaults((await load(xml)).district),
+        shown: (shown) => {
+          lamps = shown.lamps;
+        },
+      });
+      const awaitGreen = async (...groups: string[]) => {
+        while (!groups.some((id) => lamps[id] === 'green') && simulation.now() < 400_000)
+          await simulation.run(simulation.now() + 500);
+        return simulation.now() / 1000;
+      };
+      simulation.start();
+      await awaitGreen('N-s');
+      const startS = await awaitGreen('west');
+      simulation.node('n1').propose({
+        kind: 'preempt.call',
+        id: 'engine',
+        intersection: 'light',
+        group: 'W-s',
+        forS: 60,
+      });
+      expect((await awaitGreen('W-s', 'N-s')) - startS).toBeGreaterThanOrEqual(walkS + 17.5);
+      expect(lamps['W-s']).toBe('green');
+      expect(simulation.violations).toEqual([]);
+    });
+  });
+
+  test('causes a warning if its phase does not exist', async () => {
+    const { warnings } = await load(
+      withParam(build('30 GrG, 3 yry, 20 rGr, 3 ryr'), 'crossing:9:west', '7 18'),
+    );
+    expect(warnings[0]?.message).toMatch(/cannot guarantee the 25 s of crossing west/);
   });
 });
 
@@ -164,14 +267,6 @@ describe('a stated crossing outside a retiming', () => {
   test.each([covered, uncovered])('keeps its time under sumo-actuated: %s', async (program) => {
     const xml = formatBaselinePrograms((await load(program)).roads, { control: 'sumo-actuated' });
     expect(xml.match(/<phase .*/g)?.[3]).toContain('minDur="25"');
-  });
-
-  test.each([
-    [covered, []],
-    [uncovered, [{ message: expect.stringContaining('state that crossing again') }]],
-  ])('causes a warning only if an export loses it: %s', async (program, warnings) => {
-    const { roads, intersections } = await load(program);
-    expect(exportPrograms(intersections, roads).warnings).toMatchObject(warnings);
   });
 
   test.each([
