@@ -144,6 +144,8 @@ const runPlanner = (
     ...lane,
     vehicles: lane.vehicles.filter(({ groups }) => !groups.every((id) => uncalled.includes(id))),
   }));
+  // A crossing of the green stage is red for as long as nobody calls it.
+  const canBeDue = (id: string) => !stage.green.includes(id) && !uncalled.includes(id);
   const expected = {
     ...estimate,
     lanes: [...lanes, ...listUnseenCalls(situation, estimate)],
@@ -151,8 +153,8 @@ const runPlanner = (
     stuck: listBlockedGroups(estimate).filter((id) => !hasPresenceOnly(id)),
     spillback: [],
     competing: [],
-    // A crossing of the green stage is red for as long as nobody calls it.
-    overdue: estimate.overdue.filter((id) => !stage.green.includes(id) && !uncalled.includes(id)),
+    overdue: estimate.overdue.filter(canBeDue),
+    due: estimate.due?.filter(({ group }) => canBeDue(group)) ?? [],
   };
   const next = planNextStage({ intersection, stage, expected, walks });
   return safe.find(({ id }) => id === next?.id);

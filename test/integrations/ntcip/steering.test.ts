@@ -110,9 +110,9 @@ describe('steering', () => {
     async () => {
       const link = { maxVarbinds: 3, delayMs: 30, lossRate: 0.01 };
       const { cabinet, log } = await setUpCabinet({ steering: {}, link });
-      await cabinet.run(120);
+      await cabinet.run(360);
       expect(listModes(cabinet)).toEqual(['monitoring', 'adaptive']);
-      expect(log.filter(({ code }) => code === 6).length).toBeGreaterThan(3);
+      expect(log.filter(({ code }) => code === 6).length).toBeGreaterThan(11);
     },
   );
 
