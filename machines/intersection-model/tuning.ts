@@ -34,8 +34,11 @@ export const TRANSIT_ETA_S_MIN = 2;
 
 /** The weight of a lane rises linearly from 1 at this storage ratio to `full` on a full link. */
 export const STORAGE_WEIGHT = { fromRatio: 0.3, full: 5 };
-/** A shorter link counts as this long, so that a few vehicles do not outweigh all others. */
-export const STORAGE_M_MIN = 60;
+/**
+ * Limits of a link's storage length, so that a few vehicles do not outweigh all others, and no queue
+ * is starved. An approach from outside the district has the upper limit.
+ */
+export const STORAGE_M = { least: 60, most: 600 };
 /** Length of a link that lies inside the intersection and stores no queue. */
 export const INSIDE_M = 20;
 /** Loops count the front of a queue. As many vehicles again join it in each such period. */

@@ -4,7 +4,7 @@ import type { GreenTimes } from '../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import { FORCED_CHANGE_S, WAIT_WEIGHT_PER_S } from '../intersection-model/tuning.ts';
-import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S, type TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import { listBlockedGroups } from './congestion-policy.ts';
 import { buildStorage, type Exit, findExit, type Storage } from './internal-storage.ts';
 import { NOT_SERVED, PERMISSIVE, type StageTable } from './stage-table.ts';
@@ -59,26 +59,18 @@ const excludeBlockedGroups = (
   });
 };
 
-/**
- * Returns a table of the type of green (none, permissive or protected) that each stage provides. It
- * has one column per signal group, followed by one column per set of candidate groups for vehicles
- * whose turning movement is unknown.
- */
-const buildServiceLevels = (
-  table: StageTable,
-  expected: TrafficEstimate,
-  sets: readonly number[][],
-) => {
-  const rows = excludeBlockedGroups(table, expected);
-  if (sets.length === 0) return rows;
-  return rows.map((row) => {
-    const wide = new Uint8Array(row.length + sets.length);
-    wide.set(row);
-    sets.forEach((set, k) => {
-      wide[row.length + k] = Math.max(NOT_SERVED, ...set.map((group) => row[group] as number));
-    });
-    return wide;
-  });
+/** Returns a function that tells, for each stage, whether it serves any of some signal groups. */
+const createServiceLookup = ({ groups }: StageTable, serves: readonly Uint8Array[]) => {
+  const cache = new Map<string, readonly boolean[]>();
+  return (ids: readonly string[]): readonly boolean[] => {
+    const key = ids.join(' ');
+    const cached = cache.get(key);
+    if (cached) return cached;
+    const indices = ids.flatMap((id) => groups.get(id) ?? []);
+    const isServed = serves.map((row) => indices.some((k) => row[k] !== NOT_SERVED));
+    cache.set(key, isServed);
+    return isServed;
+  };
 };
 
 /** A vehicle in the queue of its lane. */
@@ -87,9 +79,9 @@ export interface QueuedVehicle {
   readonly weight: number;
   /** Discharge headway in each stage. */
   readonly headwaysS: readonly number[];
-  /** Index of its signal group, and its column in `QueueSnapshot.serves`. */
+  /** Index of its signal group, and whether it can depart in each stage. */
   readonly group: number;
-  readonly column: number;
+  readonly isServed: readonly boolean[];
   /** The internal link that it may enter, if any. */
   readonly exit: Exit | undefined;
   readonly follower: QueuedVehicle | undefined;
@@ -103,7 +95,6 @@ export interface QueueSnapshot {
   readonly table: StageTable;
   /** The first vehicle of each lane. */
   readonly firsts: readonly QueuedVehicle[];
-  readonly serves: readonly Uint8Array[];
   readonly storage: Storage;
   /** Earliest start of each stage. */
   readonly readyS: readonly number[];
@@ -120,11 +111,13 @@ export interface DueGroup {
 export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueSnapshot => {
   const { intersection, expected, walks, transit, history } = view;
   const { groups } = table;
-  const sets: number[][] = [];
-  const columnOf = (ids: readonly string[]): number =>
-    ids.length === 1
-      ? (groups.get(ids[0] as string) ?? 0)
-      : groups.size + sets.push(ids.flatMap((id) => groups.get(id) ?? [])) - 1;
+  const serves = excludeBlockedGroups(table, expected);
+  // A vehicle that does not move blocks its own lane, but not the other lanes of its signal group.
+  const findStandingService = createServiceLookup(table, serves);
+  const findService = createServiceLookup(
+    table,
+    excludeBlockedGroups(table, { ...expected, stuck: [], barred: [] }),
+  );
   const rows: WeightedLane[] = [
     ...weighVehicles(intersection, expected.lanes, transit),
     ...walks.map((group) => ({ lane: '', vehicles: [{ groups: [group], etaS: 0, waitedS: 0 }] })),
@@ -133,15 +126,19 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
     const headwaysS = computeHeadwaysS(table, intersection, row);
     const laneWeight = weighLane(row);
     let follower: QueuedVehicle | undefined;
-    for (const { etaS, waitedS, groups: ids, weight: own = 1 } of row.vehicles.toReversed()) {
+    // Loops count a vehicle only at the front of a long queue, where it has already waited.
+    const queuedS = Math.min(row.queueAgeS ?? 0, MAX_WAIT_AT_RED_S);
+    for (const vehicle of row.vehicles.toReversed()) {
+      const { etaS, waitedS, groups: ids, weight: own = 1 } = vehicle;
+      const isStanding = vehicle === row.vehicles[0] && !row.isDischarging;
       const [id = ''] = ids;
-      const weight = laneWeight * own * (1 + WAIT_WEIGHT_PER_S * waitedS);
+      const weight = laneWeight * own * (1 + WAIT_WEIGHT_PER_S * Math.max(waitedS, queuedS));
       follower = {
         etaS,
         weight,
         headwaysS,
         group: groups.get(id) ?? 0,
-        column: columnOf(ids),
+        isServed: isStanding ? findStandingService(ids) : findService(ids),
         exit: findExit(intersection, row.lane, id),
         follower,
         queueWeight: weight + (follower?.queueWeight ?? 0),
@@ -150,11 +147,9 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
     }
     return follower ?? [];
   });
-  const serves = buildServiceLevels(table, expected, sets);
   return {
     table,
     firsts,
-    serves,
     storage: buildStorage(intersection, expected, serves),
     readyS: table.computeReadyS(history?.times ?? {}, history?.atMs ?? 0),
     due: listDueGroups(table, view),

@@ -87,12 +87,11 @@ export class Rollout {
 
   /** Discharges the stage until `untilS`, and each signal group for its time in `endsS` longer. */
   extend(untilS: number, endsS?: readonly number[]): void {
-    const row = this.#snapshot.serves[this.stage] as Uint8Array;
     const drains = this.#snapshot.storage.drains[this.stage] as boolean[];
     this.nowS = Math.max(this.nowS, untilS);
     for (let lane = 0; lane < this.#firsts.length; lane += 1) {
       let vehicle = this.#firsts[lane];
-      for (; vehicle && row[vehicle.column] !== NOT_SERVED; vehicle = vehicle.follower) {
+      for (; vehicle?.isServed[this.stage]; vehicle = vehicle.follower) {
         const { etaS, weight, group, exit } = vehicle;
         const startS = computeStartS(vehicle, this.#changeS, this.#startsS);
         const departureS = Math.max(
@@ -116,9 +115,9 @@ export class Rollout {
 
   /** Estimates the green of a stage if it came next. */
   estimateGreen(to: number): GreenEstimate {
-    const { table, serves, storage } = this.#snapshot;
+    const { table, storage } = this.#snapshot;
     const { durationS, startsS, minimumEndS } = table.changeOf(this.stage, to);
-    const [row, drains] = [serves[to] as Uint8Array, storage.drains[to] as boolean[]];
+    const drains = storage.drains[to] as boolean[];
     const changeS = this.findChangeS(to);
     const lit = table.serves[to] as Uint8Array;
     const due = this.due.find(({ group }) => lit[group] === NOT_SERVED);
@@ -131,7 +130,7 @@ export class Rollout {
       let departureS = this.#departuresS[lane] as number;
       let stored = 0;
       let vehicle = this.#firsts[lane];
-      for (; vehicle && row[vehicle.column] !== NOT_SERVED; vehicle = vehicle.follower) {
+      for (; vehicle?.isServed[to]; vehicle = vehicle.follower) {
         const { exit } = vehicle;
         departureS = Math.max(
           computeStartS(vehicle, changeS, startsS),

@@ -27,6 +27,8 @@ interface StandingQueue {
   readonly groups: readonly string[];
   /** The time since the queue formed, or 0 without a queue. */
   readonly ageS: number;
+  /** The time since the last departure. */
+  readonly idleS: number;
   /** The first vehicle, if the sensors identify vehicles. */
   readonly first: string | null;
   /** True if the last green was permissive for a movement of the lane. */
@@ -80,6 +82,7 @@ export const updateStandingQueues = (
       lane,
       groups,
       ageS: stands ? ageS + stepS : 0,
+      idleS: hasDeparture ? 0 : queue.idleS + stepS,
       first: first?.vehicle ?? null,
       yields,
       greenS: queue.greenS * decay + (isMeasured && hasGreen ? stepS : 0),
@@ -92,6 +95,7 @@ const createQueue = (lane: string): StandingQueue => ({
   lane,
   groups: [],
   ageS: 0,
+  idleS: QUEUE_GAP_S,
   first: null,
   yields: false,
   greenS: 0,
@@ -121,12 +125,13 @@ export const addQueueMeasurements = (
   lanes.map((one) => {
     const queue = queues.find(({ lane }) => lane === one.lane);
     if (!queue) return one;
-    const { groups, ageS, greenS, departures } = queue;
+    const { groups, ageS, idleS, greenS, departures } = queue;
     const headwayS =
       (greenS + HEADWAY_PRIOR_VEHICLES * HEADWAY_S) / (departures + HEADWAY_PRIOR_VEHICLES);
     return {
       ...one,
       ...(sensing === 'loops' && ageS > 0 && { queueAgeS: ageS }),
+      ...(idleS < QUEUE_GAP_S && { isDischarging: true }),
       ...(greenS > 0 && { permissive: { groups: [...groups], headwayS } }),
     };
   });

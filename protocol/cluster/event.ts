@@ -98,6 +98,8 @@ const expectedLanes = Type.Array(
     storageRatio: Type.Optional(Type.Number()),
     /** The time for which the queue at a stop-line loop has lasted without a gap. */
     queueAgeS: Type.Optional(Type.Number()),
+    /** True if a vehicle has just left the lane. */
+    isDischarging: Type.Optional(Type.Boolean()),
     /** The measured discharge headway while one of these signal groups has a permissive green. */
     permissive: Type.Optional(Type.Object({ groups: Type.Array(text), headwayS: Type.Number() })),
     vehicles: Type.Array(

@@ -11,6 +11,7 @@ import {
   convertLight,
   indexLanes,
 } from '../../integrations/sumo/import/convert-light.ts';
+import { indexPredecessors } from '../../integrations/sumo/import/internal-links.ts';
 import { extractLights, type Light, turnOf } from '../../integrations/sumo/import/lights.ts';
 import { withPhaseMinimums } from '../../integrations/sumo/import/phase-minimums.ts';
 import { type CheckedPhase, selectSafePhases } from '../../integrations/sumo/import/phases.ts';
@@ -50,7 +51,11 @@ export interface FiledLight extends PhaseLimits {
 
 /** Returns the lights that Greenwave can import, in the order of the imported intersections. */
 export const listFiledLights = (network: SumoNetwork, minGreenS?: number): FiledLight[] => {
-  const roads = { edges: network.edges, lanes: indexLanes(network) };
+  const roads = {
+    edges: network.edges,
+    lanes: indexLanes(network),
+    predecessors: indexPredecessors(network),
+  };
   const clearingTime = createClearingTime(network);
   const zones = findApproachZones(network);
   const describe = (light: Light) => convertLight(light, roads, { asFiled: true });

@@ -14,6 +14,7 @@ import {
 } from './crossing-groups.ts';
 import { sanitiseId } from './ids.ts';
 import { computeIntergreens } from './intergreens.ts';
+import { measureUpstreamM, type Predecessors } from './internal-links.ts';
 import type { Light } from './lights.ts';
 import { isMetering } from './metering.ts';
 import { filterStagePhases, selectSafePhases } from './phases.ts';
@@ -46,6 +47,7 @@ export const indexLanes = ({ edges }: SumoNetwork): RoadLanes => {
 interface Roads {
   readonly edges: SumoNetwork['edges'];
   readonly lanes: RoadLanes;
+  readonly predecessors: Predecessors;
 }
 
 export const convertLight = (
@@ -116,7 +118,7 @@ export const convertLight = (
   };
   const opposing = findOpposingPairs(grouped);
   const yellowTraps = program ? findFiledTraps(opposing, stages, program) : [];
-  const lanes = listIncomingLanes(groups, roads.lanes);
+  const lanes = listIncomingLanes(groups, roads);
   // Ignore transition phases here. Otherwise, a permissive green that exists only during a
   // transition could be extended to a whole stage.
   const stagePairs = computeGroupRelations(light, signalGroups, filterStagePhases(phases));
@@ -176,18 +178,23 @@ const KEEPS_PROGRAM =
   'the program is kept under every control';
 
 /** Returns the incoming vehicle lanes, which the sensors monitor. */
-const listIncomingLanes = (groups: readonly Group[], roads: RoadLanes): Lane[] => {
+const listIncomingLanes = (groups: readonly Group[], roads: Roads): Lane[] => {
   const movements = groups.flatMap((group) => group.movements ?? []);
   const ids = new Set(movements.map(({ from }) => from));
   const entered = new Set(movements.map(({ to }) => streetOf(to)));
   return [...ids]
-    .flatMap((id) => roads.get(id) ?? [])
+    .flatMap((id) => roads.lanes.get(id) ?? [])
     .filter(({ kind }) => kind !== 'pedestrian')
     .sort((a, b) => a.index - b.index)
     .map(({ id, speedMps, lengthM }) => {
       const approach = streetOf(id);
-      const isInside = entered.has(approach);
-      return { id, speedMps, approach, ...(isInside && { lengthM: roundToCm(lengthM) }) };
+      const upstreamM = measureUpstreamM(approach, entered, roads.predecessors);
+      return {
+        id,
+        speedMps,
+        approach,
+        ...(upstreamM !== undefined && { lengthM: roundToCm(upstreamM + lengthM) }),
+      };
     });
 };
 

@@ -21,6 +21,7 @@ import {
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
 import { convertLight, indexLanes } from './convert-light.ts';
 import { toUniqueIds } from './ids.ts';
+import { indexPredecessors } from './internal-links.ts';
 import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
 import { extractLights } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
@@ -61,7 +62,11 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   const ids = toUniqueIds(lights.map(({ id }) => id));
   const skipped: Warning[] = [];
   const importedLights: ImportedLight[] = [];
-  const roads = { edges: network.edges, lanes: indexLanes(network) };
+  const roads = {
+    edges: network.edges,
+    lanes: indexLanes(network),
+    predecessors: indexPredecessors(network),
+  };
   const intersections = lights.flatMap((light, k) => {
     const id = ids[k] ?? light.id;
     if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });

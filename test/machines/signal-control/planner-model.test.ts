@@ -115,3 +115,28 @@ test.each([
     expect(planNextStage({ ...view, expected: { ...view.expected, lanes } })?.id).toBe(next);
   },
 );
+
+test('an overdue turn gets its protected green, although a permissive one would serve more', () => {
+  const intersection: Intersection = {
+    ...threeStages,
+    conflicts: threeStages.conflicts.slice(0, 2),
+    yields: [['b', 'c']],
+    stages: [stage('a'), { ...stage('c'), permissive: ['b'] }, stage('b')],
+  };
+  expect(planNextStage(createView(intersection, { b: 1, c: 9 }, { overdue: ['b'] }))?.id).toBe('b');
+});
+
+test.each([
+  ['it still discharges while another lane is blocked', { isDischarging: true }, ['a'], 0],
+  ['its queue is as old as the one at red', { queueAgeS: 100 }, [], 100],
+])('a lane keeps its green if %s', (_, measured, stuck, queueAgeS) => {
+  const view = createView(threeStages, { a: 6, b: 9 }, { stuck });
+  const planWith = (own: Partial<TrafficEstimate['lanes'][number]>) => {
+    const lanes = view.expected.lanes.map((one, k) => ({
+      ...one,
+      ...(k === 0 ? own : { queueAgeS }),
+    }));
+    return planNextStage({ ...view, expected: { ...view.expected, lanes } })?.id;
+  };
+  expect([planWith({}), planWith(measured)]).toEqual(['b', undefined]);
+});

@@ -40,6 +40,13 @@ describe('the storage ratio', () => {
     expect(lanes.map(({ storageRatio }) => storageRatio)).toEqual([0.25, 0.5]);
   });
 
+  test('grows slowly at a loop on the edge of the district', () => {
+    const aged = traffic(queue(10), []).lanes.map((one) => ({ ...one, queueAgeS: 210 }));
+    expect(addStorageRatios(aged, { intersection: junction, links: [] })[0]?.storageRatio).toBe(
+      0.5,
+    );
+  });
+
   test('also applies between two junctions of the intersection', () => {
     const intersection = { ...junction, lanes: [{ id: 'B_0', speedMps: 14, lengthM: 75 }] };
     const lanes = addStorageRatios(traffic(queue(5), queue(5)).lanes, { intersection, links: [] });
