@@ -41,7 +41,7 @@ describe('the storage ratio', () => {
   });
 
   test('grows slowly at a loop on the edge of the district', () => {
-    const aged = traffic(queue(10), []).lanes.map((one) => ({ ...one, queueAgeS: 210 }));
+    const aged = traffic(queue(10), []).lanes.map((one) => ({ ...one, queueAgeS: 490 }));
     expect(addStorageRatios(aged, { intersection: junction, links: [] })[0]?.storageRatio).toBe(
       0.5,
     );
