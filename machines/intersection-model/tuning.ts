@@ -38,7 +38,7 @@ export const STORAGE_WEIGHT = { fromRatio: 0.3, full: 5 };
  * Limits of a link's storage length, so that a few vehicles do not outweigh all others, and no queue
  * is starved. An approach from outside the district has the upper limit.
  */
-export const STORAGE_M = { least: 60, most: 1200 };
+export const STORAGE_M = { min: 60, max: 1200 };
 /** Length of a link that lies inside the intersection and stores no queue. */
 export const INSIDE_M = 20;
 /** Loops count the front of a queue. As many vehicles again join it in each such period. */

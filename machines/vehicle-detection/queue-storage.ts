@@ -26,7 +26,7 @@ export const addStorageRatios = (lanes: Lanes, { intersection, links }: Neighbou
     const internalM = lanesByIdOf(intersection).get(one.lane)?.lengthM;
     const lengthsM = internalM === undefined ? feeding.map(storageLengthOf) : [internalM];
     if (lengthsM.length === 0 && !one.queueAgeS) return one;
-    const storageM = Math.max(STORAGE_M.least, Math.min(STORAGE_M.most, ...lengthsM));
+    const storageM = Math.max(STORAGE_M.min, Math.min(STORAGE_M.max, ...lengthsM));
     const queueM =
       one.vehicles.length * VEHICLE_SPACE_M * (1 + (one.queueAgeS ?? 0) / QUEUE_GROWTH_S);
     return { ...one, storageRatio: Math.min(1, queueM / storageM) };
