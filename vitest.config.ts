@@ -123,6 +123,8 @@ export default defineConfig({
         test: {
           ...limits,
           name: 'processes',
+          // Some tests run several compilers or simulations in turn, beside two other files.
+          testTimeout: 180_000,
           include: processes,
           exclude: [...smoke, ...alone, ...waiting],
           // These tests can run in parallel, because their processes mostly wait for lamp changes.
