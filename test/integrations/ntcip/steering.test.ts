@@ -112,7 +112,9 @@ describe('steering', () => {
       const { cabinet, log } = await setUpCabinet({ steering: {}, link });
       await cabinet.run(360);
       expect(listModes(cabinet)).toEqual(['monitoring', 'adaptive']);
-      expect(log.filter(({ code }) => code === 6).length).toBeGreaterThan(11);
+      // A green whose queue has cleared is logged as a gap-out, even if steering ends it.
+      expect(log.filter(({ code }) => code === 6).length).toBeGreaterThan(3);
+      expect(log.filter(({ code }) => code === 1).length).toBeGreaterThan(24);
     },
   );
 
