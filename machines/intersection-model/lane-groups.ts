@@ -45,8 +45,7 @@ export const SATURATION_VPH = 1800;
 export const HEADWAY_S = 3600 / SATURATION_VPH;
 /**
  * Start-up lost time minus the extension of effective green into amber, in seconds. The HCM 2000
- * gives 2 s for each, but only half of the extension is counted here. In SUMO, net values of 0.5 s,
- * 1.5 s and 2 s all increased delay under adaptive control.
+ * gives 2 s for each, but only half of the extension is counted here.
  */
 export const START_UP_LOSS_S = 1;
 /**

@@ -23,8 +23,10 @@ export const BUSY_COST = 1;
 export const FORCED_CHANGE_S = 20;
 /** A longer gap between two departures ends a queue. */
 export const QUEUE_GAP_S = 3;
+/** Time from the start of a green to its first departure. It must not exceed `QUEUE_GAP_S`. */
+export const FIRST_DEPARTURE_S = 2;
 /** A measured headway starts from this many vehicles at the saturation headway. */
-export const HEADWAY_PRIOR_VEHICLES = 5;
+export const HEADWAY_PRIOR_VEHICLES = 10;
 /** Weight of a transit vehicle with priority. One that outweighs every queue causes gridlock. */
 export const PRIORITY_WEIGHT = 30;
 /** A transit vehicle that has not checked out is at least this far away from the stop line. */
@@ -33,7 +35,7 @@ export const TRANSIT_ETA_S_MIN = 2;
 // Congestion
 
 /** The weight of a lane rises linearly from 1 at this storage ratio to `full` on a full link. */
-export const STORAGE_WEIGHT = { fromRatio: 0.3, full: 5 };
+export const STORAGE_WEIGHT = { fromRatio: 0.3, full: 3 };
 /**
  * Limits of a link's storage length, so that a few vehicles do not outweigh all others, and no queue
  * is starved. An approach from outside the district has the upper limit.
@@ -41,14 +43,17 @@ export const STORAGE_WEIGHT = { fromRatio: 0.3, full: 5 };
 export const STORAGE_M = { min: 60, max: 1200 };
 /** Length of a link that lies inside the intersection and stores no queue. */
 export const INSIDE_M = 20;
+/**
+ * A queue reaches beyond an advance loop once it fills this share of the distance to it, and until a
+ * gap there leaves only this many vehicles.
+ */
+export const LONG_QUEUE = { fromShare: 0.7, untilVehicles: 2 };
 /** Loops count the front of a queue. As many vehicles again join it in each such period. */
 export const QUEUE_GROWTH_S = 70;
 /** Spillback is reported when a queue fills this share of a link. */
 export const FULL_SHARE = 0.9;
 /** Time for which approaches take turns after their exit was blocked: two long cycles downstream. */
 export const SHARED_EXIT_S = 300;
-
-// Control mode
 
 // Parked vehicles
 
@@ -163,7 +168,7 @@ export const SILENT_COUNT = 0.05;
  */
 export const EXPECTED_MIN = 3;
 /** An advance loop is not relied on if it counts less than this share of its lanes' departures. */
-export const UNDERCOUNT_SHARE = 0.25;
+export const UNDERCOUNT_SHARE = 0.7;
 /** Reserve capacity for a lane whose queue cannot be observed, because arrivals vary. */
 export const FLOW_MARGIN = 1.2;
 /**

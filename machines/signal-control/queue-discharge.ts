@@ -3,8 +3,12 @@
  * at the lane's saturation headway, and no vehicle departs before it can reach the stop line. Pure
  * helper class for `adaptive-planner.ts`.
  */
-import { START_UP_LOSS_S } from '../intersection-model/lane-groups.ts';
-import { FORCED_CHANGE_S, HORIZON_S, QUEUE_GAP_S } from '../intersection-model/tuning.ts';
+import {
+  FIRST_DEPARTURE_S,
+  FORCED_CHANGE_S,
+  HORIZON_S,
+  QUEUE_GAP_S,
+} from '../intersection-model/tuning.ts';
 import type { DueGroup, QueuedVehicle, QueueSnapshot } from './planner-input.ts';
 import { LONG_AGO_S, NOT_SERVED } from './stage-table.ts';
 
@@ -170,4 +174,5 @@ const computeStartS = (
   { etaS, group }: QueuedVehicle,
   changeS: number,
   startsS: readonly number[] | undefined,
-): number => Math.max(etaS, changeS, changeS + (startsS?.[group] ?? LONG_AGO_S) + START_UP_LOSS_S);
+): number =>
+  Math.max(etaS, changeS, changeS + (startsS?.[group] ?? LONG_AGO_S) + FIRST_DEPARTURE_S);

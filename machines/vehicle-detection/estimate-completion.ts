@@ -81,7 +81,7 @@ export const completeEstimate = (
   });
   const exits = updateSharedExits(intersection, previous.exits, { read, tracks, lamps });
   const lanes = [
-    ...addStorageRatios(addQueueMeasurements(completed.lanes, standing, read), neighbourhood),
+    ...addStorageRatios(addQueueMeasurements(completed.lanes, standing), neighbourhood),
     ...crossings,
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];

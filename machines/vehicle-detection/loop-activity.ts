@@ -117,7 +117,7 @@ const sum = <T>(items: readonly T[], numberOf: (item: T) => number): number =>
 const sameApproach = (lane: LoopLane, lanes: readonly LoopLane[]): LoopLane[] =>
   lanes.filter(({ approach }) => approach === lane.approach);
 
-/** True if the advance loop is missing or dead, or if most vehicles enter the lane after it. */
+/** True if the advance loop is missing or dead, or if many vehicles enter the lane after it. */
 export const lacksAdvanceLoop = ({ arrivalsPerS, fedDeparturesPerS }: LoopLane): boolean =>
   arrivalsPerS < UNDERCOUNT_SHARE * fedDeparturesPerS;
 

@@ -20,6 +20,7 @@ import {
   CARS_MAX,
   distribute,
   finishStep,
+  groupByLane,
   type LaneStep,
   type LaneTrack,
   shareOf,
@@ -35,8 +36,10 @@ export const trackByLoops = (
   loops: readonly LoopReading[],
 ): LaneTrack[] => {
   const advances = loops.filter(({ place }) => place === 'advance');
+  const loopsByLane = groupByLane(loops);
+  const counting = advances.filter(({ passed }) => passed > 0);
   const tracks = groupByApproach(steps, advances).flatMap((lanes) =>
-    trackApproach(lanes, { loops, advances }),
+    trackApproach(lanes, loopsByLane, counting),
   );
   const found = new Map(tracks.map((track) => [track.lane, track]));
   const departing = tracks.filter(({ noDepartureS }) => noDepartureS === 0);
@@ -56,16 +59,23 @@ const groupByApproach = (
   advances: readonly LoopReading[],
 ): readonly (readonly LaneStep[])[] => {
   const loopOf = new Map(advances.flatMap(({ loop, lanes }) => lanes.map((lane) => [lane, loop])));
-  const areConnected = ({ lane: one, approachOf }: LaneStep, { lane: other }: LaneStep) =>
-    (approachOf(one) !== undefined && approachOf(one) === approachOf(other)) ||
-    (loopOf.get(one) !== undefined && loopOf.get(one) === loopOf.get(other));
-  let approaches: LaneStep[][] = [];
-  for (const step of steps) {
-    const isNear = (lanes: readonly LaneStep[]) => lanes.some((other) => areConnected(step, other));
-    const joined = [...approaches.filter(isNear).flat(), step];
+  const keyed = steps.map((step) => ({
+    step,
+    approach: step.approachOf(step.lane),
+    loop: loopOf.get(step.lane),
+  }));
+  let approaches: (typeof keyed)[] = [];
+  for (const lane of keyed) {
+    const isNear = (lanes: typeof keyed) =>
+      lanes.some(
+        ({ approach, loop }) =>
+          (approach !== undefined && approach === lane.approach) ||
+          (loop !== undefined && loop === lane.loop),
+      );
+    const joined = [...approaches.filter(isNear).flat(), lane];
     approaches = [...approaches.filter((lanes) => !isNear(lanes)), joined];
   }
-  return approaches;
+  return approaches.map((lanes) => lanes.map(({ step }) => step));
 };
 
 /**
@@ -92,13 +102,13 @@ const assignArrivals = (lanes: readonly LaneStep[], advances: readonly LoopReadi
 
 const trackApproach = (
   lanes: readonly LaneStep[],
-  { loops, advances }: { loops: readonly LoopReading[]; advances: readonly LoopReading[] },
+  loopsByLane: ReadonlyMap<string, readonly LoopReading[]>,
+  advances: readonly LoopReading[],
 ): LaneTrack[] => {
   const { arrived, credits } = assignArrivals(lanes, advances);
-  const balances = lanes.map((step) => {
-    const own = loops.filter((loop) => loop.lanes.includes(step.lane));
-    return trackLoopLane(step, own, arrived.get(step.lane) ?? 0);
-  });
+  const balances = lanes.map((step) =>
+    trackLoopLane(step, loopsByLane.get(step.lane) ?? [], arrived.get(step.lane) ?? 0),
+  );
   const cars = reconcileLanes(balances);
   const isAnyStopped = balances.some(({ track }) => track.isStopped);
   return balances.map(({ track, missing, capacity }) => ({

@@ -1,20 +1,28 @@
 /**
  * Follows the queue on each lane, to measure what one sensor update cannot show: how long the queue
- * has lasted, and how fast it discharges on a permissive green. Pure helper functions for
- * `arrivals.ts`.
+ * has reached beyond the loops, and how fast it discharges on a permissive green. Pure helper
+ * functions for `arrivals.ts`.
  *
  * The capacity of a permissive green depends on oncoming traffic, pedestrians and the room inside the
  * junction. It can be half that of a protected green, so it is measured instead of assumed.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
+import type {
+  LoopReading,
+  SensorFrame,
+  VehicleReading,
+} from '../../protocol/cabinet/sensor-readings.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import {
   COUNT_DECAY_S,
   HEADWAY_PRIOR_VEHICLES,
+  LONG_QUEUE,
+  LOOP_FULL_S,
   QUEUE_GAP_S,
+  STOP_LINE_GAP,
+  VEHICLE_SPACE_M,
 } from '../intersection-model/tuning.ts';
-import { isAllGreen, type LaneTrack } from './lane-track.ts';
+import { groupByLane, isAllGreen, type LaneTrack } from './lane-track.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 type Lanes = TrafficEstimate['lanes'];
@@ -25,7 +33,8 @@ interface StandingQueue {
   readonly lane: string;
   /** The signal groups that the lane's vehicles have used. */
   readonly groups: readonly string[];
-  /** The time since the queue formed, or 0 without a queue. */
+  readonly isQueued: boolean;
+  /** The time for which the queue has reached beyond the lane's loops. */
   readonly ageS: number;
   /** The time since the last departure. */
   readonly idleS: number;
@@ -33,7 +42,12 @@ interface StandingQueue {
   readonly first: string | null;
   /** True if the last green was permissive for a movement of the lane. */
   readonly yields: boolean;
-  /** The time of such greens with a queue, and the departures. Both decay exponentially. */
+  readonly onPermissive: Discharge;
+  readonly onProtected: Discharge;
+}
+
+/** The green time with a queue, and the departures. Both decay exponentially. */
+interface Discharge {
   readonly greenS: number;
   readonly departures: number;
 }
@@ -53,7 +67,8 @@ export const updateStandingQueues = (
   previous: StandingQueues,
   { read: { readings, stepS }, lamps, lanes, tracks }: QueueUpdate,
 ): StandingQueues => {
-  const { firsts, groupsByVehicle, gapsS } = indexReadings(readings);
+  const { firsts, groupsByVehicle } = indexVehicles(readings);
+  const loopsByLane = groupByLane(readings.filter((one) => one.kind === 'loop'));
   const queued = lanes.flatMap(({ lane, vehicles }) =>
     vehicles.some(({ waitedS }) => waitedS > 0) ? lane : [],
   );
@@ -70,68 +85,88 @@ export const updateStandingQueues = (
       ? track.noDepartureS === 0
       : queue.first !== null && !groups.includes(groupsByVehicle.get(queue.first) ?? '');
     // A loop may not have counted the vehicles behind it, so there only a gap ends the queue.
-    const gapS = gapsS.get(lane);
-    const stands =
+    const loops = loopsByLane.get(lane) ?? [];
+    const gapS = loops.find(({ place }) => place === 'stopLine')?.gapS;
+    const isQueued =
       gapS === undefined
         ? queued.includes(lane)
-        : ageS > 0
+        : queue.isQueued
           ? gapS <= QUEUE_GAP_S
-          : track?.isStopped;
-    const isMeasured = ageS > 0 && yields;
+          : track?.isStopped === true;
+    const measure = ({ greenS, departures }: Discharge, isMeasured: boolean): Discharge => ({
+      greenS: greenS * decay + (isMeasured && hasGreen ? stepS : 0),
+      departures: departures * decay + (isMeasured && hasDeparture ? 1 : 0),
+    });
     return {
       lane,
       groups,
-      ageS: stands ? ageS + stepS : 0,
+      isQueued,
+      ageS: track && isBeyondLoops(track, loops, ageS > 0) ? ageS + stepS : 0,
       idleS: hasDeparture ? 0 : queue.idleS + stepS,
       first: first?.vehicle ?? null,
       yields,
-      greenS: queue.greenS * decay + (isMeasured && hasGreen ? stepS : 0),
-      departures: queue.departures * decay + (isMeasured && hasDeparture ? 1 : 0),
+      onPermissive: measure(queue.onPermissive, queue.isQueued && yields),
+      onProtected: measure(queue.onProtected, queue.isQueued && !yields),
     };
   });
+};
+
+/** True if the loops of a lane cannot see the end of its queue. */
+const isBeyondLoops = (
+  { cars, fullS, isStopped }: LaneTrack,
+  loops: readonly LoopReading[],
+  wasBeyond: boolean,
+): boolean => {
+  const stopLine = loops.find(({ place }) => place === 'stopLine');
+  const advance = loops.find(({ place }) => place === 'advance');
+  if (!stopLine) return false;
+  if (wasBeyond) {
+    const isEndCounted =
+      advance && advance.gapS > QUEUE_GAP_S && cars.length <= LONG_QUEUE.untilVehicles;
+    return !isEndCounted && stopLine.gapS <= STOP_LINE_GAP.longS;
+  }
+  const longM = LONG_QUEUE.fromShare * (advance?.distanceM ?? 0);
+  return isStopped && (fullS >= LOOP_FULL_S || cars.length * VEHICLE_SPACE_M >= longM);
 };
 
 const createQueue = (lane: string): StandingQueue => ({
   lane,
   groups: [],
+  isQueued: false,
   ageS: 0,
   idleS: QUEUE_GAP_S,
   first: null,
   yields: false,
-  greenS: 0,
-  departures: 0,
+  onPermissive: { greenS: 0, departures: 0 },
+  onProtected: { greenS: 0, departures: 0 },
 });
 
-const indexReadings = (readings: SensorFrame['readings']) => {
+const indexVehicles = (readings: SensorFrame['readings']) => {
   const firsts = new Map<string, VehicleReading>();
   const groupsByVehicle = new Map<string, string>();
-  const gapsS = new Map<string, number>();
   for (const one of readings) {
-    if (one.kind === 'loop' && one.place === 'stopLine')
-      for (const lane of one.lanes) gapsS.set(lane, one.gapS);
     if (one.kind !== 'vehicle' || one.place !== 'approach') continue;
     groupsByVehicle.set(one.vehicle, one.group);
     if (one.distanceM <= (firsts.get(one.lane) ?? one).distanceM) firsts.set(one.lane, one);
   }
-  return { firsts, groupsByVehicle, gapsS };
+  return { firsts, groupsByVehicle };
 };
 
-/** Adds the measurements to the lanes. Only loops need the age of a queue. */
-export const addQueueMeasurements = (
-  lanes: Lanes,
-  queues: StandingQueues,
-  { sensing }: SensorFrame,
-): Lanes =>
+const headwayOf = ({ greenS, departures }: Discharge): number =>
+  (greenS + HEADWAY_PRIOR_VEHICLES * HEADWAY_S) / (departures + HEADWAY_PRIOR_VEHICLES);
+
+/** Adds the measurements to the lanes. */
+export const addQueueMeasurements = (lanes: Lanes, queues: StandingQueues): Lanes =>
   lanes.map((one) => {
     const queue = queues.find(({ lane }) => lane === one.lane);
     if (!queue) return one;
-    const { groups, ageS, idleS, greenS, departures } = queue;
-    const headwayS =
-      (greenS + HEADWAY_PRIOR_VEHICLES * HEADWAY_S) / (departures + HEADWAY_PRIOR_VEHICLES);
+    const { groups, ageS, idleS, onPermissive, onProtected } = queue;
+    // A congested exit slows a protected green too, so only the rest is due to yielding.
+    const headwayS = headwayOf(onPermissive) / Math.max(1, headwayOf(onProtected) / HEADWAY_S);
     return {
       ...one,
-      ...(sensing === 'loops' && ageS > 0 && { queueAgeS: ageS }),
+      ...(ageS > 0 && { queueAgeS: ageS }),
       ...(idleS < QUEUE_GAP_S && { isDischarging: true }),
-      ...(greenS > 0 && { permissive: { groups: [...groups], headwayS } }),
+      ...(onPermissive.greenS > 0 && { permissive: { groups: [...groups], headwayS } }),
     };
   });

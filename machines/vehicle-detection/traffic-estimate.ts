@@ -203,16 +203,17 @@ const findStopLineGaps = ({ readings }: SensorFrame) => {
 interface FirstVehicle {
   readonly isStopped: boolean;
   /**
-   * True if the vehicle is so close to the stop line that no undetected vehicle can be ahead of it.
+   * True if the vehicle shows whether its movement is blocked. One that is far from the stop line
+   * does not, because an undetected vehicle can be ahead of it.
    */
-  readonly isNear: boolean;
+  readonly isConclusive: boolean;
 }
 
 /**
  * Pedestrians who do not cross during green may be waiting for a companion, so their signal group
  * is not marked as blocked.
  */
-const WAITING_PEDESTRIANS: FirstVehicle = { isStopped: true, isNear: false };
+const WAITING_PEDESTRIANS: FirstVehicle = { isStopped: true, isConclusive: false };
 
 /** The observations from one sensor update, independent of the sensor type. */
 interface StepObservation {
@@ -255,7 +256,7 @@ const observeVehicles = (
       // A turning vehicle that waits beyond the stop line and blocks its lane is still its first.
       const turn = isStopped && isNear ? yielding.find((one) => one.lane === lane) : undefined;
       lanes.push({ lane, vehicles: turn ? [{ groups: [turn.group], etaS: 0, waitedS: 0 }] : [] });
-      firsts.set(turn?.group ?? group, { isStopped, isNear });
+      firsts.set(turn?.group ?? group, { isStopped, isConclusive: isNear });
     }
     const etaS = estimateArrivalS(reading, speedOf(lane));
     const waitedS = waits[k]?.waitedS ?? 0;
@@ -298,6 +299,8 @@ const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
   const arrived = new Map<string, number>();
   const lanes = tracks.map((track) => {
     const { lane, groups, candidateGroups, cars, sharedVehicles, isStopped } = track;
+    // A slow vehicle also covers a loop, and the movement of a stopped one is at first only a guess.
+    const isConclusive = !isStopped || track.idleS >= STUCK_AFTER_S;
     const isKnown = candidateGroups.length < groups.length;
     const vehicles = [...cars, ...sharedVehicles].map(({ etaS, waitedS }, k) => ({
       groups: k === 0 && isKnown ? [...candidateGroups] : [assignGroup(track, k)],
@@ -307,7 +310,7 @@ const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
     for (const group of groups) {
       arrived.set(group, (arrived.get(group) ?? 0) + track.arrived * turnShare(track, group));
       const isFirstForGroup = cars.length > 0 && vehicles[0]?.groups.includes(group);
-      if (isFirstForGroup) firsts.set(group, { isStopped, isNear: true });
+      if (isFirstForGroup) firsts.set(group, { isStopped, isConclusive });
     }
     return { lane, vehicles };
   });
@@ -344,7 +347,7 @@ const advanceGroupTimers = (
   }
   const greenS = state.greenS + stepS;
   const lit = { greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
-  if (!first?.isNear) return lit;
+  if (!first?.isConclusive) return lit;
   if (!isStopped) return lamp === 'green' ? { ...lit, stuckS: 0 } : lit;
   if (greenS < STUCK_AFTER_S) return lit;
   return lamp === 'green' ? { ...lit, stuckS: STUCK_S } : { ...lit, barredS: BARRED_S };

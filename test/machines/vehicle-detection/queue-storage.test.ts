@@ -58,7 +58,7 @@ describe('the storage ratio', () => {
     const weighted = weighVehicles({ ...junction, weigh: 'people' }, lanes, [
       { group: 'b', etaS: 5 },
     ]);
-    expect(weighted.map(weighLane)).toEqual([1, 5]);
+    expect(weighted.map(weighLane)).toEqual([1, 3]);
   });
 });
 

@@ -4,6 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type {
+  LoopReading,
   Reading,
   Sensing,
   VehicleReading,
@@ -13,7 +14,7 @@ import { junction } from '../signal-control/traffic-estimates.ts';
 
 type Source = (second: number) => Reading[];
 
-const loop = (id: string, passed: number, occupancy: number, gapS = 0): Reading => ({
+const loop = (id: string, passed: number, occupancy: number, gapS = 0): LoopReading => ({
   kind: 'loop',
   place: 'stopLine',
   loop: id,
@@ -23,6 +24,12 @@ const loop = (id: string, passed: number, occupancy: number, gapS = 0): Reading 
   passed,
   occupancy,
   gapS,
+});
+const advance = (passed: number, gapS: number): LoopReading => ({
+  ...loop('a', passed, 0, gapS),
+  place: 'advance',
+  loop: 'a-advance',
+  distanceM: 70,
 });
 const car = (k: number, rest: Partial<VehicleReading> = {}): Reading => ({
   kind: 'vehicle',
@@ -57,8 +64,44 @@ test('the queue at a loop lasts across greens, until a gap ends it', () => {
   expect(stand()).toBe(20);
   run(10, { a: 'green' }, (second) => [loop('a', second % 2, 0.5)]);
   expect(stand()).toBe(50);
-  run(5, { a: 'green' }, (second) => [loop('a', 0, 0, second)]);
+  run(6, { a: 'green' }, (second) => [loop('a', 0, 0, second)]);
   expect(stand()).toBe(20);
+});
+
+test('with an advance loop, only a queue that reaches it has an age', () => {
+  const run = startDetection('loops');
+  const arrive = (count: number) => run(count, {}, () => [loop('a', 0, 1), advance(1, 0)]);
+  const stand = () => run(20, {}, () => [loop('a', 0, 1), advance(0, 9)])?.lanes[0];
+  arrive(3);
+  expect(stand()).not.toHaveProperty('queueAgeS');
+  arrive(5);
+  expect(stand()?.queueAgeS).toBeGreaterThan(20);
+  // The green ends without a gap at the stop line, but the end of the queue has been counted.
+  run(16, { a: 'green' }, (second) => [loop('a', second % 2, 0.5), advance(0, 9)]);
+  expect(stand()).not.toHaveProperty('queueAgeS');
+});
+
+test.each([
+  ['all', 6, false],
+  ['half', 12, true],
+])(
+  'if an advance loop counts %s of the vehicles (one in %i s), more are assumed: %s',
+  (_, everyS, isAssumed) => {
+    const run = startDetection('loops');
+    run(120, { a: 'green' }, (second) => [
+      second % 6 === 5 ? loop('a', 1, 0.5) : loop('a', 0, 0, (second % 6) + 1),
+      advance(second % everyS === 0 ? 1 : 0, second % everyS),
+    ]);
+    const queue = run(30, {}, () => [loop('a', 0, 1), advance(0, 9)])?.lanes[0]?.vehicles ?? [];
+    expect(queue.length > 2).toBe(isAssumed);
+  },
+);
+
+test('a slow vehicle on a loop does not block its lane, but one that stays does', () => {
+  const run = startDetection('loops');
+  run(10, { a: 'green' }, (second) => [loop('a', second % 2, 0.5)]);
+  const cover = () => run(3, { a: 'green' }, () => [loop('a', 0, 1)])?.stuck;
+  expect([cover(), cover()]).toEqual([[], ['a']]);
 });
 
 describe.each<[Sensing, Source]>([
@@ -69,8 +112,15 @@ describe.each<[Sensing, Source]>([
     startDetection(sensing)(seconds, lamps, source)?.lanes[0]?.permissive;
 
   test('gradually sets the headway of a permissive green', () => {
-    expect(measure(10, { a: 'greenPermissive' })?.headwayS).toBeCloseTo(3, 0);
-    expect(measure(200, { a: 'greenPermissive' })?.headwayS).toBeCloseTo(5, 0);
+    expect(measure(20, { a: 'greenPermissive' })?.headwayS).toBeCloseTo(3, 0);
+    expect(measure(400, { a: 'greenPermissive' })?.headwayS).toBeCloseTo(5, 0);
+  });
+
+  test('does not blame a permissive green if a protected one is as slow', () => {
+    const run = startDetection(sensing);
+    run(100, { a: 'green' }, source);
+    const expected = run(100, { a: 'greenPermissive' }, source);
+    expect(expected?.lanes[0]?.permissive?.headwayS).toBeCloseTo(2, 0);
   });
 
   test('sets none during a protected green', () => {
