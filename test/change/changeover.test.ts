@@ -180,7 +180,9 @@ test.each([
   expect([cabinets.flatMap(({ alarms }) => alarms), district.failures]).toEqual([[], []]);
 });
 
-test('a shared intersection waits for a cabinet that is cut off with old leases', async () => {
+test('a shared intersection waits for a cabinet that is cut off with old leases', {
+  tags: ['long'],
+}, async () => {
   const district = await startDistrict(SHARED.before);
   for (const id of ['n1', 'n2']) district.host(id).copyFile(districtWith(SHARED.after));
   district.network.partition([['n1', 'n3'], ['n2']]);

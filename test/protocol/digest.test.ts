@@ -31,7 +31,9 @@ test('a digest is the 64-bit FNV-1a hash of the canonical JSON', () => {
   }
 });
 
-test('equal values have equal digests, and different values have different digests', () => {
+test('equal values have equal digests, and different values have different digests', {
+  tags: ['long'],
+}, () => {
   const digests = new Map<string, string>();
   for (let seed = 0; seed < 300; seed += 1) {
     const random = seeded(seed);

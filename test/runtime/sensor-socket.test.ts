@@ -57,7 +57,9 @@ test('a node connects to sensors that start after it', { tags: 'long' }, async (
   }, 10_000);
 });
 
-test('a second sensor process for the same intersections is rejected', async () => {
+test('a second sensor process for the same intersections is rejected', {
+  tags: ['long'],
+}, async () => {
   const one = district();
   await openSockets(one);
   await expect(new SensorSockets(one, () => {}).open()).rejects.toThrow('the sensors of x1');

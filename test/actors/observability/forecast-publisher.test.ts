@@ -77,7 +77,9 @@ describe('an observer that requests forecasts', () => {
   });
 });
 
-test('an observer that requests only alarms receives no forecasts', async () => {
+test('an observer that requests only alarms receives no forecasts', {
+  tags: ['long'],
+}, async () => {
   const { town, observer, received } = await startObservedDistrict();
   observer.survey(60_000, { alarms: true });
   await town.advance(60_000);

@@ -209,7 +209,9 @@ test('rejections are counted by reason and source, for a limited number of sourc
   expect({ reports: reports.length, details }).toEqual({ reports: 2, details: 2 });
 });
 
-test('a verified MAC is cached until thousands of newer MACs have been verified', () => {
+test('a verified MAC is cached until thousands of newer MACs have been verified', {
+  tags: ['long'],
+}, () => {
   const seals = new SeenMacs();
   const sealedAs = (counter: number) => keyring().seal(encode(beat, sender({ counter })), 'node');
   const first = sealedAs(1);

@@ -6,7 +6,9 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
-test('a district at rest prints nothing, but the loss of its leader is printed', async () => {
+test('a district at rest prints nothing, but the loss of its leader is printed', {
+  tags: ['long'],
+}, async () => {
   const isPrinted = createQuietFilter();
   const printed: JournalLine[] = [];
   const simulation = createSimulation({

@@ -169,7 +169,9 @@ const roads = ['US', 'DE', 'GB'].flatMap((country): Description[] => [
   { layout: 'shuttle', country, length: '300', clearingSpeed: country === 'DE' ? '10' : '6' },
 ]);
 
-test('no generated file has a warning, and a deleted crossing conflict causes one', () => {
+test('no generated file has a warning, and a deleted crossing conflict causes one', {
+  tags: ['long'],
+}, () => {
   for (const description of [...junctions, ...roads]) {
     const { intersection, text } = design(description);
     const label = JSON.stringify(description);

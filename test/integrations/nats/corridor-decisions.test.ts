@@ -151,7 +151,9 @@ describe('a corridor plan', () => {
     expect(west.plan()?.id).toMatch(/^corridor:main\./);
   });
 
-  test('is not renewed by a district that has lost contact with all others', () => {
+  test('is not renewed by a district that has lost contact with all others', {
+    tags: ['long'],
+  }, () => {
     const { east, pass } = createPair();
     pass(4);
     pass(60, { there: [east] });

@@ -88,7 +88,9 @@ describe('event delivery from a gateway to its server', () => {
     },
   );
 
-  test('after an outage that overflows the outbox, the number of lost events is reported', () => {
+  test('after an outage that overflows the outbox, the number of lost events is reported', {
+    tags: ['long'],
+  }, () => {
     const clock = new VirtualClock(1_000);
     const engine = new FakeEngine(clock, 1);
     engine.isDown = true;

@@ -22,7 +22,9 @@ const compareLogs = async (link: Partial<Link>, seconds: number, toleranceMs = 2
 };
 
 describe('the event log', () => {
-  test('equals the controller’s own to 0.2 s, and nothing is written', async () => {
+  test('equals the controller’s own to 0.2 s, and nothing is written', {
+    tags: ['long'],
+  }, async () => {
     const { cabinet, log, missed, invented } = await compareLogs({ delayMs: 10 }, 150);
     expect(log.length).toBeGreaterThan(200);
     expect({ missed, invented }).toEqual({ missed: [], invented: [] });

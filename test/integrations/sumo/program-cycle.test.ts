@@ -75,7 +75,9 @@ test('phases that `next` skips are not run', async () => {
   expect(program?.steps.map(({ splitS }) => splitS)).toEqual([33, 17]);
 });
 
-test('under fixed-time control, the lamps keep the cycle length and offset', async () => {
+test('under fixed-time control, the lamps keep the cycle length and offset', {
+  tags: ['long'],
+}, async () => {
   const { district: file } = await importText(
     withProgram(20, [
       [24, 'GGGrr'],

@@ -112,7 +112,9 @@ test.each([
   ]);
 });
 
-test('the imported district runs safely in simulation, with exact timing under fixed-time control', async () => {
+test('the imported district runs safely in simulation, with exact timing under fixed-time control', {
+  tags: ['long'],
+}, async () => {
   const made = districtOf(text);
   const checked = checkDistrict({
     ...made,

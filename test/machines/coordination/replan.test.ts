@@ -122,7 +122,7 @@ describe('measured traffic', () => {
     expect(leader.proposed).toHaveLength(3);
   });
 
-  test('does not change the plan while it stays roughly constant', () => {
+  test('does not change the plan while it stays roughly constant', { tags: ['long'] }, () => {
     const leader = startLeaderWithPlan();
     leader.measure(6, 1100, 60);
     expect(leader.proposed).toHaveLength(2);

@@ -93,7 +93,9 @@ test('the maximum green of a stage is never less than its minimum green', () => 
 });
 
 describe('a long run with late timers', () => {
-  test('has no safety violations or rejected sequences, and keeps changing stages', () => {
+  test('has no safety violations or rejected sequences, and keeps changing stages', {
+    tags: ['long'],
+  }, () => {
     for (let seed = 0; seed < 40; seed += 1) {
       const random = seeded(seed);
       const intersection = anyIntersection(random);
@@ -107,7 +109,9 @@ describe('a long run with late timers', () => {
     }
   });
 
-  test('continues safely after the node restarts or the driver falls back to flashing', () => {
+  test('continues safely after the node restarts or the driver falls back to flashing', {
+    tags: ['long'],
+  }, () => {
     for (let seed = 100; seed < 130; seed += 1) {
       const random = seeded(seed);
       const path = lampPath(anyIntersection(random), random);

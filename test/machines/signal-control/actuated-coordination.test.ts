@@ -39,7 +39,9 @@ test.each([
   expect(run.cycleAt(200)).toEqual(planned);
 });
 
-test('a standing queue extends a green until its force-off, as a constant call does', () => {
+test('a standing queue extends a green until its force-off, as a constant call does', {
+  tags: ['long'],
+}, () => {
   const constant = { plan, seconds: 400, traffic: always('12345678'), stuck: [...'12345678'] };
   expect(runSignals(dualRing(), constant).cycleAt(200)).toEqual(planned);
 });
@@ -93,7 +95,9 @@ test.each([
   expect({ 4: green }).toEqual(greens);
 });
 
-test('a phase without a detected vehicle is served in its window within the waiting limit', () => {
+test('a phase without a detected vehicle is served in its window within the waiting limit', {
+  tags: ['long'],
+}, () => {
   const intersection = dualRing({ 4: { skipWhenEmpty: false } });
   const starts = runSignals(intersection, { plan, traffic: always(''), seconds: 700 }).periodsOf(
     '4',

@@ -207,7 +207,9 @@ describe('an active preemption', () => {
 });
 
 describe('a cabinet preempt input', () => {
-  test('needs no leader, plan or cluster time, and holds the green as long as it is active', () => {
+  test('needs no leader, plan or cluster time, and holds the green as long as it is active', {
+    tags: ['long'],
+  }, () => {
     const { runner } = inGreenOf('B');
     runner.send(input('a', true));
     pass(runner, 15_000);
@@ -239,7 +241,9 @@ describe('a cabinet preempt input', () => {
 });
 
 describe('after a preemption', () => {
-  test('the intersection resynchronises with its plan and keeps its greens within their bounds', () => {
+  test('the intersection resynchronises with its plan and keeps its greens within their bounds', {
+    tags: ['long'],
+  }, () => {
     const { runner } = inGreenOf('A');
     runner.send(adopt(plan(25, 30, 17)));
     runner.send(time(1234));

@@ -51,7 +51,9 @@ const anyPlan = (random: Random, intersection: Intersection): Plan => {
   };
 };
 
-test('adopting plans at random times violates no minimum green or clearance', () => {
+test('adopting plans at random times violates no minimum green or clearance', {
+  tags: ['long'],
+}, () => {
   let greens = 0;
   for (let seed = 0; seed < SEEDS; seed += 1) {
     const random = seeded(seed);

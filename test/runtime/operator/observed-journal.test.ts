@@ -123,7 +123,7 @@ test('an alarm is shown until the node reports that it has been cleared', async 
   expect(alarmLines).toMatchObject([{ standing: 'raised' }, { standing: 'ended' }]);
 });
 
-test('a forecast is shown until the signals stop cycling', async () => {
+test('a forecast is shown until the signals stop cycling', { tags: ['long'] }, async () => {
   const { cluster, opened, lines, watcher } = await startObservedDistrict();
   const requestForecast = async () => {
     watcher.node.survey(60_000, { alarms: true, forecasts: true });

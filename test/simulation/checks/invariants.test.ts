@@ -301,7 +301,9 @@ test('nodes do not fail: detects an exception in a node and stops the simulation
   expect(city.now()).toBeLessThan(10_000);
 });
 
-test('it settles: a partitioned district is reported as not converged, with the reason', async () => {
+test('it settles: a partitioned district is reported as not converged, with the reason', {
+  tags: ['long'],
+}, async () => {
   const city = createSimulation({ seed: 2, district: 4 });
   city.start();
   proposePlans(city, 1_000);

@@ -198,7 +198,9 @@ test('a simulation without faults converges, and stays converged when all nodes 
   expect(city.violations).toEqual([]);
 });
 
-test('the same seed produces a byte-identical journal, and another seed produces a different one', async () => {
+test('the same seed produces a byte-identical journal, and another seed produces a different one', {
+  tags: ['long'],
+}, async () => {
   const digest = async (seed: number) => {
     const hash = createHash('sha256');
     let lines = 0;

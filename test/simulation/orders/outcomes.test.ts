@@ -4,7 +4,9 @@ import { ORDER_CHECK_MS } from '../../../machines/membership/startup.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/acknowledgement-record.ts';
 import { startDistrict } from './order-district.ts';
 
-test('a command that times out while the disks stall has an unknown outcome, and is committed once', async () => {
+test('a command that times out while the disks stall has an unknown outcome, and is committed once', {
+  tags: ['long'],
+}, async () => {
   const { city, leader, intersectionOf, submit, pass, state } = await startDistrict(3);
   const followers = city.ids.filter((id) => id !== leader());
   for (const id of followers) city.slow(id, 80_000);

@@ -89,7 +89,9 @@ test('after two candidates split the vote, staggered timeouts elect a leader in 
   golden.expectGolden('split-vote', 'Two candidates of one term get two votes each');
 });
 
-test('a first candidate that can send but not receive does not delay the election', async () => {
+test('a first candidate that can send but not receive does not delay the election', {
+  tags: ['long'],
+}, async () => {
   const { city, leader, first } = await startConverged(42, () => {});
   const { term } = electionOf(city, first);
   for (const id of city.ids) if (id !== first) city.cut(id, first);

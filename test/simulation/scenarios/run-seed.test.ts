@@ -20,8 +20,8 @@ const runHeavy = async (seed: number) => {
   expect(outcome.commits).toBeGreaterThan(30);
   expect(outcome.crashes).toBeGreaterThan(0);
 };
-test.each([1, 2])(HEAVY, { timeout: 30_000 }, runHeavy);
-test.each([3, 4])(HEAVY, { tags: ['long', 'repeated'], timeout: 30_000 }, runHeavy);
+test.each([1])(HEAVY, { timeout: 30_000 }, runHeavy);
+test.each([2, 3, 4])(HEAVY, { tags: ['long', 'repeated'], timeout: 30_000 }, runHeavy);
 test.each([5, ...further(6, 7, 8)])(HEAVY, { tags: 'long', timeout: 30_000 }, runHeavy);
 
 const APART =

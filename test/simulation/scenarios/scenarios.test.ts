@@ -53,7 +53,9 @@ test('five nodes bootstrap a cluster, elect a leader, enrol and adopt a plan', a
   golden.expectGolden('founding', 'Five nodes found a group, elect a leader and adopt a plan');
 });
 
-test('a crashed leader is replaced and rejoins as a follower', async () => {
+test('a crashed leader is replaced and rejoins as a follower', {
+  tags: ['long', 'repeated'],
+}, async () => {
   const { city, golden, leader } = await startFiveNodes(22);
   city.kill(leader);
   await city.run(15_000);
@@ -65,7 +67,9 @@ test('a crashed leader is replaced and rejoins as a follower', async () => {
   golden.expectGolden('leader-crash', 'The leader crashes and comes back');
 });
 
-test('when five nodes are partitioned into two and three, only the majority keeps committing', async () => {
+test('when five nodes are partitioned into two and three, only the majority keeps committing', {
+  tags: ['long', 'repeated'],
+}, async () => {
   const { city, golden, leader, others } = await startFiveNodes(23);
   const two = [leader, others[0] as string].sort();
   const three = others.slice(1);
@@ -80,7 +84,9 @@ test('when five nodes are partitioned into two and three, only the majority keep
   golden.expectGolden('partition', 'Five nodes are split into two, with the leader, and three');
 });
 
-test('an isolated leader steps down, and does not disrupt the new leader when it rejoins', async () => {
+test('an isolated leader steps down, and does not disrupt the new leader when it rejoins', {
+  tags: ['long', 'repeated'],
+}, async () => {
   const { city, golden, leader, others } = await startFiveNodes(24);
   city.partition([[leader]]);
   await city.run(18_000);

@@ -26,7 +26,9 @@ const historyOf = (options?: ConstructorParameters<typeof History>[1]) => {
   return history;
 };
 
-test('the view at any time is the result of all lines up to that time, regardless of the seek order', () => {
+test('the view at any time is the result of all lines up to that time, regardless of the seek order', {
+  tags: ['long'],
+}, () => {
   const history = historyOf({ segmentLines: 100 });
   for (const atMs of [...instants, ...[...instants].sort((a, b) => a - b)]) {
     expect(history.at(atMs)).toEqual(viewAt(journal, atMs));

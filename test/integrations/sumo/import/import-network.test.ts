@@ -16,7 +16,9 @@ describe('importing a network', () => {
     expect(district.expect).toBe(2);
   });
 
-  test('a network with too many traffic lights for a district is rejected', async () => {
+  test('a network with too many traffic lights for a district is rejected', {
+    tags: ['long'],
+  }, async () => {
     const [, inside = ''] = /<net[^>]*>([\s\S]*)<\/net>/.exec(twoLights) ?? [];
     const copy = (_: unknown, k: number) =>
       inside.replaceAll(/ (id|from|to|via|tl|incLanes)="([^"]*)"/g, (_, name, ids: string) => {
