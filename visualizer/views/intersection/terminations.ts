@@ -65,6 +65,11 @@ export class TerminationTracker {
         if (last && atMs - last.toMs <= REPORT_DELAY_MS_MAX) last.reason = reason;
         else this.#announced.set(group, reason);
       }
+      // A preemption that arrives during a stage change did not cause it.
+      if (line.calls?.some(({ kind }) => kind === 'preemption')) {
+        const reason = classifyModes([district.nodes.get(line.node)?.mode]);
+        for (const green of this.#pending) green.reason ??= reason;
+      }
     }
     if (line.kind !== 'fact') return;
     const { event } = line;
