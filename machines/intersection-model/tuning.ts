@@ -86,6 +86,8 @@ export const STUCK_AFTER_S = 6;
  */
 export const BARRED_S = 20;
 export const STUCK_S = 8;
+/** `STUCK_S` doubles with each further green that the vehicle does not use, up to this time. */
+export const STUCK_S_MAX = 48;
 /** Averaging window for flows, in sensor updates (one per second). */
 export const FLOW_STEPS_MAX = 600;
 /**

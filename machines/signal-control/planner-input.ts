@@ -3,7 +3,11 @@ import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { GreenTimes } from '../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
-import { FORCED_CHANGE_S, WAIT_WEIGHT_PER_S } from '../intersection-model/tuning.ts';
+import {
+  FIRST_DEPARTURE_S,
+  FORCED_CHANGE_S,
+  WAIT_WEIGHT_PER_S,
+} from '../intersection-model/tuning.ts';
 import { MAX_WAIT_AT_RED_S, type TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import { listBlockedGroups } from './congestion-policy.ts';
 import { buildStorage, type Exit, findExit, type Storage } from './internal-storage.ts';
@@ -129,9 +133,12 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
     // Loops count a vehicle only at the front of a long queue, where it has already waited.
     const queuedS = Math.min(row.queueAgeS ?? 0, MAX_WAIT_AT_RED_S);
     for (const vehicle of row.vehicles.toReversed()) {
-      const { etaS, waitedS, groups: ids, weight: own = 1 } = vehicle;
+      const { waitedS, groups: ids, weight: own = 1 } = vehicle;
       const isStanding = vehicle === row.vehicles[0] && !row.isDischarging;
       const [id = ''] = ids;
+      // If it could leave at once, its protected green would end before it has moved.
+      const isBarred = isStanding && expected.barred.includes(id);
+      const etaS = Math.max(vehicle.etaS, isBarred ? FIRST_DEPARTURE_S : 0);
       const weight = laneWeight * own * (1 + WAIT_WEIGHT_PER_S * Math.max(waitedS, queuedS));
       follower = {
         etaS,

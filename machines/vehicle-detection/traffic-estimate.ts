@@ -19,6 +19,7 @@ import {
   STOPPED_MPS,
   STUCK_AFTER_S,
   STUCK_S,
+  STUCK_S_MAX,
 } from '../intersection-model/tuning.ts';
 import { trackLanes } from './lane-counts.ts';
 import { assignGroup, type LaneTrack, mayBeInside, turnShare } from './lane-track.ts';
@@ -58,6 +59,8 @@ export interface GroupState {
    */
   readonly stuckS: number;
   readonly barredS: number;
+  /** The full duration of the last `stuckS`, for as long as the first vehicle has not moved. */
+  readonly backoffS?: number;
   /**
    * True if, since this signal group's last green, the sensors have lost track of a vehicle on one
    * of its lanes.
@@ -330,7 +333,10 @@ const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
 const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number =>
   speedMps < STOPPED_MPS && distanceM < QUEUE_M ? 0 : distanceM / freeMps;
 
-type GroupTimers = Pick<GroupState, 'greenS' | 'redS' | 'waitAtRedS' | 'stuckS' | 'barredS'>;
+type GroupTimers = Pick<
+  GroupState,
+  'greenS' | 'redS' | 'waitAtRedS' | 'stuckS' | 'barredS' | 'backoffS'
+>;
 
 const advanceGroupTimers = (
   state: GroupTimers,
@@ -340,17 +346,22 @@ const advanceGroupTimers = (
   const stuckS = Math.max(0, state.stuckS - stepS);
   const barredS = Math.max(0, state.barredS - stepS);
   const isStopped = first?.isStopped === true;
+  const backoff = isStopped && state.backoffS !== undefined && { backoffS: state.backoffS };
   if (lamp !== 'green' && lamp !== 'greenPermissive') {
     const waitAtRedS = isStopped ? state.waitAtRedS + stepS : first ? state.waitAtRedS : 0;
     const redS = isLit(lamp) ? state.redS : state.redS + stepS;
-    return { greenS: 0, redS, waitAtRedS, stuckS, barredS };
+    return { greenS: 0, redS, waitAtRedS, stuckS, barredS, ...backoff };
   }
   const greenS = state.greenS + stepS;
-  const lit = { greenS, redS: 0, waitAtRedS: 0, stuckS, barredS };
+  const lit = { greenS, redS: 0, waitAtRedS: 0, stuckS, barredS, ...backoff };
   if (!first?.isConclusive) return lit;
   if (!isStopped) return lamp === 'green' ? { ...lit, stuckS: 0 } : lit;
   if (greenS < STUCK_AFTER_S) return lit;
-  return lamp === 'green' ? { ...lit, stuckS: STUCK_S } : { ...lit, barredS: BARRED_S };
+  if (lamp !== 'green') return { ...lit, barredS: BARRED_S };
+  // A blocked queue keeps gaining weight, so each retry would cut the other greens to their minimum.
+  const grownS = (state.backoffS ?? 0) * (stuckS > 0 ? 1 : 2);
+  const backoffS = Math.min(STUCK_S_MAX, Math.max(STUCK_S, grownS));
+  return { ...lit, stuckS: backoffS, backoffS };
 };
 
 /** Returns the time until each waiting signal group exceeds its maximum wait, earliest first. */

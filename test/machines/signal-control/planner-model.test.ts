@@ -140,3 +140,15 @@ test.each([
   };
   expect([planWith({}), planWith(measured)]).toEqual(['b', undefined]);
 });
+
+test('a turn that found no gap keeps its protected green until it has left', () => {
+  const intersection: Intersection = {
+    ...junction,
+    conflicts: [],
+    yields: [['a', 'b']],
+    stages: [stage('a'), { ...stage('b'), permissive: ['a'] }],
+  };
+  const planWith = (barred: string[]) =>
+    planNextStage(createView(intersection, { a: 3, b: 9 }, { barred }))?.id;
+  expect([planWith([]), planWith(['a'])]).toEqual(['b', undefined]);
+});

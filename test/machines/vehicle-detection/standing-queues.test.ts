@@ -139,3 +139,15 @@ test('the estimate says when a waiting signal group will be overdue', () => {
   const expected = startDetection('vehicles')(20, {}, () => [car(1)]);
   expect(expected?.due).toEqual([{ group: 'a', inS: 100 }]);
 });
+
+test('a lane stays blocked for longer after each unused green, until its vehicle moves', () => {
+  const run = startDetection('vehicles');
+  const measureBlockedS = () => {
+    run(7, { a: 'green' }, () => [car(1)]);
+    const reds = Array.from({ length: 60 }, () => run(1, {}, () => [car(1)]));
+    return 1 + reds.filter((expected) => expected?.stuck.includes('a')).length;
+  };
+  expect(Array.from({ length: 4 }, measureBlockedS)).toEqual([8, 16, 32, 48]);
+  run(1, { a: 'green' }, () => [car(1, { speedMps: 2 })]);
+  expect(measureBlockedS()).toBe(8);
+});
