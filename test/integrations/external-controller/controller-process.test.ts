@@ -47,19 +47,17 @@ test.each([
   await vi.waitFor(async () => expect(await ask()).toBe('answered'), { timeout: LONG_MS });
 });
 
-test(
-  'a controller that is silent for many steps is not awaited, and resumes',
-  { tags: ['long'] },
-  async () => {
-    const { ask } = start(eachStep(`if [ $n = 1 ] || [ $n -gt 100 ]; then ${ANSWER}; fi`), 300);
-    expect(await ask()).toBe('answered');
-    const startMs = performance.now();
-    for (let step = 2; step <= 100; step += 1) expect(await ask()).toContain('late');
-    expect(performance.now() - startMs).toBeLessThan(50 * 300);
-    await vi.waitFor(async () => expect(await ask()).toBe('answered'), { timeout: LONG_MS });
-  },
-  60_000,
-);
+test('a controller that is silent for many steps is not awaited, and resumes', {
+  tags: ['long'],
+  timeout: 60_000,
+}, async () => {
+  const { ask } = start(eachStep(`if [ $n = 1 ] || [ $n -gt 100 ]; then ${ANSWER}; fi`), 300);
+  expect(await ask()).toBe('answered');
+  const startMs = performance.now();
+  for (let step = 2; step <= 100; step += 1) expect(await ask()).toContain('late');
+  expect(performance.now() - startMs).toBeLessThan(50 * 300);
+  await vi.waitFor(async () => expect(await ask()).toBe('answered'), { timeout: LONG_MS });
+});
 
 test.each([
   ['exit 3', 'exited: exited with code 3'],

@@ -29,44 +29,42 @@ const recover = async (city: Simulation, id: string): Promise<void> => {
   await city.run(city.now() + 100);
 };
 
-test(
-  'after a majority of voters is lost, one survivor is recovered and the other nodes join it',
-  { tags: ['long'] },
-  async () => {
-    const city = createSimulation({ seed: 31, district: 5 });
-    city.start();
-    proposePlans(city, 1_000);
-    await city.run(10_000);
-    expect(findConvergenceProblem(city)).toBeUndefined();
-    for (const id of ['n1', 'n2', 'n3']) city.kill(id, { silent: true });
-    await city.run(25_000);
-    // Without a majority, the remaining nodes wait and commit nothing.
-    expect(leaderOf(city)).toBeUndefined();
-    const { members, plan } = stateOf(city, 'n4');
-    const since = highestCommitIndex(city);
+test('after a majority of voters is lost, one survivor is recovered and the other nodes join it', {
+  tags: ['long'],
+  timeout: 60_000,
+}, async () => {
+  const city = createSimulation({ seed: 31, district: 5 });
+  city.start();
+  proposePlans(city, 1_000);
+  await city.run(10_000);
+  expect(findConvergenceProblem(city)).toBeUndefined();
+  for (const id of ['n1', 'n2', 'n3']) city.kill(id, { silent: true });
+  await city.run(25_000);
+  // Without a majority, the remaining nodes wait and commit nothing.
+  expect(leaderOf(city)).toBeUndefined();
+  const { members, plan } = stateOf(city, 'n4');
+  const since = highestCommitIndex(city);
 
-    city.kill('n4');
-    await recover(city, 'n4');
-    city.restart('n4');
-    await city.run(45_000);
-    expect(findConvergenceProblem(city)).toBeUndefined();
-    expect(city.violations).toEqual([]);
-    expect(groupOf(city, 'n4')).toMatch(/^2\.1\.n4\./);
-    expect(groupOf(city, 'n5')).toBe(groupOf(city, 'n4'));
-    expect(city.counts.yields).toBe(1);
-    expect(leaderOf(city)).toBe('n4');
-    const after = stateOf(city, 'n5');
-    expect(after.members.map(({ node }) => node)).toEqual(members.map(({ node }) => node));
-    expect(plan).toBeDefined();
-    expect(city.place('n5').observed.replica()?.commit).toBeGreaterThan(since);
+  city.kill('n4');
+  await recover(city, 'n4');
+  city.restart('n4');
+  await city.run(45_000);
+  expect(findConvergenceProblem(city)).toBeUndefined();
+  expect(city.violations).toEqual([]);
+  expect(groupOf(city, 'n4')).toMatch(/^2\.1\.n4\./);
+  expect(groupOf(city, 'n5')).toBe(groupOf(city, 'n4'));
+  expect(city.counts.yields).toBe(1);
+  expect(leaderOf(city)).toBe('n4');
+  const after = stateOf(city, 'n5');
+  expect(after.members.map(({ node }) => node)).toEqual(members.map(({ node }) => node));
+  expect(plan).toBeDefined();
+  expect(city.place('n5').observed.replica()?.commit).toBeGreaterThan(since);
 
-    // A node that was considered lost restarts, leaves its old cluster and joins the new one.
-    city.restart('n1');
-    await city.run(60_000);
-    expect(findConvergenceProblem(city)).toBeUndefined();
-    expect(groupOf(city, 'n1')).toBe(groupOf(city, 'n4'));
-    expect(stateOf(city, 'n4').voters).toHaveLength(3);
-    expect(city.violations).toEqual([]);
-  },
-  60_000,
-);
+  // A node that was considered lost restarts, leaves its old cluster and joins the new one.
+  city.restart('n1');
+  await city.run(60_000);
+  expect(findConvergenceProblem(city)).toBeUndefined();
+  expect(groupOf(city, 'n1')).toBe(groupOf(city, 'n4'));
+  expect(stateOf(city, 'n4').voters).toHaveLength(3);
+  expect(city.violations).toEqual([]);
+});
