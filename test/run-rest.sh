@@ -1,18 +1,25 @@
 #!/usr/bin/env bash
 # Runs every test that `npm test` leaves out. Vitest runs projects one after another, so this script
-# pairs tests that mostly wait with tests that only compute. It continues after a failure.
+# pairs tests that mostly wait with tests that only compute. It continues after a failure, and
+# repeats the failures at the end.
 set -uo pipefail
 cd "$(dirname "$0")/.."
 
-status=0
-log=$(mktemp)
-trap 'rm -f "$log"' EXIT
+logs=$(mktemp -d)
+trap 'rm -rf "$logs"' EXIT
 
-run() { vitest run "$@" || status=1; }
-start_background() { "$@" >"$log" 2>&1 & }
+# Keeps Vitest's report of what failed, or the end of the log if there is no report.
+keep_failure() {
+  grep -E -m 1 -A 60 'Failed (Tests|Suites)|Unhandled Errors' "$1" || tail -n 30 "$1"
+} >>"$logs/failures"
+run() { vitest run "$@" 2>&1 | tee "$logs/foreground" || keep_failure "$logs/foreground"; }
+start_background() {
+  "$@" >"$logs/background" 2>&1 &
+  background=$!
+}
 await_background() {
-  wait $! || status=1
-  cat "$log"
+  wait "$background" || keep_failure "$logs/background"
+  cat "$logs/background"
 }
 
 # Loading a file only to find that it has no long test takes time.
@@ -37,4 +44,9 @@ await_background
 # The first project leaves no idle time, and the second measures latencies.
 run --project processes --project alone
 
-exit $status
+if [ -e "$logs/failures" ]; then
+  cat "$logs/failures"
+  echo 'Some tests failed:'
+  grep FAIL "$logs/failures"
+  exit 1
+fi
