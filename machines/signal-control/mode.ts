@@ -36,7 +36,7 @@ export interface Interrupt {
 }
 
 export interface Context {
-  readonly timing: GreenTiming;
+  readonly greens: GreenTiming;
   readonly limit: Limit;
   readonly interrupt: Interrupt;
   readonly reported: ModeReport;
@@ -53,9 +53,9 @@ export const INITIAL_REPORT: ModeReport = { mode: 'free', reason: 'awaitingLamps
 export const isSameReport = (a: ModeReport, b: ModeReport): boolean =>
   a.mode === b.mode && a.reason === b.reason;
 
-const buildReport = ({ timing, limit, interrupt }: Context): ModeReport => {
+const buildReport = ({ greens, limit, interrupt }: Context): ModeReport => {
   const reason = interrupt.reason ?? limit.reason;
-  return { mode: interrupt.mode ?? timing.mode, ...(reason && { reason }) };
+  return { mode: interrupt.mode ?? greens.mode, ...(reason && { reason }) };
 };
 
 const hasEstimate = ({ detection }: Conditions): boolean =>
@@ -142,7 +142,7 @@ export const modeMachine = setup({
     isUnreported: ({ context }) => !isSameReport(buildReport(context), context.reported),
   },
   actions: {
-    setTiming: assign((_, timing: GreenTiming) => ({ timing })),
+    setTiming: assign((_, greens: GreenTiming) => ({ greens })),
     setLimit: assign((_, limit: Limit) => ({ limit })),
     setInterrupt: assign((_, interrupt: Interrupt) => ({ interrupt })),
     ignoreSensors: assign(({ context }) => ({
@@ -162,7 +162,7 @@ export const modeMachine = setup({
   id: 'mode',
   description: 'Selects the control mode, and reports why it is not adaptive.',
   context: {
-    timing: { mode: 'free' },
+    greens: { mode: 'free' },
     limit: {},
     interrupt: {},
     reported: INITIAL_REPORT,
@@ -479,7 +479,7 @@ const [initialSnapshot] = initialTransition(modeMachine);
 /** Returns the decision that the statechart reaches on an event. */
 export const selectMode = (event: Events): ModeDecision => {
   const [{ context }] = transition(modeMachine, initialSnapshot, event);
-  const { mode: _, ...timing } = context.timing;
+  const { mode: _, ...greens } = context.greens;
   const { ignoresSensors } = context.limit;
-  return { ...timing, ...(ignoresSensors && { ignoresSensors }), report: context.reported };
+  return { ...greens, ...(ignoresSensors && { ignoresSensors }), report: context.reported };
 };

@@ -135,8 +135,8 @@ test('the actor agrees with the stage controller, whatever state it comes from',
     for (const earlier of events) {
       actor.send(earlier);
       actor.send(event);
-      const { timing, limit, reported } = actor.getSnapshot().context;
-      expect([timing.sensorMode, timing.runsProgram, !!limit.ignoresSensors, reported]).toEqual([
+      const { greens, limit, reported } = actor.getSnapshot().context;
+      expect([greens.sensorMode, greens.runsProgram, !!limit.ignoresSensors, reported]).toEqual([
         sensorMode,
         runsProgram,
         ignoresSensors,
