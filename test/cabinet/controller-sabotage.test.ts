@@ -3,7 +3,7 @@
  * rejects the resulting sequences before the lamps show anything unsafe.
  * @module-tag long
  */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type * as Phases from '../../machines/signal-control/phases.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { lampPath } from '../machines/lamp-path.ts';
@@ -34,7 +34,7 @@ const INTERSECTION = timedCrossing(
 );
 const RUN_MS = 240_000;
 
-const run = async ({ load }: Pick<Copy, 'load'>) => {
+const run = async ({ load }: Copy) => {
   const { phasesMachine } = (await load('machines/signal-control/phases.ts')) as typeof Phases;
   const path = lampPath(INTERSECTION, createRandom(1, 'timers').next, phasesMachine);
   path.send({ type: 'lamps.ready', boundMs: 0 });
@@ -92,6 +92,5 @@ test.each<[string, Sabotage, RegExp]>([
   ],
 ])('the lamp driver stops a controller that %s', async (_, sabotage, reason) => {
   const copy = copyOf(sabotage);
-  onTestFinished(copy.remove);
   expect((await run(copy)).refusals()[0]).toMatch(reason);
 });

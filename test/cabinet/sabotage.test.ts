@@ -3,7 +3,7 @@
  * search with injected bugs, each of which must be detected. The lamp sequences are those of an
  * earlier release: a protected turn becomes permissive when oncoming traffic gets green.
  */
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type * as Drivers from '../../cabinet/driver.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import {
@@ -73,7 +73,7 @@ const findViolation = (create: Create, choices: number): string | undefined => {
   return undefined;
 };
 
-const search = async ({ load }: Pick<Copy, 'load'>): Promise<string | undefined> => {
+const search = async ({ load }: Copy): Promise<string | undefined> => {
   const { createDriver } = (await load('cabinet/driver.ts')) as typeof Drivers;
   for (let choices = 0; choices < 2 ** CHOICES; choices += 1) {
     const violation = findViolation(createDriver, choices);
@@ -81,11 +81,6 @@ const search = async ({ load }: Pick<Copy, 'load'>): Promise<string | undefined>
   }
   return undefined;
 };
-
-const copies: Copy[] = [];
-afterAll(() => {
-  for (const copy of copies) copy.remove();
-});
 
 test('every green and amber lasts its minimum with any combination of late timers and slow bulbs', async () => {
   expect(await search(original)).toBeUndefined();
@@ -122,7 +117,6 @@ describe('mutations of the lamp driver', () => {
     ],
   ])('%s', async (_, sabotage, found) => {
     const copy = copyOf(sabotage);
-    copies.push(copy);
     expect(await search(copy)).toMatch(found);
   });
 });

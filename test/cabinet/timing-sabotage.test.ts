@@ -4,7 +4,7 @@
  * from the switching of lamps. In the second case, the driver's safety checker must latch.
  * @module-tag long
  */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type * as Drivers from '../../cabinet/driver.ts';
 import { copyOf, type Sabotage } from '../simulation/model-checker/sabotaged-copy.ts';
 import { findDeviations, TIMING_CASES } from './timing-cases.ts';
@@ -91,7 +91,6 @@ test.each<[string, Sabotage, keyof typeof TIMING_CASES, RegExp]>([
   ],
 ])('a lamp driver that %s is detected', async (_, sabotage, name, deviation) => {
   const copy = copyOf(sabotage);
-  onTestFinished(copy.remove);
   const { createDriver } = (await copy.load('cabinet/driver.ts')) as typeof Drivers;
   expect(findDeviations(TIMING_CASES[name], createDriver)[0]).toMatch(deviation);
 });

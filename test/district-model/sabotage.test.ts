@@ -2,7 +2,7 @@
  * Faults in the nodes that the paths of the district model must detect.
  * @module-tag long
  */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type * as Simulations from '../../simulation/district/simulation.ts';
 import { copyOf } from '../simulation/model-checker/sabotaged-copy.ts';
 import { DistrictDriver } from './driver.ts';
@@ -33,7 +33,6 @@ test.each([
   },
 ])('a path fails if $fault', async ({ failure, ...sabotage }) => {
   const copy = copyOf(sabotage);
-  onTestFinished(copy.remove);
   const { createSimulation } = (await copy.load(
     'simulation/district/simulation.ts',
   )) as typeof Simulations;

@@ -5,8 +5,8 @@
  *
  * @module-tag long
  */
-import { afterAll, describe, expect, test } from 'vitest';
-import { type Copy, copyOf, type Sabotage } from '../../simulation/model-checker/sabotaged-copy.ts';
+import { describe, expect, test } from 'vitest';
+import { copyOf, type Sabotage } from '../../simulation/model-checker/sabotaged-copy.ts';
 import { RightsSimulation, type Rules, STEPS } from './rights-simulation.ts';
 
 interface Case extends Omit<Sabotage, 'file'> {
@@ -124,14 +124,8 @@ const SIMULATIONS_MAX = 4000;
  */
 const TIMEOUT_MS = 120_000;
 
-const copies: Copy[] = [];
-afterAll(() => {
-  for (const copy of copies) copy.remove();
-});
-
 const loadSabotagedRules = async (sabotage: Omit<Sabotage, 'file'>): Promise<Rules> => {
   const copy = copyOf({ file, ...sabotage });
-  copies.push(copy);
   return {
     state: (await copy.load('machines/replicated-state/apply-command.ts')) as Rules['state'],
     rights: (await copy.load('machines/replicated-state/right-of-way.ts')) as Rules['rights'],

@@ -5,7 +5,15 @@
  *
  * @module-tag long
  */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -17,7 +25,9 @@ type Files = ReadonlyMap<string, Buffer>;
 
 let folder: string;
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'greenwave-damage-'));
+  // On a disk, the thousands of synchronous writes take minutes.
+  const parent = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
+  folder = mkdtempSync(join(parent, 'greenwave-damage-'));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 

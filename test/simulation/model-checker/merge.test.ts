@@ -2,7 +2,7 @@
  * Checks merges exhaustively, and that the search detects faults in a copy of the real machines.
  * @module-tag long
  */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type * as Search from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Space from '../../../simulation/model-checker/cluster-state-space.ts';
 import type * as Models from '../../../simulation/model-checker/models/merge.ts';
@@ -41,7 +41,6 @@ test.each([
   'the model checker finds a violation if $fault',
   async ({ found, ...sabotage }) => {
     const copy = copyOf(sabotage);
-    onTestFinished(copy.remove);
     const load = (file: string) => copy.load(`simulation/model-checker/${file}`);
     const { explore } = (await load('breadth-first-search.ts')) as typeof Search;
     const { StateSpace } = (await load('cluster-state-space.ts')) as typeof Space;

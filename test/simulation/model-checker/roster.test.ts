@@ -1,5 +1,5 @@
 /** Model-checks the roster, and checks that the model detects faults in a copy of the source. */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import * as search from '../../../simulation/model-checker/breadth-first-search.ts';
 import * as spaces from '../../../simulation/model-checker/cluster-state-space.ts';
 import { roster } from '../../../simulation/model-checker/models/roster.ts';
@@ -61,7 +61,6 @@ test.each([
   },
 ])('the roster model finds a violation if $fault', options, async ({ found, ...sabotage }) => {
   const copy = copyOf(sabotage);
-  onTestFinished(() => copy.remove());
   const load = (file: string) => copy.load(`simulation/model-checker/${file}.ts`);
   const { explore } = (await load('breadth-first-search')) as typeof search;
   const { StateSpace } = (await load('cluster-state-space')) as typeof spaces;

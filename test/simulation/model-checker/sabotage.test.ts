@@ -9,7 +9,7 @@
  * (`simulation/model-checker/models/protocol-rules.ts`).
  * @module-tag long
  */
-import { afterAll, describe, expect, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type * as Explore from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Worlds from '../../../simulation/model-checker/cluster-state-space.ts';
 import { type CheckName, type CopiedModels, checks, shippedChecks } from './sabotage-checks.ts';
@@ -324,7 +324,7 @@ const STATES_MAX = 3_000_000;
  */
 const SEARCH_TIMEOUT_MS = 300_000;
 
-const runSearch = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
+const runSearch = async (check: CheckName, { load }: Copy) => {
   const models: CopiedModels = {
     all: (await load('simulation/model-checker/models/all-models.ts')) as CopiedModels['all'],
     election: (await load(
@@ -352,11 +352,6 @@ const runSearch = async (check: CheckName, { load }: Pick<Copy, 'load'>) => {
   return explore(new StateSpace(createModel(models)), { statesMax: STATES_MAX });
 };
 
-const copies: Copy[] = [];
-afterAll(() => {
-  for (const copy of copies) copy.remove();
-});
-
 describe('the unchanged machines', () => {
   test.each(Object.keys(checks) as CheckName[])(
     'pass the search "%s"',
@@ -373,7 +368,6 @@ describe('mutations of the machines', () => {
     '%s',
     async (_, { check, found, ...sabotage }) => {
       const copy = copyOf(sabotage);
-      copies.push(copy);
       const { verdict, wrong } = await runSearch(check, copy);
       expect(verdict).toBe('violated');
       expect(wrong).toMatch(found);

@@ -8,6 +8,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { transformSync } from 'rolldown/utils';
+import { onTestFinished } from 'vitest';
 import { ROOT } from '../../source-text.ts';
 
 /** A code fragment in a source file, and its replacement. */
@@ -34,11 +35,10 @@ const COPIES_DIRECTORY = join(ROOT, '.greenwave', 'sabotage');
 export interface Copy {
   /** Imports a file of the copy by its path relative to the project root. */
   readonly load: (path: string) => Promise<unknown>;
-  readonly remove: () => void;
 }
 
 /** The unchanged source. */
-export const original: Pick<Copy, 'load'> = { load: (path) => import(join(ROOT, path)) };
+export const original: Copy = { load: (path) => import(join(ROOT, path)) };
 
 const toJavaScriptPath = (file: string): string => file.replace(/\.ts$/, '.js');
 const readSource = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
@@ -75,18 +75,16 @@ const change = (
   return also ? change(also, sources) : sources;
 };
 
-/** Copies the source and applies the replacement to the copy. */
+/** Copies the source and applies the replacement. The copy is removed when the test ends. */
 export const copyOf = (sabotage: Sabotage): Copy => {
   compiledFiles ??= compileAll();
   const changed = [...change(sabotage)].map(([file, text]) => [file, compile(file, text)] as const);
   mkdirSync(COPIES_DIRECTORY, { recursive: true });
   const folder = mkdtempSync(join(COPIES_DIRECTORY, 'copy-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
   for (const [file, code] of [...compiledFiles, ...changed]) {
     mkdirSync(join(folder, dirname(file)), { recursive: true });
     writeFileSync(join(folder, toJavaScriptPath(file)), code);
   }
-  return {
-    load: (path) => import(join(folder, toJavaScriptPath(path))),
-    remove: () => rmSync(folder, { recursive: true }),
-  };
+  return { load: (path) => import(join(folder, toJavaScriptPath(path))) };
 };

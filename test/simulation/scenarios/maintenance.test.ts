@@ -3,7 +3,7 @@
  * in a copy of the real machines.
  * @module-tag long
  */
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import type * as Simulations from '../../../simulation/district/simulation.ts';
 import { installBoard, submitAsOperator } from '../../../simulation/scenarios/maintenance.ts';
@@ -42,7 +42,7 @@ test('these runs have every kind of maintenance', () => {
  * Then another such board boots apart, gets a dark order, moves to the district
  * and is cut off again at once. Finally the order ends. Returns the first invariant that is violated.
  */
-const maintain = async ({ load }: Pick<Copy, 'load'>) => {
+const maintain = async ({ load }: Copy) => {
   const { createSimulation } = (await load(
     'simulation/district/simulation.ts',
   )) as typeof Simulations;
@@ -116,6 +116,5 @@ test.each([
   },
 ])('$invariant is violated if $fault', async ({ invariant, ...sabotage }) => {
   const copy = copyOf(sabotage);
-  onTestFinished(copy.remove);
   expect(await maintain(copy)).toBe(invariant);
 });

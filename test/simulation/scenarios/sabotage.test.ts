@@ -4,27 +4,17 @@
  * These faults need more time or more terms than a model covers.
  * @module-tag long
  */
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type * as Cities from '../../../simulation/district/simulation.ts';
 import type * as Simulate from '../../../simulation/scenarios/run-seed.ts';
 import type * as Loads from '../../../simulation/scenarios/workload.ts';
-import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
-
-const copies: Copy[] = [];
-afterAll(() => {
-  for (const copy of copies) copy.remove();
-});
-const sabotaged = (sabotage: Sabotage): Copy => {
-  const copy = copyOf(sabotage);
-  copies.push(copy);
-  return copy;
-};
+import { type Copy, copyOf, original } from '../model-checker/sabotaged-copy.ts';
 
 /**
  * Returns the number of leaders that three nodes have elected after one follower was isolated for a
  * while and then rejoined.
  */
-const leadersAfterReturn = async ({ load }: Pick<Copy, 'load'>): Promise<number> => {
+const leadersAfterReturn = async ({ load }: Copy): Promise<number> => {
   const { createSimulation } = (await load('simulation/district/simulation.ts')) as typeof Cities;
   const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
   const city = createSimulation({ seed: 7, district: 3 });
@@ -46,14 +36,14 @@ test('without a pre-vote, an isolated node that rejoins deposes the leader', asy
     by: "target: '#election.candidate',",
   };
   expect(await leadersAfterReturn(original)).toBe(1);
-  expect(await leadersAfterReturn(sabotaged(noPreVote))).toBeGreaterThan(1);
+  expect(await leadersAfterReturn(copyOf(noPreVote))).toBeGreaterThan(1);
 }, 60_000);
 
 /**
  * Tries seeds until one run violates an invariant, and returns the invariants violated in that run.
  */
 const violatedBySeeds = async (
-  { load }: Pick<Copy, 'load'>,
+  { load }: Copy,
   options: Partial<Simulate.SimulateOptions> = {},
 ): Promise<string[]> => {
   const { simulate } = (await load('simulation/scenarios/run-seed.ts')) as typeof Simulate;
@@ -72,7 +62,7 @@ test('seeded runs detect an acknowledgement that is sent before the entry is per
     by: 'index: matched + 0 * durable }',
   };
   expect(await violatedBySeeds(original)).toEqual([]);
-  expect(await violatedBySeeds(sabotaged(tooEarly))).toEqual(['acknowledged is durable']);
+  expect(await violatedBySeeds(copyOf(tooEarly))).toEqual(['acknowledged is durable']);
 }, 120_000);
 
 test('a voter in a busy loop of election timers is detected quickly', async () => {
@@ -81,7 +71,7 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
     replace: 'if (position < 0 || !isVoter(self)) return candidates.length + 1;',
     by: 'if (position < 0) return candidates.length + 1;',
   };
-  const lose = async ({ load }: Pick<Copy, 'load'>) => {
+  const lose = async ({ load }: Copy) => {
     const { createSimulation } = (await load('simulation/district/simulation.ts')) as typeof Cities;
     const { leaderOf } = (await load('simulation/scenarios/workload.ts')) as typeof Loads;
     const city = createSimulation({ seed: 8, district: 3 });
@@ -98,7 +88,7 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
     return city;
   };
   expect((await lose(original)).violations).toEqual([]);
-  const { violations, counts } = await lose(sabotaged(noStore));
+  const { violations, counts } = await lose(copyOf(noStore));
   expect(violations[0]?.invariant).toBe('nodes come to rest');
   expect(counts.events).toBeLessThan(20_000);
 }, 60_000);
@@ -122,7 +112,7 @@ test.each([
   'the simulation violates "%s" if %s',
   async (invariant, _, sabotage) => {
     const options = { orders: true, durationMs: 600_000 };
-    expect(await violatedBySeeds(sabotaged(sabotage), options)).toContain(invariant);
+    expect(await violatedBySeeds(copyOf(sabotage), options)).toContain(invariant);
   },
   120_000,
 );

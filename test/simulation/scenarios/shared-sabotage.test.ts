@@ -8,7 +8,7 @@
  * exhaustive search finds sooner than random seeds do.
  * @module-tag long
  */
-import { afterAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type * as Cities from '../../../simulation/district/simulation.ts';
 import { type Copy, copyOf, original, type Sabotage } from '../model-checker/sabotaged-copy.ts';
 import {
@@ -18,19 +18,9 @@ import {
   skewClocks,
 } from './shared-scenarios.ts';
 
-const copies: Copy[] = [];
-afterAll(() => {
-  for (const copy of copies) copy.remove();
-});
-const sabotaged = (sabotage: Sabotage): Copy => {
-  const copy = copyOf(sabotage);
-  copies.push(copy);
-  return copy;
-};
-
 type Run = (cityModule: typeof Cities) => Promise<Cities.Simulation>;
 
-const runScenario = async ({ load }: Pick<Copy, 'load'>, run: Run): Promise<Cities.Simulation> =>
+const runScenario = async ({ load }: Copy, run: Run): Promise<Cities.Simulation> =>
   run((await load('simulation/district/simulation.ts')) as typeof Cities);
 
 const apart: Run = async (cityModule) => {
@@ -136,7 +126,7 @@ test.each<[string, Run, Sabotage, string[]]>([
 ])(
   '%s',
   async (_, run, sabotage, expected) => {
-    const { violations } = await runScenario(sabotaged(sabotage), run);
+    const { violations } = await runScenario(copyOf(sabotage), run);
     expect(expected).toContain(violations[0]?.invariant);
   },
   120_000,

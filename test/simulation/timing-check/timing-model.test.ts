@@ -2,7 +2,7 @@
  * Runs a part of `greenwave check timing`, and shows that the check detects each sequence fault.
  * @module-tag long
  */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Control } from '../../../protocol/district/district.ts';
 import { processClock } from '../../../runtime/process-clock.ts';
@@ -100,7 +100,6 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   'the check fails if %s',
   async (_, sabotage, site, violation) => {
     const copy = copyOf(sabotage);
-    onTestFinished(copy.remove);
     const faulty = (await copy.load('simulation/timing-check/timing-model.ts')) as typeof timing;
     expect(checkPart(faulty, site, 'fixed').wrong).toMatch(violation);
   },
