@@ -36,11 +36,13 @@ export const TRANSIT_ETA_S_MIN = 2;
 
 /** The weight of a lane rises linearly from 1 at this storage ratio to `full` on a full link. */
 export const STORAGE_WEIGHT = { fromRatio: 0.3, full: 3 };
+/** A shorter link counts as this long, so that a few vehicles do not outweigh all others. */
+export const STORAGE_M_MIN = 60;
 /**
- * Limits of a link's storage length, so that a few vehicles do not outweigh all others, and no queue
- * is starved. An approach from outside the district has the upper limit.
+ * Weight of a saturated lane while it discharges. The count of its loops falls although its queue
+ * continues, so its green would otherwise end early, and frequent changes would cost capacity.
  */
-export const STORAGE_M = { min: 60, max: 1200 };
+export const DISCHARGE_WEIGHT = 2;
 /** Length of a link that lies inside the intersection and stores no queue. */
 export const INSIDE_M = 20;
 /**

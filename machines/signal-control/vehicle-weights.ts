@@ -10,11 +10,12 @@
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import {
+  DISCHARGE_WEIGHT,
   PRIORITY_WEIGHT,
   STORAGE_WEIGHT,
   TRANSIT_ETA_S_MIN,
 } from '../intersection-model/tuning.ts';
-import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S, type TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 
 /** A transit vehicle that has called for priority. */
 export interface TransitArrival {
@@ -39,9 +40,16 @@ export const weighVehicles = (
   transit.reduce(insertTransitVehicle, weigh === 'people' ? lanes.map(weighOccupants) : lanes);
 
 /** Returns the factor for the weights of all vehicles on a lane. */
-export const weighLane = ({ storageRatio = 0 }: WeightedLane): number => {
+export const weighLane = ({
+  storageRatio = 0,
+  queueAgeS = 0,
+  isDischarging,
+}: WeightedLane): number => {
   const { fromRatio, full } = STORAGE_WEIGHT;
-  return 1 + (full - 1) * Math.max(0, (storageRatio - fromRatio) / (1 - fromRatio));
+  const weight = 1 + (full - 1) * Math.max(0, (storageRatio - fromRatio) / (1 - fromRatio));
+  // A queue of this age has outlasted a green.
+  const isSaturated = queueAgeS > MAX_WAIT_AT_RED_S;
+  return isSaturated && isDischarging ? DISCHARGE_WEIGHT * weight : weight;
 };
 
 const weighOccupants = ({ vehicles, ...lane }: Lane): WeightedLane => ({

@@ -5,18 +5,17 @@
  * A queue that fills a link also stops the traffic upstream, and four such queues around a block
  * never move again. The planner therefore gives them more weight (`vehicle-weights.ts`). Excess
  * traffic then waits on long links and at the edge of the district, where it blocks no other signal.
- * A queue there gains weight too, but much later, so that it is not starved.
  * The rule needs no messages, so it also works if the neighbour has failed.
  */
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
-import { QUEUE_GROWTH_S, STORAGE_M, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
+import { QUEUE_GROWTH_S, STORAGE_M_MIN, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
 import { storageLengthOf } from './spillback.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 type Lanes = TrafficEstimate['lanes'];
 
-/** Adds `storageRatio` to the lanes that another signal feeds, and to queues at loops. */
+/** Adds `storageRatio` to the lanes that another signal feeds. */
 export const addStorageRatios = (lanes: Lanes, { intersection, links }: Neighbourhood): Lanes => {
   const { id } = intersection;
   const inbound = links.filter(({ from, to }) => to === id && from !== id);
@@ -25,8 +24,8 @@ export const addStorageRatios = (lanes: Lanes, { intersection, links }: Neighbou
     const feeding = inbound.filter(({ toGroups }) => groups.some((it) => toGroups?.includes(it)));
     const internalM = lanesByIdOf(intersection).get(one.lane)?.lengthM;
     const lengthsM = internalM === undefined ? feeding.map(storageLengthOf) : [internalM];
-    if (lengthsM.length === 0 && !one.queueAgeS) return one;
-    const storageM = Math.max(STORAGE_M.min, Math.min(STORAGE_M.max, ...lengthsM));
+    if (lengthsM.length === 0) return one;
+    const storageM = Math.max(STORAGE_M_MIN, Math.min(...lengthsM));
     const queueM =
       one.vehicles.length * VEHICLE_SPACE_M * (1 + (one.queueAgeS ?? 0) / QUEUE_GROWTH_S);
     return { ...one, storageRatio: Math.min(1, queueM / storageM) };

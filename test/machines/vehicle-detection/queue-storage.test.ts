@@ -40,11 +40,9 @@ describe('the storage ratio', () => {
     expect(lanes.map(({ storageRatio }) => storageRatio)).toEqual([0.25, 0.5]);
   });
 
-  test('grows slowly at a loop on the edge of the district', () => {
+  test('stays absent at the edge of the district, however old the queue', () => {
     const aged = traffic(queue(10), []).lanes.map((one) => ({ ...one, queueAgeS: 490 }));
-    expect(addStorageRatios(aged, { intersection: junction, links: [] })[0]?.storageRatio).toBe(
-      0.5,
-    );
+    expect(addStorageRatios(aged, { intersection: junction, links: [] })).toEqual(aged);
   });
 
   test('also applies between two junctions of the intersection', () => {
@@ -73,4 +71,18 @@ describe('of two equal queues, the one at red', () => {
     const stage = junction.stages[0] as Stage;
     expect(planNextStage({ intersection: junction, stage, expected, walks: [] })?.id).toBe(next);
   });
+});
+
+test.each([
+  ['keeps its green while it discharges', true, undefined],
+  ['yields once it has stopped', false, 'B'],
+])('a saturated lane whose count has fallen %s', (_, isDischarging, next) => {
+  const lanes = estimate(8, 16, [linkTo('b', 240)]).map((one, k) => ({
+    ...one,
+    queueAgeS: 200,
+    ...(k === 0 && isDischarging && { isDischarging }),
+  }));
+  const expected = traffic([], [], { lanes });
+  const stage = junction.stages[0] as Stage;
+  expect(planNextStage({ intersection: junction, stage, expected, walks: [] })?.id).toBe(next);
 });
