@@ -77,115 +77,115 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in timing.free & limit.noSensors & interrupt.awaitingLamps
-    timing = {mode: free}; limit = {reason: noSensors}; interrupt = {reason: awaitingLamps};
+    greens = {mode: free}; limit = {reason: noSensors}; interrupt = {reason: awaitingLamps};
       reported = {mode: free, reason: awaitingLamps}
   phases.assessed → timing.adaptive & limit.none & interrupt.none
     says mode.changed {mode: adaptive}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       null; reported.mode = adaptive; reported.reason = null
   phases.assessed, control shared → timing.fixed & limit.none & interrupt.shared
     says mode.changed {mode: shared, reason: sharedIntersection}
-    timing.mode = fixed; limit.reason = null; interrupt.reason = sharedIntersection; interrupt.mode
+    greens.mode = fixed; limit.reason = null; interrupt.reason = sharedIntersection; interrupt.mode
       = shared; reported.mode = shared; reported.reason = sharedIntersection
   phases.assessed, control fixed → timing.program & limit.configured & interrupt.none
     says mode.changed {mode: fixed, reason: configured}
-    timing.mode = fixed; timing.runsProgram = true; limit.reason = configured; interrupt.reason =
+    greens.mode = fixed; greens.runsProgram = true; limit.reason = configured; interrupt.reason =
       null; reported.mode = fixed; reported.reason = configured
   phases.assessed, control actuated → timing.actuated & limit.configured & interrupt.none
     says mode.changed {mode: actuated, reason: configured}
-    timing.mode = actuated; timing.sensorMode = actuated; limit.reason = configured;
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = configured;
       interrupt.reason = null; reported.mode = actuated; reported.reason = configured
   phases.assessed, control coordinated → timing.coordinated & limit.configured & interrupt.none
     says mode.changed {mode: coordinated, reason: configured}
-    timing.mode = coordinated; limit.reason = configured; interrupt.reason = null; reported.mode =
+    greens.mode = coordinated; limit.reason = configured; interrupt.reason = null; reported.mode =
       coordinated; reported.reason = configured
   phases.assessed, lampControl waiting → timing.adaptive & limit.none
     says mode.changed {mode: adaptive, reason: awaitingLamps}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; reported.mode =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; reported.mode =
       adaptive
   phases.assessed, lampControl lost → timing.adaptive & limit.none & interrupt.lampDriverLost
     says mode.changed {mode: adaptive, reason: lampDriverLost}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       lampDriverLost; reported.mode = adaptive; reported.reason = lampDriverLost
   phases.assessed, lampControl rejected → timing.adaptive & limit.none & interrupt.commandRejected
     says mode.changed {mode: adaptive, reason: commandRejected}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       commandRejected; reported.mode = adaptive; reported.reason = commandRejected
   phases.assessed, lampControl starting → timing.adaptive & limit.none & interrupt.startUp
     says mode.changed {mode: adaptive, reason: startUp}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       startUp; reported.mode = adaptive; reported.reason = startUp
   phases.assessed, lampControl released → timing.adaptive & limit.none & interrupt.stopping
     says mode.changed {mode: adaptive, reason: stopping}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       stopping; reported.mode = adaptive; reported.reason = stopping
   phases.assessed, detection lost → timing.coordinated & limit.sensorsLost & interrupt.none
     says mode.changed {mode: coordinated, reason: sensorsLost}
-    timing.mode = coordinated; limit.reason = sensorsLost; interrupt.reason = null; reported.mode =
+    greens.mode = coordinated; limit.reason = sensorsLost; interrupt.reason = null; reported.mode =
       coordinated; reported.reason = sensorsLost
   phases.assessed, detection external → timing.external & limit.externalController & interrupt.none
     says mode.changed {mode: external, reason: externalController}
-    timing.mode = external; timing.sensorMode = adaptive; limit.reason = externalController;
+    greens.mode = external; greens.sensorMode = adaptive; limit.reason = externalController;
       interrupt.reason = null; reported.mode = external; reported.reason = externalController
   phases.assessed, detection noDetections → timing.program & limit.noDetections & interrupt.none
     says mode.changed {mode: fixed, reason: noDetections}
-    timing.mode = fixed; timing.runsProgram = true; limit.reason = noDetections;
+    greens.mode = fixed; greens.runsProgram = true; limit.reason = noDetections;
       limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
       = noDetections
   phases.assessed, detection lowDetectionRate → timing.program & limit.lowDetectionRate & interrupt.none
     says mode.changed {mode: fixed, reason: lowDetectionRate}
-    timing.mode = fixed; timing.runsProgram = true; limit.reason = lowDetectionRate;
+    greens.mode = fixed; greens.runsProgram = true; limit.reason = lowDetectionRate;
       limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
       = lowDetectionRate
   phases.assessed, call manual → timing.adaptive & limit.none & interrupt.enteringManual
     says mode.changed {mode: adaptive, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       override; reported.mode = adaptive; reported.reason = override
   phases.assessed, call manual, isCallServed true → timing.adaptive & limit.none & interrupt.manual
     says mode.changed {mode: manual, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       override; interrupt.mode = manual; reported.mode = manual; reported.reason = override
   phases.assessed, call preemption → timing.adaptive & limit.none & interrupt.enteringPreemption
     says mode.changed {mode: adaptive, reason: preemption}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       preemption; reported.mode = adaptive; reported.reason = preemption
   phases.assessed, call preemption, isCallServed true → timing.adaptive & limit.none & interrupt.preempted
     says mode.changed {mode: preempted, reason: preemption}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       preemption; interrupt.mode = preempted; reported.mode = preempted; reported.reason =
       preemption
   phases.assessed, orderedLamps amber → timing.adaptive & limit.none & interrupt.flash
     says mode.changed {mode: flash, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       override; interrupt.mode = flash; reported.mode = flash; reported.reason = override
   phases.assessed, orderedLamps dark → timing.adaptive & limit.none & interrupt.dark
     says mode.changed {mode: dark, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; limit.reason = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
       override; interrupt.mode = dark; reported.mode = dark; reported.reason = override
   phases.assessed, hasFixedOrder true → timing.coordinated & limit.override & interrupt.none
     says mode.changed {mode: coordinated, reason: override}
-    timing.mode = coordinated; limit.reason = override; limit.ignoresSensors = true;
+    greens.mode = coordinated; limit.reason = override; limit.ignoresSensors = true;
       interrupt.reason = null; reported.mode = coordinated; reported.reason = override
   phases.assessed, hasMispredicted true → timing.program & limit.misprediction & interrupt.none
     says mode.changed {mode: fixed, reason: misprediction}
-    timing.mode = fixed; timing.runsProgram = true; limit.reason = misprediction;
+    greens.mode = fixed; greens.runsProgram = true; limit.reason = misprediction;
       limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
       = misprediction
   phases.assessed, control coordinated, hasPlan false → timing.actuated & limit.noPlan & interrupt.none
     says mode.changed {mode: actuated, reason: noPlan}
-    timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noPlan; interrupt.reason =
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noPlan; interrupt.reason =
       null; reported.mode = actuated; reported.reason = noPlan
   phases.assessed, control coordinated, isSynced false → timing.actuated & limit.noClusterTime & interrupt.none
     says mode.changed {mode: actuated, reason: noClusterTime}
-    timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noClusterTime;
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noClusterTime;
       interrupt.reason = null; reported.mode = actuated; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
-    timing.mode = coordinated; timing.runsProgram = true; interrupt.reason = null; reported.mode =
+    greens.mode = coordinated; greens.runsProgram = true; interrupt.reason = null; reported.mode =
       coordinated; reported.reason = noSensors
   phases.assessed, detection absent, isSynced false → timing.fixed & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
-    timing.mode = fixed; interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
+    greens.mode = fixed; interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
   phases.assessed, detection absent, hasPlan false → interrupt.none
     says mode.changed {mode: free, reason: noSensors}
     interrupt.reason = null; reported.reason = noSensors
@@ -196,19 +196,19 @@ given('a node; phases.assessed', `
   phases.assessed → stays
   phases.assessed, control shared → timing.fixed & interrupt.shared
     says mode.changed {mode: shared, reason: sharedIntersection}
-    timing.mode = fixed; timing.sensorMode = null; interrupt.mode = shared; interrupt.reason =
+    greens.mode = fixed; greens.sensorMode = null; interrupt.mode = shared; interrupt.reason =
       sharedIntersection; reported.mode = shared; reported.reason = sharedIntersection
   phases.assessed, control fixed → timing.program & limit.configured
     says mode.changed {mode: fixed, reason: configured}
-    timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
       configured; reported.mode = fixed; reported.reason = configured
   phases.assessed, control actuated → timing.actuated & limit.configured
     says mode.changed {mode: actuated, reason: configured}
-    timing.mode = actuated; timing.sensorMode = actuated; limit.reason = configured; reported.mode =
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = configured; reported.mode =
       actuated; reported.reason = configured
   phases.assessed, control coordinated → timing.coordinated & limit.configured
     says mode.changed {mode: coordinated, reason: configured}
-    timing.mode = coordinated; timing.sensorMode = null; limit.reason = configured; reported.mode =
+    greens.mode = coordinated; greens.sensorMode = null; limit.reason = configured; reported.mode =
       coordinated; reported.reason = configured
   phases.assessed, lampControl waiting → interrupt.awaitingLamps
     says mode.changed {mode: adaptive, reason: awaitingLamps}
@@ -227,20 +227,20 @@ given('a node; phases.assessed', `
     interrupt.reason = stopping; reported.reason = stopping
   phases.assessed, detection lost → timing.coordinated & limit.sensorsLost
     says mode.changed {mode: coordinated, reason: sensorsLost}
-    timing.mode = coordinated; timing.sensorMode = null; limit.reason = sensorsLost; reported.mode =
+    greens.mode = coordinated; greens.sensorMode = null; limit.reason = sensorsLost; reported.mode =
       coordinated; reported.reason = sensorsLost
   phases.assessed, detection external → timing.external & limit.externalController
     says mode.changed {mode: external, reason: externalController}
-    timing.mode = external; limit.reason = externalController; reported.mode = external;
+    greens.mode = external; limit.reason = externalController; reported.mode = external;
       reported.reason = externalController
   phases.assessed, detection noDetections → timing.program & limit.noDetections
     says mode.changed {mode: fixed, reason: noDetections}
-    timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
       noDetections; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
       noDetections
   phases.assessed, detection lowDetectionRate → timing.program & limit.lowDetectionRate
     says mode.changed {mode: fixed, reason: lowDetectionRate}
-    timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
       lowDetectionRate; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
       lowDetectionRate
   phases.assessed, call manual → interrupt.enteringManual
@@ -267,32 +267,32 @@ given('a node; phases.assessed', `
       override
   phases.assessed, hasFixedOrder true → timing.coordinated & limit.override
     says mode.changed {mode: coordinated, reason: override}
-    timing.mode = coordinated; timing.sensorMode = null; limit.reason = override;
+    greens.mode = coordinated; greens.sensorMode = null; limit.reason = override;
       limit.ignoresSensors = true; reported.mode = coordinated; reported.reason = override
   phases.assessed, hasMispredicted true → timing.program & limit.misprediction
     says mode.changed {mode: fixed, reason: misprediction}
-    timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
       misprediction; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
       misprediction
   phases.assessed, control coordinated, hasPlan false → timing.actuated & limit.noPlan
     says mode.changed {mode: actuated, reason: noPlan}
-    timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noPlan; reported.mode =
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noPlan; reported.mode =
       actuated; reported.reason = noPlan
   phases.assessed, control coordinated, isSynced false → timing.actuated & limit.noClusterTime
     says mode.changed {mode: actuated, reason: noClusterTime}
-    timing.mode = actuated; timing.sensorMode = actuated; limit.reason = noClusterTime;
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noClusterTime;
       reported.mode = actuated; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors
     says mode.changed {mode: coordinated, reason: noSensors}
-    timing.mode = coordinated; timing.sensorMode = null; timing.runsProgram = true; limit.reason =
+    greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
       noSensors; reported.mode = coordinated; reported.reason = noSensors
   phases.assessed, detection absent, isSynced false → timing.fixed & limit.noSensors
     says mode.changed {mode: fixed, reason: noSensors}
-    timing.mode = fixed; timing.sensorMode = null; limit.reason = noSensors; reported.mode = fixed;
+    greens.mode = fixed; greens.sensorMode = null; limit.reason = noSensors; reported.mode = fixed;
       reported.reason = noSensors
   phases.assessed, detection absent, hasPlan false → timing.free & limit.noSensors
     says mode.changed {mode: free, reason: noSensors}
-    timing.mode = free; timing.sensorMode = null; limit.reason = noSensors; reported.mode = free;
+    greens.mode = free; greens.sensorMode = null; limit.reason = noSensors; reported.mode = free;
       reported.reason = noSensors
 `);
 
@@ -300,56 +300,56 @@ given('a node; phases.assessed, control shared', `
   in timing.fixed & limit.none & interrupt.shared
   phases.assessed → timing.adaptive & interrupt.none
     says mode.changed {mode: adaptive}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       null; reported.mode = adaptive; reported.reason = null
   phases.assessed, control shared → stays
   phases.assessed, lampControl waiting → timing.adaptive & interrupt.awaitingLamps
     says mode.changed {mode: adaptive, reason: awaitingLamps}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       awaitingLamps; reported.mode = adaptive; reported.reason = awaitingLamps
   phases.assessed, lampControl lost → timing.adaptive & interrupt.lampDriverLost
     says mode.changed {mode: adaptive, reason: lampDriverLost}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       lampDriverLost; reported.mode = adaptive; reported.reason = lampDriverLost
   phases.assessed, lampControl rejected → timing.adaptive & interrupt.commandRejected
     says mode.changed {mode: adaptive, reason: commandRejected}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       commandRejected; reported.mode = adaptive; reported.reason = commandRejected
   phases.assessed, lampControl starting → timing.adaptive & interrupt.startUp
     says mode.changed {mode: adaptive, reason: startUp}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       startUp; reported.mode = adaptive; reported.reason = startUp
   phases.assessed, lampControl released → timing.adaptive & interrupt.stopping
     says mode.changed {mode: adaptive, reason: stopping}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       stopping; reported.mode = adaptive; reported.reason = stopping
   phases.assessed, call manual → timing.adaptive & interrupt.enteringManual
     says mode.changed {mode: adaptive, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       override; reported.mode = adaptive; reported.reason = override
   phases.assessed, call manual, isCallServed true → timing.adaptive & interrupt.manual
     says mode.changed {mode: manual, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = manual; interrupt.reason
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = manual; interrupt.reason
       = override; reported.mode = manual; reported.reason = override
   phases.assessed, call preemption → timing.adaptive & interrupt.enteringPreemption
     says mode.changed {mode: adaptive, reason: preemption}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = null; interrupt.reason =
       preemption; reported.mode = adaptive; reported.reason = preemption
   phases.assessed, call preemption, isCallServed true → timing.adaptive & interrupt.preempted
     says mode.changed {mode: preempted, reason: preemption}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = preempted;
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = preempted;
       interrupt.reason = preemption; reported.mode = preempted; reported.reason = preemption
   phases.assessed, orderedLamps amber → timing.adaptive & interrupt.flash
     says mode.changed {mode: flash, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = flash; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = flash; interrupt.reason =
       override; reported.mode = flash; reported.reason = override
   phases.assessed, orderedLamps dark → timing.adaptive & interrupt.dark
     says mode.changed {mode: dark, reason: override}
-    timing.mode = adaptive; timing.sensorMode = adaptive; interrupt.mode = dark; interrupt.reason =
+    greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = dark; interrupt.reason =
       override; reported.mode = dark; reported.reason = override
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
-    timing.mode = coordinated; timing.runsProgram = true; limit.reason = noSensors; interrupt.mode =
+    greens.mode = coordinated; greens.runsProgram = true; limit.reason = noSensors; interrupt.mode =
       null; interrupt.reason = null; reported.mode = coordinated; reported.reason = noSensors
   phases.assessed, detection absent, isSynced false → limit.noSensors & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
@@ -357,7 +357,7 @@ given('a node; phases.assessed, control shared', `
       reported.reason = noSensors
   phases.assessed, detection absent, hasPlan false → timing.free & limit.noSensors & interrupt.none
     says mode.changed {mode: free, reason: noSensors}
-    timing.mode = free; limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null;
+    greens.mode = free; limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null;
       reported.mode = free; reported.reason = noSensors
 `);
 
@@ -365,19 +365,19 @@ given('a node; phases.assessed, control fixed', `
   in timing.program & limit.configured & interrupt.none
   phases.assessed → timing.adaptive & limit.none
     says mode.changed {mode: adaptive}
-    timing.mode = adaptive; timing.runsProgram = null; timing.sensorMode = adaptive; limit.reason =
+    greens.mode = adaptive; greens.runsProgram = null; greens.sensorMode = adaptive; limit.reason =
       null; reported.mode = adaptive; reported.reason = null
   phases.assessed, control fixed → stays
   phases.assessed, control actuated → timing.actuated
     says mode.changed {mode: actuated, reason: configured}
-    timing.mode = actuated; timing.runsProgram = null; timing.sensorMode = actuated; reported.mode =
+    greens.mode = actuated; greens.runsProgram = null; greens.sensorMode = actuated; reported.mode =
       actuated
   phases.assessed, control coordinated → timing.coordinated
     says mode.changed {mode: coordinated, reason: configured}
-    timing.mode = coordinated; timing.runsProgram = null; reported.mode = coordinated
+    greens.mode = coordinated; greens.runsProgram = null; reported.mode = coordinated
   phases.assessed, lampControl waiting → timing.adaptive & limit.none & interrupt.awaitingLamps
     says mode.changed {mode: adaptive, reason: awaitingLamps}
-    timing.mode = adaptive; timing.runsProgram = null; timing.sensorMode = adaptive; limit.reason =
+    greens.mode = adaptive; greens.runsProgram = null; greens.sensorMode = adaptive; limit.reason =
       null; interrupt.reason = awaitingLamps; reported.mode = adaptive; reported.reason =
       awaitingLamps
   phases.assessed, detection noDetections → limit.noDetections
@@ -396,7 +396,7 @@ given('a node; phases.assessed, control actuated', `
   in timing.actuated & limit.configured & interrupt.none
   phases.assessed, control fixed → timing.program
     says mode.changed {mode: fixed, reason: configured}
-    timing.mode = fixed; timing.sensorMode = null; timing.runsProgram = true; reported.mode = fixed
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; reported.mode = fixed
   phases.assessed, control actuated → stays
   phases.assessed, control coordinated, hasPlan false → limit.noPlan
     says mode.changed {mode: actuated, reason: noPlan}
@@ -425,7 +425,7 @@ given('a node; phases.assessed, lampControl waiting', `
   phases.assessed, lampControl waiting → stays
   phases.assessed, detection absent, isSynced false → timing.fixed & limit.noSensors & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
-    timing.mode = fixed; timing.sensorMode = null; limit.reason = noSensors; interrupt.reason =
+    greens.mode = fixed; greens.sensorMode = null; limit.reason = noSensors; interrupt.reason =
       null; reported.mode = fixed; reported.reason = noSensors
 `);
 
@@ -533,10 +533,10 @@ given('a node; phases.assessed, detection absent, keepsTimetable true', `
   phases.assessed, detection absent, keepsTimetable true → stays
   phases.assessed, detection absent, isSynced false → timing.fixed
     says mode.changed {mode: fixed, reason: noSensors}
-    timing.mode = fixed; timing.runsProgram = null; reported.mode = fixed
+    greens.mode = fixed; greens.runsProgram = null; reported.mode = fixed
   phases.assessed, detection absent, hasPlan false → timing.free
     says mode.changed {mode: free, reason: noSensors}
-    timing.mode = free; timing.runsProgram = null; reported.mode = free
+    greens.mode = free; greens.runsProgram = null; reported.mode = free
 `);
 
 given('a node; phases.assessed, detection absent, isSynced false', `
@@ -547,7 +547,7 @@ given('a node; phases.assessed, detection absent, isSynced false', `
       reported.mode = shared; reported.reason = sharedIntersection
   phases.assessed, detection absent, keepsTimetable true → timing.timetable
     says mode.changed {mode: coordinated, reason: noSensors}
-    timing.mode = coordinated; timing.runsProgram = true; reported.mode = coordinated
+    greens.mode = coordinated; greens.runsProgram = true; reported.mode = coordinated
   phases.assessed, detection absent, isSynced false → stays
 `);
 
