@@ -16,6 +16,16 @@ export const formatPlanRelease = ({
   `${released} released as entry ${index} of term ${term}, ` +
   `after ${formatDuration(commitMs)}. Active plan: ${plan}`;
 
+const formatUncoordinated = ({ uncoordinated }: PlanResult): string[] =>
+  [...new Set(uncoordinated.map(({ control }) => control))].map((control) => {
+    const ids = uncoordinated.flatMap((one) => (one.control === control ? one.intersection : []));
+    const effect =
+      control === 'adaptive'
+        ? 'follows the plan only without working sensors, or under `order fixed`'
+        : 'ignores the plan';
+    return `${ids.join(', ')}: ${control} control ${effect}.`;
+  });
+
 export const formatPlanResult = (result: PlanResult): string => {
   const { plan, index, term, commitMs, nodes } = result;
   const pending = findUnconfirmed(result);
@@ -32,6 +42,7 @@ export const formatPlanResult = (result: PlanResult): string => {
     `  received by   ${formatNodeTimes(nodes.map(({ takenMs }) => takenMs))}`,
     `  in effect at  ${formatNodeTimes(nodes.map(({ litMs }) => litMs))}`,
     String(table),
+    ...formatUncoordinated(result),
     ...(pending.length > 0
       ? [
           `Pending: ${pending.join(', ')} did not confirm the plan in time. A stopped node adopts it when it returns.`,

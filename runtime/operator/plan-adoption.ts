@@ -6,8 +6,9 @@
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
-import type { Group, Intersection } from '../../protocol/district/district.ts';
+import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import { isShared } from '../../protocol/district/queries.ts';
 import { UnknownOutcomeError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import { servingNodes } from './command-targets.ts';
@@ -47,7 +48,16 @@ export interface PlanResult {
   readonly term: number;
   readonly commitMs: number;
   readonly nodes: readonly NodeResult[];
+  /** The plan's intersections whose control mode takes precedence over it. */
+  readonly uncoordinated: readonly { readonly intersection: string; readonly control: Control }[];
 }
+
+export const listUncoordinated = (
+  intersections: readonly Intersection[],
+): PlanResult['uncoordinated'] =>
+  intersections
+    .filter((one) => !isShared(one) && one.control !== 'coordinated')
+    .map(({ id, control = 'adaptive' }) => ({ intersection: id, control }));
 
 /** Returns the intersections at which a committed plan has not been seen to take effect. */
 export const findUnconfirmed = ({ nodes }: PlanResult): string[] => [
@@ -131,6 +141,7 @@ export const adoptPlan = async (
       stage: firstGreens.get(node)?.stage ?? null,
       onCall,
     })),
+    uncoordinated: listUncoordinated(knownIntersections.filter(({ id }) => planned.has(id))),
   };
 };
 
