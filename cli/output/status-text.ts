@@ -13,6 +13,7 @@ import type {
   NodeStatus,
   ReportedOrder,
 } from '../../runtime/operator/district-status.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
 import { formatLogTime } from './journal-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
@@ -73,7 +74,7 @@ const formatClusterTables = (
       const title =
         group === '' ? 'Nodes without a cluster' : `Cluster ${group} of ${district ?? '?'}`;
       const voters = one.voters ? `voters ${formatVoters(one.voters)}\n` : '';
-      return `${title}: ${view.length} nodes, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${voters}${table}`;
+      return `${title}: ${pluralise(view.length, 'node')}, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${voters}${table}`;
     })
     .join('\n\n');
   return [tables];

@@ -1,8 +1,8 @@
 /**
- * Expresses an intersection's filed program (its first entry in `programs`) as an entry of a plan.
+ * Expresses an intersection's existing program (its first entry in `programs`) as an entry of a plan.
  *
  * A plan has only stages and splits, whereas a program's timetable times each signal group. A node
- * whose entry equals the filed timing therefore runs the timetable itself, so that a plan can leave
+ * whose entry equals the existing timing therefore runs the timetable itself, so that a plan can leave
  * an intersection exactly as it was. Rejected alternative: a flag in the entry, which a node of an
  * earlier release would drop, and an operator's edit would have to clear.
  */
@@ -42,7 +42,7 @@ const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000
 
 const cache = new WeakMap<Intersection, SignalTiming | null>();
 
-/** Returns the filed timing, or null if there is no program with splits that a plan can hold. */
+/** Returns the existing timing, or null if there is no program with splits that a plan can hold. */
 export const filedTimingOf = (intersection: Intersection): SignalTiming | null => {
   if (!cache.has(intersection)) cache.set(intersection, convertProgram(intersection));
   return cache.get(intersection) ?? null;
@@ -110,7 +110,7 @@ export const findFiledTimetable = (
   return intersection.programs?.[0]?.timetable;
 };
 
-/** Returns an intersection's timing in a plan, or its filed timing if the plan has none for it. */
+/** Returns an intersection's timing in a plan, or its existing timing if the plan has none for it. */
 const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming | null => {
   const planned = plan?.intersections.find(({ id }) => id === intersection.id);
   return plan && planned ? { cycleS: plan.cycleS, ...planned } : filedTimingOf(intersection);
@@ -122,7 +122,7 @@ export const keepsFiledTimetable = (intersection: Intersection, plan: Plan | nul
   return timing !== null && findFiledTimetable(intersection, timing) !== undefined;
 };
 
-/** True if the plan leaves the intersection on a filed program that is actuated. */
+/** True if the plan leaves the intersection on an existing program that is actuated. */
 export const keepsFiledActuation = (intersection: Intersection, plan: Plan | null): boolean => {
   if (!intersection.programs?.[0]?.actuated) return false;
   const [timing, filed] = [findTiming(intersection, plan), filedTimingOf(intersection)];

@@ -31,7 +31,7 @@ export interface Deadline {
 }
 
 /**
- * Returns the waiting limit. A plan or program whose cycle is longer than the limit runs as filed;
+ * Returns the waiting limit. A plan or program whose cycle is longer than the limit runs unchanged;
  * reading the file warns about it.
  */
 export const limitMsOf = (state: ControllerState): number => {

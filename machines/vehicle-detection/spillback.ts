@@ -1,7 +1,7 @@
 /**
  * Detects spillback: a queue that reaches back to the upstream intersection blocks departures
  * there, even during green. The node that detects the queue reports the spillback in its forecast
- * message. The upstream node then reduces the weight of greens that lead only into links with
+ * message. The upstream node then plans no green for groups that lead only into links with
  * spillback, and gives the time to other traffic. Pure helper functions for `arrivals.ts`.
  *
  * Any other blocked exit is detected when the first vehicle of a queue does not move at green.

@@ -1150,7 +1150,7 @@ export const facts = {
   }),
   /**
    * The control mode or its reason has changed. `reason` says why the intersection is not under
-   * adaptive control, and is absent if it is.
+   * adaptive control, whatever `mode` says. It is absent while adaptive control runs.
    */
   'mode.changed': modeReportSchema,
 } as const;

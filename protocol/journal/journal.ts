@@ -201,7 +201,7 @@ export const journalTable = {
   }),
   /**
    * The control mode or its reason has changed. `reason` says why the intersection is not under
-   * adaptive control, and is absent if it is.
+   * adaptive control, whatever `mode` says. It is absent while adaptive control runs.
    */
   mode: Type.Object({ ...common, kind: Type.Literal('mode'), ...modeReportSchema.properties }),
   /**

@@ -52,9 +52,10 @@ export const formatStudyTables = (means: readonly StudyMean[]): string => {
   const scenarios = [...new Set(means.map(({ scenario }) => scenario))];
   const reference = findReference(means);
   const seeds = means[0]?.n ?? 0;
+  const baseline = reference === 'filed' ? 'the existing program (filed)' : reference;
   const notes = [
     seeds > 1 ? `means over ${seeds} seeds, ± 95 % confidence interval` : 'one seed',
-    ...(reference ? [`change against ${reference}, paired by seed`] : []),
+    ...(reference ? [`change against ${baseline}, paired by seed`] : []),
     ...(seeds > 1 ? ['longest red and teleports of the worst seed'] : []),
   ];
   return [
