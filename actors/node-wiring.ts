@@ -148,7 +148,7 @@ export class NodeWiring {
     for (const listener of this.#stopListeners) listener();
   }
 
-  readonly stateOf: GreenwaveNode['stateOf'] = (name) =>
+  readonly stateOf: GreenwaveNode['getSnapshot'] = (name) =>
     this.supervisor.system.get(name)?.getSnapshot();
 
   readonly writeJournal = (line: JournalLine): void => this.#options.journal?.(line);

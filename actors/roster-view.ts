@@ -18,7 +18,7 @@ export interface RosterView {
 }
 
 /** Returns undefined while the node belongs to no cluster. */
-export const readRosterView = (stateOf: GreenwaveNode['stateOf']): RosterView | undefined => {
+export const readRosterView = (stateOf: GreenwaveNode['getSnapshot']): RosterView | undefined => {
   const replica = stateOf('replica')?.context as Replica | undefined;
   const membership = stateOf('membership')?.context as Membership | undefined;
   const voters = replica ? votersOf(replica).voters : [];
@@ -31,7 +31,9 @@ export const readRosterView = (stateOf: GreenwaveNode['stateOf']): RosterView | 
   };
 };
 
-export const readQuorumStatus = (stateOf: GreenwaveNode['stateOf']): QuorumStatus | undefined => {
+export const readQuorumStatus = (
+  stateOf: GreenwaveNode['getSnapshot'],
+): QuorumStatus | undefined => {
   const view = readRosterView(stateOf);
   if (!view) return undefined;
   const { state, voters, liveStoreOf } = view;

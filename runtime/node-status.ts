@@ -96,8 +96,8 @@ const increment = (counts: Map<string, number>, name: string): void => {
 
 const contextOf = <C>(
   node: GreenwaveNode,
-  machine: Parameters<GreenwaveNode['stateOf']>[0],
-): C | undefined => node.stateOf(machine)?.context as C | undefined;
+  machine: Parameters<GreenwaveNode['getSnapshot']>[0],
+): C | undefined => node.getSnapshot(machine)?.context as C | undefined;
 
 const phiByPeer = (detector: Detector | undefined, nowMs: number): Record<string, number> => {
   if (!detector) return {};

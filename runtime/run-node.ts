@@ -315,7 +315,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     }),
     report,
   });
-  const stateOf: GreenwaveNode['stateOf'] = (concern) => now().stateOf(concern);
+  const stateOf: GreenwaveNode['getSnapshot'] = (concern) => now().getSnapshot(concern);
   const forecast = serveForecast({ district, node: id, stateOf, now: clock.now, report });
   return {
     get currentNode() {

@@ -43,7 +43,7 @@ export const buildIntersectionState = (
   node: SimulatedNode | undefined,
   frame: SensorFrame | undefined,
 ): IntersectionState => {
-  const phases = node?.standing === 'running' ? node.stateOf('phases') : undefined;
+  const phases = node?.standing === 'running' ? node.getSnapshot('phases') : undefined;
   const { current, next, shown, expected } = (phases?.context ?? {}) as Partial<PhasesContext>;
   const latest = next ?? current;
   // A program or a preemption can run a stage that the controller does not know.

@@ -18,10 +18,10 @@ export interface ClusterView {
   readonly isRemoved: boolean;
 }
 
-export const readReplica = (stateOf: GreenwaveNode['stateOf']) =>
+export const readReplica = (stateOf: GreenwaveNode['getSnapshot']) =>
   stateOf('replica')?.context as Replica | undefined;
 
-export const readClusterView = (stateOf: GreenwaveNode['stateOf']): ClusterView => {
+export const readClusterView = (stateOf: GreenwaveNode['getSnapshot']): ClusterView => {
   const membership = stateOf('membership')?.context as Membership | undefined;
   const peers = membership?.view.map(([node]) => node) ?? [];
   const replica = readReplica(stateOf);

@@ -116,7 +116,7 @@ interface ActiveContract {
 
 const getActiveContract = (observer: Observer): ActiveContract => {
   const state = observer.state();
-  const own = observer.node.stateOf('contract')?.context as { timing: Timing };
+  const own = observer.node.getSnapshot('contract')?.context as { timing: Timing };
   const { timing = own.timing, next } = state.contract ?? {};
   return { state, timing, next: next?.timing };
 };

@@ -241,7 +241,7 @@ class JoinedObserver implements Observer {
   }
 
   commonMs(): number | undefined {
-    const context = this.node.stateOf('timekeeper')?.context as Timekeeper | undefined;
+    const context = this.node.getSnapshot('timekeeper')?.context as Timekeeper | undefined;
     const offsetMs = context?.estimates.at(-1)?.offsetMs;
     return offsetMs === undefined ? undefined : realClock.now() + offsetMs;
   }
@@ -313,7 +313,7 @@ class JoinedObserver implements Observer {
   }
 
   #replica(): Replica | undefined {
-    return this.node.stateOf('replica')?.context as Replica | undefined;
+    return this.node.getSnapshot('replica')?.context as Replica | undefined;
   }
 
   /**

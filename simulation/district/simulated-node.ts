@@ -344,7 +344,7 @@ export class SimulatedNode {
       incarnation,
       disk,
       now: this.clock.now,
-      replica: () => this.stateOf('replica')?.context as Replica | undefined,
+      replica: () => this.getSnapshot('replica')?.context as Replica | undefined,
     };
   }
 }

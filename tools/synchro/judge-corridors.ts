@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
+import { median } from '../../integrations/event-log/measures/median.ts';
 import type { summariseUtdfRetiming } from '../../studies/capacity/output/summary.ts';
 import { MATCHING_SHARE_MIN } from '../../studies/corridor/turning-flows.ts';
 import type { Verification } from '../../studies/corridor/verification.ts';
@@ -63,7 +64,4 @@ for (const corridor of corridors.filter(({ name }) => only?.includes(name) ?? tr
   const isValid = Math.min(...matches) >= MATCHING_SHARE_MIN * before.movements;
   if (!isValid || mean - margin > LOSS_PERCENT_MAX) process.exitCode = 1;
 }
-changes.sort((a, b) => a - b);
-const middle = (changes.length - 1) / 2;
-const median = ((changes[Math.floor(middle)] ?? 0) + (changes[Math.ceil(middle)] ?? 0)) / 2;
-console.log(`\nMedian change in SUMO: ${formatChange(median)} %`);
+console.log(`\nMedian change in SUMO: ${formatChange(median(changes))} %`);

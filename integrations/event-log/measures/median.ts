@@ -1,4 +1,7 @@
-/** Computes the median of a list, and the median of a sliding window. */
+/**
+ * Computes the median of a list, and the median of a sliding window. Unlike the nearest-rank
+ * `quantile`, it averages the two middle values of an even sample.
+ */
 
 export const median = (values: readonly number[]): number =>
   medianOfSorted([...values].sort((one, other) => one - other));

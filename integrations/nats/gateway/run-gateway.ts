@@ -99,7 +99,7 @@ export const runGateway = async (
     withObserver(district, joining, async (observer) => {
       const { node } = observer;
       report(`discovered district ${district.name}`);
-      gateway.open(() => node.stateOf('replica')?.context as Replica | undefined);
+      gateway.open(() => node.getSnapshot('replica')?.context as Replica | undefined);
       operatorService.open(observer);
       const surveyAlarms = () => node.survey(SURVEY_DURATION_MS, { alarmChanges: true });
       surveyAlarms();

@@ -17,7 +17,7 @@ export class FallbackTime {
       for (const intersection of simulation.district.intersections) {
         if (intersection.node === undefined) continue;
         const node = simulation.node(intersection.node);
-        const phases = node.stateOf('phases');
+        const phases = node.getSnapshot('phases');
         const isRunning = phases !== undefined && followsPhases(phases);
         const mode = isRunning && (phases.context as Phases).mode.report.mode;
         this.#samples += 1;

@@ -188,7 +188,7 @@ class EvaluationRun {
     for (const intersection of this.#simulation.district.intersections) {
       const fingerprint = nodesOf(intersection).map((node) => {
         const simulatedNode = this.#simulation.node(node);
-        const phases = simulatedNode.stateOf('phases');
+        const phases = simulatedNode.getSnapshot('phases');
         const context = phases?.context as
           | { plan: unknown; expected: unknown; offsetMs: unknown; forecasts: ForecastCheck }
           | undefined;

@@ -4,6 +4,7 @@
  */
 
 import { computeIntervalStats, phiAfter } from '../../../machines/membership/phi-accrual.ts';
+import { quantile } from '../../../protocol/quantile.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 
@@ -38,8 +39,7 @@ export const computeSuspicionLevels = ({
   for (const [node, times] of arrivals) {
     if (times.length < MIN_HEARTBEATS) continue;
     const intervalsMs = times.slice(1).map((at, k) => at - (times[k] ?? at));
-    const sorted = intervalsMs.toSorted((a, b) => a - b);
-    const medianMs = sorted[sorted.length >> 1] ?? 0;
+    const medianMs = quantile(intervalsMs, 0.5);
     const distribution = computeIntervalStats(intervalsMs, {
       expectedMs: medianMs,
       floorMs: medianMs / 8,
