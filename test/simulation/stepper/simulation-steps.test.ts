@@ -4,6 +4,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type SimulateOptions, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
+import { further } from '../../breadth.ts';
 import { type Comparison, compareSteps } from './step-comparison.ts';
 
 const comparison: Comparison = { steps: 0, differences: [] };
@@ -37,7 +38,7 @@ test('compiled machines match XState in a small simulation', { timeout: 60_000 }
   expect(steps).toBeGreaterThan(2_000);
 });
 
-test.each([1, 2, 3])(
+test.each([1, ...further(2, 3)])(
   'compiled machines match XState with five nodes, heavy faults and shared intersections: seed %i',
   { tags: 'long', timeout: 300_000 },
   async (seed) => {
