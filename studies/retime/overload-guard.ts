@@ -17,9 +17,9 @@ import { type LightTiming, sumOf, type Timing } from './timing.ts';
 const LOAD_MAX = 0.9;
 /** A ratio that is already higher may rise by this much, because greens change in whole seconds. */
 const LOAD_TOLERANCE = 0.01;
-/** A movement that SUMO shows overloaded gets a limit of this fraction of the ratio that it had. */
+/** A movement that SUMO shows overloaded gets a target of this fraction of the ratio that it had. */
 const TIGHTENING = 0.9;
-/** The delay per vehicle with which the search is charged for a ratio of 1 above the limit. */
+/** The delay per vehicle with which the search is charged for a ratio of 1 above the target. */
 const PENALTY_S = 3600;
 /** Shorter demand is a burst, whose rate says nothing about capacity. */
 const DEMAND_S_MIN = 60;
@@ -29,14 +29,25 @@ const RESIDUAL_PERIOD_S = 600;
 /** A vehicle is part of a residual queue once it has lost this much time. */
 const QUEUED_AFTER_S = 20;
 
+interface MovementLimits {
+  /** The residual queue under the existing timing. */
+  readonly queue: number;
+  /** The highest ratio that a candidate may have. */
+  readonly limit: number;
+  /**
+   * The highest ratio that the search aims at. It may fall below the existing ratio, because a
+   * bottleneck upstream may have kept traffic away from the movement.
+   */
+  target: number;
+}
+
 export class OverloadGuard {
   readonly #network: QueueNetwork;
   readonly #lights: readonly FiledLight[];
   readonly #period: Period;
   readonly #flows: readonly (readonly (MovementFlow & Movement)[])[];
   readonly #loads = new WeakMap<LightTiming['durationsS'], number[]>();
-  /** The existing ratio and residual queue of each movement, and the limit of its ratio. */
-  readonly #existing: readonly { readonly load: number; readonly queue: number; limit: number }[];
+  readonly #limits: readonly MovementLimits[];
 
   /** `trips` are those of a run with the existing programs. */
   constructor(
@@ -51,11 +62,12 @@ export class OverloadGuard {
     const flows = measureFlows(model.network, this.#period);
     this.#flows = lights.map((_, light) => flows.filter((flow) => flow.light === light));
     const queues = this.#measureQueues(trips);
-    this.#existing = this.listLoads(lights.map(({ filed }) => filed)).map((load, k) => {
+    this.#limits = this.listLoads(lights.map(({ filed }) => filed)).map((load, k) => {
       const queue = queues[k] ?? 0;
       const isServed = load <= 1 || queue < RESIDUAL_VEHICLES;
       const toleratedLoad = Math.max(LOAD_MAX, load, Math.min(1, load + LOAD_TOLERANCE));
-      return { load, queue, limit: isServed ? toleratedLoad : Number.POSITIVE_INFINITY };
+      const limit = isServed ? toleratedLoad : Number.POSITIVE_INFINITY;
+      return { queue, limit, target: limit };
     });
   }
 
@@ -84,13 +96,13 @@ export class OverloadGuard {
     });
   }
 
-  /** Returns a delay for each light, which is 0 if its ratios are within their limits. */
+  /** Returns a delay for each light, which is 0 if its ratios are within their targets. */
   computePenaltiesS(timing: Timing): number[] {
     const loads = this.listLoads(timing);
     return this.#flows.map((flows) => {
       const excess = sumOf(
         flows.map(({ index }) =>
-          Math.max(0, (loads[index] ?? 0) - (this.#existing[index]?.limit ?? 0)),
+          Math.max(0, (loads[index] ?? 0) - (this.#limits[index]?.target ?? 0)),
         ),
       );
       return excess > 0
@@ -99,14 +111,16 @@ export class OverloadGuard {
     });
   }
 
-  /** Returns true if a run overloads a movement, and then lowers that movement's limit. */
+  /** Returns true if a run overloads a movement, and then lowers that movement's target. */
   checkRun(timing: Timing, trips: readonly MeasuredTrip[]): boolean {
-    let isOverloaded = this.computePenaltiesS(timing).some(Boolean);
+    let isOverloaded = false;
     const [loads, queues] = [this.listLoads(timing), this.#measureQueues(trips)];
-    for (const [k, existing] of this.#existing.entries()) {
-      const { queue, load, limit } = existing;
+    for (const [k, movement] of this.#limits.entries()) {
+      const { queue, limit, target } = movement;
+      const load = loads[k] ?? 0;
+      isOverloaded ||= load > limit;
       if (queue >= RESIDUAL_VEHICLES || (queues[k] ?? 0) < queue + RESIDUAL_VEHICLES) continue;
-      existing.limit = Math.max(load, Math.min(limit, TIGHTENING * (loads[k] ?? 0)));
+      movement.target = Math.min(target, TIGHTENING * load);
       isOverloaded = true;
     }
     return isOverloaded;

@@ -237,8 +237,9 @@ class Search implements SearchResult {
     );
     if (!challenger) return;
     const leader = this.#leader;
-    if (challenger.isOverloaded && leader?.isOverloaded === false) return;
-    if (leader?.isOverloaded === challenger.isOverloaded) {
+    // An overloaded leader cannot be the result, so no runs are spent on comparing with it.
+    if (leader?.isOverloaded === false) {
+      if (challenger.isOverloaded) return;
       const change = compareScores(challenger, leader);
       const isClearGain = change < -CLEAR_GAIN && this.#tried.length <= EARLY_CANDIDATES;
       if (!isClearGain && change < CLEAR_LOSS) await this.#runOtherSeeds(challenger, leader);

@@ -115,20 +115,30 @@ test('a timing is penalised if it overloads a movement that the existing timing 
   expect(penaltyOf(10)).toBeGreaterThan(0);
 });
 
+const serveEvery = (headwayS: number) =>
+  Array.from({ length: END_S / 6 }, (_, k) => ({
+    departS: 6 * k,
+    exitsS: [10 + headwayS * k],
+    edges: MAIN.split(' '),
+    type: '',
+    departLane: undefined,
+  }));
+
 test('a run is rejected if a queue no longer clears, unless it did not clear before', async () => {
   const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6 });
-  const serveEvery = (headwayS: number) =>
-    Array.from({ length: END_S / 6 }, (_, k) => ({
-      departS: 6 * k,
-      exitsS: [10 + headwayS * k],
-      edges: MAIN.split(' '),
-      type: '',
-      departLane: undefined,
-    }));
   const isRejected = (beforeS: number, afterS: number) =>
     new OverloadGuard(model, lights, model.period, serveEvery(beforeS)).checkRun(
       filed,
       serveEvery(afterS),
     );
   expect([isRejected(6, 6), isRejected(6, 7), isRejected(7, 8)]).toEqual([false, true, false]);
+});
+
+test('after an overload, the search aims below the existing ratio, which stays acceptable', async () => {
+  const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6 });
+  const guard = new OverloadGuard(model, lights, model.period, serveEvery(6));
+  expect(guard.checkRun(filed, serveEvery(7))).toBe(true);
+  expect(guard.computePenaltiesS(filed)[0]).toBeGreaterThan(0);
+  expect(guard.computePenaltiesS([{ durationsS: [40, 3, 20, 3], offsetS: 0 }])).toEqual([0]);
+  expect(guard.checkRun(filed, serveEvery(6))).toBe(false);
 });
