@@ -4,11 +4,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import { shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { createTempFolder, findFreePorts, removeTempFolder } from './scratch.ts';
 
 const TIMEOUT_S = 30;
@@ -20,7 +19,9 @@ const TIMEOUT_S = 30;
 export const startDistrict = async (cli: string): Promise<number> => {
   const folder = createTempFolder(true);
   const file = join(folder, 'district.json');
-  const district = JSON.parse(readFileSync(shippedDistrict, 'utf8')) as DistrictFile;
+  // Each revision runs its own file, because an earlier one rejects newer keys.
+  const bundled = join(dirname(cli), '../../districts/arterial.json');
+  const district = JSON.parse(readFileSync(bundled, 'utf8')) as DistrictFile;
   const [port] = await findFreePorts(1);
   writeFileSync(file, JSON.stringify({ ...district, name: 'bench', discovery: { port } }));
   const dark = new Set(district.intersections.map(({ id }) => id));
