@@ -26,7 +26,7 @@ await_background() {
 long_files=$(grep -rlE --include='*.test.ts' "@module-tag long|'long'" test)
 
 # These files can run on idle cores, because their timeouts are many times what they need.
-patient='model-checker/(election|genesis|merge|replica|roster|sabotage|voters)|scenarios/shared-hours'
+patient='model-checker/(election|genesis|merge|replica|roster|sabotage)|scenarios/shared-hours'
 patient="/($patient|tools/(synchro-bulbs|synchro-comparison|retiming-audit)|fallback/cycle)\.test"
 
 start_background vitest run --project waiting

@@ -50,7 +50,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
       const { district } = importUtdf(text, { name: 'tempe' });
       const controllers = readFiledControllers(text);
       // Sensor readings make a run eight times slower.
-      const sampled = sample(controllers, mode === 'coordinated, constant queues' ? 8 : 1);
+      const sampled = sample(controllers, mode === 'coordinated, constant queues' ? 16 : 1);
       const verdicts = controllers
         .filter((one) => sampled.includes(one) || exceptions.includes(one.id))
         .map((one) => judgeController(district, one, mode));

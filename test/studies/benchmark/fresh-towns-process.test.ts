@@ -11,6 +11,7 @@ import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts';
 import { generateScenario } from '../../../studies/benchmark/random-scenario.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
+import { further } from '../../breadth.ts';
 import { Process } from '../../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 
@@ -56,7 +57,7 @@ test.skipIf(!canRun)(
   { tags: 'long', timeout: 600_000 },
   async () => {
     const file = await generateScenario(join(folder, 'grid'), 'evaluation 2026-12-27', 'town-02');
-    for (const sensing of ['vehicles', 'loops,missed=10%'] as const) {
+    for (const sensing of ['loops,missed=10%', ...further('vehicles' as const)] as const) {
       const options = { control: 'adaptive', sensing, seed: 2, keepClearanceTimes: true } as const;
       const { figures } = await performRun({ file, options });
       expect(figures.teleports).toBeLessThanOrEqual(2);
