@@ -206,7 +206,7 @@ export const finishStep = (
   // green, the road beyond the intersection is blocked.
   const narrowed = idleS >= OTHER_GREEN_S && others.length > 0 ? others : previous.candidateGroups;
   return {
-    ...previous,
+    credit: previous.credit,
     fullS,
     counts,
     sharedVehicles,
@@ -225,6 +225,8 @@ export const finishStep = (
     }),
     turns: learnTurns(step, departures),
     departed: previous.departed + departures,
+    ...(previous.isMissing !== undefined && { isMissing: previous.isMissing }),
+    ...(previous.clearingS !== undefined && { clearingS: previous.clearingS }),
   };
 };
 
