@@ -39,7 +39,7 @@ const alone = [
 /** Tests of the web UI. A browser uses both cores at times, so they run one at a time. */
 const browser = ['test/visualizer/browser/*.test.ts'];
 /** Tests that take minutes but hardly any CPU time. They run beside the long simulations. */
-const waiting = ['test/e2e/held-output.test.ts'];
+const waiting = ['test/e2e/{held-output,inputs/tutorial,city/corridor}.test.ts'];
 /** Tests that use network namespaces as virtual hosts. */
 const network = ['test/network/**/*.test.ts'];
 /**
@@ -151,7 +151,15 @@ export default defineConfig({
           sequence: { groupOrder: 6 },
         },
       },
-      { test: { ...limits, name: 'waiting', include: waiting, sequence: { groupOrder: 7 } } },
+      {
+        test: {
+          ...limits,
+          name: 'waiting',
+          include: waiting,
+          maxWorkers: 3,
+          sequence: { groupOrder: 7 },
+        },
+      },
       {
         test: {
           ...limits,

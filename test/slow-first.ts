@@ -7,7 +7,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const SLOW = [
   /\/(timing-model|model-checker\/rights|ntcip\/steering|tools\/(forecasts|mutants))\.test/,
   /\/scenarios\/(maintenance|run-seed|sabotage|shared-sabotage|shared-seeds)\.test/,
-  /\/e2e\/(examples|.*-commands|generate|ntcip|package|released|up|city\/corridor|inputs\/tutorial)\.test/,
+  /\/e2e\/(examples|.*-commands|generate|ntcip|package|released|up)\.test/,
   /\/(fresh-towns|own-states)-process\.test/,
   /\/network\/(city|disks|faults|restarts)\.test/,
 ];
