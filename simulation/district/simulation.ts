@@ -104,17 +104,17 @@ const PROMISE_TURNS = 12;
 
 /**
  * Creates a deterministic simulation of a district. The simulation runs in virtual time and does
- * not use the host's clock, network or disk. Call `start` to start the nodes and `run` to advance
- * time.
+ * not use the host's clock, network or disk. Call `start` to start the nodes and `runFor` to
+ * advance time.
  *
  * @param options The district, the seed, and optional faults and callbacks.
  * @returns The simulation, with all nodes down.
  * @example
  * const simulation = createSimulation({ seed: 7, district: createDistrict(9) });
  * simulation.start();
- * await simulation.run(30_000);
+ * await simulation.runFor(30_000);
  * simulation.kill('n1');
- * await simulation.run(60_000);
+ * await simulation.runFor(30_000);
  * console.log(simulation.violations);
  */
 export const createSimulation = (options: SimulationOptions): Simulation => new Simulation(options);
@@ -238,7 +238,7 @@ export class Simulation {
   /**
    * Advances virtual time. Stops early at the first invariant violation; see `violations`.
    *
-   * @param untilMs The absolute virtual time to advance to, not a duration.
+   * @param untilMs The absolute virtual time to advance to, not a duration; see {@link runFor}.
    */
   async run(untilMs: number): Promise<void> {
     await this.#awaitPromises();
@@ -246,6 +246,18 @@ export class Simulation {
       this.counts.events += 1;
       if (this.#isOpening) await this.#awaitPromises();
     }
+  }
+
+  /**
+   * Advances virtual time by a duration. Stops early at the first invariant violation.
+   *
+   * @param durationMs The time to add to {@link now}.
+   * @throws A `RangeError` if the duration is negative or not finite.
+   */
+  async runFor(durationMs: number): Promise<void> {
+    if (!Number.isFinite(durationMs) || durationMs < 0)
+      throw new RangeError(`runFor needs a duration of 0 ms or more, but got ${durationMs}`);
+    await this.run(this.now() + durationMs);
   }
 
   /** Delivers a frame of sensor readings to the nodes of an intersection. */

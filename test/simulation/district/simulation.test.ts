@@ -220,3 +220,13 @@ test('the same seed produces a byte-identical journal, and another seed produces
   expect(await digest(11)).toBe(once);
   expect(await digest(12)).not.toBe(once);
 });
+
+test('runFor advances by its duration each time, and rejects an invalid one', async () => {
+  const simulation = createSimulation({ seed: 1, district: 1 });
+  simulation.start();
+  await simulation.runFor(1_000);
+  await simulation.runFor(1_000);
+  expect(simulation.now()).toBe(2_000);
+  for (const durationMs of [-1, Number.NaN, Number.POSITIVE_INFINITY])
+    await expect(simulation.runFor(durationMs)).rejects.toThrow(RangeError);
+});
