@@ -4,14 +4,14 @@
  */
 import type { ActorRefFrom } from 'xstate';
 import { type Replica, tentativeState } from '../machines/consensus/replica-state.ts';
-import type { descriptionMachine } from '../machines/membership/description.ts';
+import type { descriptionMachine } from '../machines/description/description.ts';
 import {
   type AgreedDescription,
   bindingOf,
   findAssignment,
   recoverDescription,
   selectDescription,
-} from '../machines/membership/description-choice.ts';
+} from '../machines/description/description-choice.ts';
 import { pendingCarried } from '../machines/merge/carried.ts';
 import { keptDescriptionOf } from '../machines/replicated-state/merges.ts';
 import { assert } from '../protocol/assert.ts';

@@ -4,7 +4,7 @@ import type { AnyActorLogic, InspectionEvent } from 'xstate';
 import type {
   AgreedDescription,
   DescriptionChoice,
-} from '../machines/membership/description-choice.ts';
+} from '../machines/description/description-choice.ts';
 import type { concerns } from '../machines/node.ts';
 import type { Forecast } from '../machines/vehicle-detection/platoon-forecast.ts';
 import type { decode, encode } from '../protocol/cluster/codec.ts';

@@ -6,7 +6,7 @@
  */
 import type { GreenwaveNode } from '../actors/node.ts';
 import { emptyStoredState, type Store, volatileStore } from '../actors/storage.ts';
-import type { AgreedDescription } from '../machines/membership/description-choice.ts';
+import type { AgreedDescription } from '../machines/description/description-choice.ts';
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { newIncarnation, newStoreId, openLevelStore } from './store/level-store.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';

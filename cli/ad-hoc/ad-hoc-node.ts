@@ -37,7 +37,7 @@ interface OutputOptions {
   readonly crashes?: string;
 }
 
-/** The wording is part of the protocol (`machines/membership/enrolment.ts`). */
+/** The wording is part of the protocol (`machines/description/enrolment.ts`). */
 const isRetiredRejection = (reason: string) => /^district\.admit: \S+ was retired/.test(reason);
 
 const isHidden = (line: JournalLine): boolean => {

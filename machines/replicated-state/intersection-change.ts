@@ -12,7 +12,7 @@
  * - The change deletes all right-of-way leases, and none is granted while the changeover is
  *   pending. A partitioned node may still use its leases, but only beside other old leases.
  * - A node uses leases only while it runs the description of the state that contains them
- *   (`membership/description.ts`).
+ *   (`description/description.ts`).
  * - The changeover ends when *every* node has confirmed (`order.ready`) that its driver has
  *   loaded the new description and has then shown red for the longer of the old and the new
  *   clearance. No cabinet shows green between its confirmation and the last one, so all cabinets

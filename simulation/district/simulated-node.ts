@@ -11,7 +11,7 @@ import type { OpenLamps } from '../../actors/lamps.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
 import type { SensorListener } from '../../actors/sensors.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { AgreedDescription } from '../../machines/membership/description-choice.ts';
+import type { AgreedDescription } from '../../machines/description/description-choice.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';

@@ -9,7 +9,7 @@ import { type DescriptionSource, loadDescription } from '../../cabinet/descripti
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { AgreedDescription } from '../../machines/membership/description-choice.ts';
+import type { AgreedDescription } from '../../machines/description/description-choice.ts';
 import { descriptionOf } from '../../machines/replicated-state/intersection-change.ts';
 import { DRIVER_COMMANDS, DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';

@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { descriptionMachine } from '../../machines/membership/description.ts';
+import { descriptionMachine } from '../../machines/description/description.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
 const file = {

@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { enrolmentMachine } from '../../machines/membership/enrolment.ts';
+import { enrolmentMachine } from '../../machines/description/enrolment.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
 const timing = {

@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { reloadMachine } from '../../machines/membership/reload.ts';
+import { reloadMachine } from '../../machines/description/reload.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
 const starts = {

@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { startupMachine } from '../../machines/membership/startup.ts';
+import { startupMachine } from '../../machines/description/startup.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
 const intersection = {

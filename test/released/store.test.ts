@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { openLevelStore, readDistrict } from '../../index.ts';
-import { selectDescription } from '../../machines/membership/description-choice.ts';
+import { selectDescription } from '../../machines/description/description-choice.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { RELEASES, releasedFile } from './releases.ts';

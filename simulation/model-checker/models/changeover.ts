@@ -10,8 +10,8 @@ import { assign, emit, setup } from 'xstate';
 import {
   type Context as Description,
   descriptionMachine,
-} from '../../../machines/membership/description.ts';
-import { reloadMachine } from '../../../machines/membership/reload.ts';
+} from '../../../machines/description/description.ts';
+import { reloadMachine } from '../../../machines/description/reload.ts';
 import { apply } from '../../../machines/replicated-state/apply-command.ts';
 import {
   descriptionOf,

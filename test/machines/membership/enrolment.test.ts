@@ -3,7 +3,7 @@
  * removed.
  */
 import { describe, expect, test } from 'vitest';
-import { type EnrolmentInput, enrolmentMachine } from '../../../machines/membership/enrolment.ts';
+import { type EnrolmentInput, enrolmentMachine } from '../../../machines/description/enrolment.ts';
 import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { crossroad } from '../../e2e/crossroads.ts';

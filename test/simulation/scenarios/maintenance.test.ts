@@ -96,14 +96,14 @@ test.each([
   {
     fault: 'a node always runs its file',
     invariant: 'boards are checked',
-    file: 'machines/membership/description-choice.ts',
+    file: 'machines/description/description-choice.ts',
     replace: '? file : agreed',
     by: '? file : file',
   },
   {
     fault: 'a connected board does not wait for the log',
     invariant: 'boards are checked',
-    file: 'machines/membership/startup.ts',
+    file: 'machines/description/startup.ts',
     replace: '!context.isVerified && hasContact(context)',
     by: 'false',
   },
