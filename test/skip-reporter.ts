@@ -2,7 +2,6 @@
 import type { Reporter, TestModule, Vitest } from 'vitest/node';
 import { platformTags } from './platform-tags.ts';
 
-const LONG = 'are long (npm run test:all)';
 const OTHER = 'need a program, root or GREENWAVE_TEST_DATA (see CONTRIBUTING.md)';
 
 export class SkipReporter implements Reporter {
@@ -16,14 +15,13 @@ export class SkipReporter implements Reporter {
     if (!this.#vitest) return;
     const { testNamePattern, tagsFilter = [] } = this.#vitest.config;
     // Tests that another filter excludes cannot be told from those that lack something.
-    if (testNamePattern || tagsFilter.some((filter) => filter !== '!long')) return;
+    if (testNamePattern || tagsFilter.length > 0) return;
     const counts = new Map<string, number>();
     for (const module of modules) {
       for (const { tags } of module.children.allTests('skipped')) {
         const unmet = platformTags.find(({ name, skip }) => skip && tags.includes(name));
-        const isLong = tagsFilter.length > 0 && tags.includes('long');
         const other = module.ok() ? OTHER : 'are in a file that failed';
-        const reason = unmet?.description ?? (isLong ? LONG : other);
+        const reason = unmet?.description ?? other;
         counts.set(reason, (counts.get(reason) ?? 0) + 1);
       }
     }

@@ -233,12 +233,6 @@ const findImportCycle = (): string[] => {
   return [];
 };
 
-test('only test files use the tag `long`, because run-rest.sh searches them for it', () => {
-  const tagging = tests.filter(({ text }) => /tags: .*'long'/.test(text));
-  expect(tagging.length).toBeGreaterThan(10);
-  expect(tagging.map(({ path }) => path).filter((path) => !path.endsWith('.test.ts'))).toEqual([]);
-});
-
 describe('pure code', () => {
   const IMPURE = [
     'Date\\.',
@@ -317,7 +311,7 @@ describe('every file', () => {
   test('has a kebab-case name that is not generic', () => {
     const misnamed = all.filter(({ path }) => {
       if (isEntryPoint(path)) return false;
-      const name = basename(path).replace(/(\.test)?\.tsx?$/, '');
+      const name = basename(path).replace(/((\.ci|\.sweep)?\.test)?\.tsx?$/, '');
       return (
         !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name) ||
         ['index', 'utils', 'util', 'helpers', 'helper', 'common', 'types', 'misc'].includes(name)

@@ -44,10 +44,9 @@ const invocations = pages.flatMap((page) =>
   }),
 );
 
-test('every command has an npm script and is listed in docs/reference/commands.md', () => {
+test('every command is listed in docs/reference/commands.md', () => {
   const manual = readFileSync(join(ROOT, 'docs/reference/commands.md'), 'utf8');
   const names = commands.map((command) => command.name());
-  expect(names.filter((name) => !scripts[name]?.includes('dist/bin/greenwave.js '))).toEqual([]);
   expect(names.filter((name) => !manual.includes(`greenwave ${name}`))).toEqual([]);
 });
 

@@ -1,7 +1,6 @@
 /**
  * Checks that a store of an earlier release, which may have neither a history nor the features of
  * its members, is handed over whole in a merge.
- * @module-tag long
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -30,7 +30,7 @@ export const election = {
   },
   byHand: {
     ...equivalent,
-    'Only a faulty peer or the node itself would send such a message, and the generated tests use neither as a sender. test/simulation/scenarios/byzantine.test.ts covers these messages on complete nodes.':
+    'Only a faulty peer or the node itself would send such a message, and the generated tests use neither as a sender. test/simulation/scenarios/byzantine.ci.test.ts covers these messages on complete nodes.':
       [
         'isFromLeader: without event.from !== context.id',
         'isFromLeader: without event.term === context.term',

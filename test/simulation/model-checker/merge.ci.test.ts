@@ -1,0 +1,50 @@
+/**
+ * Checks merges exhaustively, and that the search detects faults in a copy of the real machines.
+ */
+import { expect, test } from 'vitest';
+import type * as Search from '../../../simulation/model-checker/breadth-first-search.ts';
+import type * as Space from '../../../simulation/model-checker/cluster-state-space.ts';
+import type * as Models from '../../../simulation/model-checker/models/merge.ts';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { copyOf } from './sabotaged-copy.ts';
+
+test(
+  'a merge loses no committed order, and two clusters never yield to each other',
+  () => expectExhausted(modelOf('merge')),
+  SEARCH_TIMEOUT_MS,
+);
+
+test.each([
+  {
+    fault: 'a node moves although its log has changed since its handover',
+    file: 'machines/membership/merge.ts',
+    replace: ' && covers(event.confirmed.version, version)',
+    by: '',
+    found: /was committed, but is in no store/,
+  },
+  {
+    fault: 'a handover is confirmed before it is committed',
+    file: 'machines/membership/merge.ts',
+    replace: '{ merges, index, term } = context.committed;',
+    by: '{ index, term } = context.committed, merges = mergesOf(replayLog(log).state);',
+    found: /was committed, but is in no store/,
+  },
+  {
+    fault: 'a cluster that has decided to yield still accepts the other one',
+    file: 'machines/merge/merge-response.ts',
+    replace: 'if (decided?.yields) return {};',
+    by: '',
+    found: /yield to each other/,
+  },
+])(
+  'the model checker finds a violation if $fault',
+  async ({ found, ...sabotage }) => {
+    const copy = copyOf(sabotage);
+    const load = (file: string) => copy.load(`simulation/model-checker/${file}`);
+    const { explore } = (await load('breadth-first-search.ts')) as typeof Search;
+    const { StateSpace } = (await load('cluster-state-space.ts')) as typeof Space;
+    const { merge } = (await load('models/merge.ts')) as typeof Models;
+    expect(explore(new StateSpace(merge)).wrong).toMatch(found);
+  },
+  SEARCH_TIMEOUT_MS,
+);

@@ -1,0 +1,22 @@
+/**
+ * Model-checks log replication when the leader changes while its entries are in flight, in every
+ * interleaving and with a bounded number of message losses. The model runs the same machines as a
+ * real node.
+ */
+import { test } from 'vitest';
+import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+
+/**
+ * The expected size of the state space when messages are never duplicated. `greenwave check`
+ * explores the full model.
+ */
+const withoutDuplicates = { counts: { states: 979_353, transitions: 5_150_671, depth: 36 } };
+
+test(
+  'committed entries are preserved and logs match in every state of one leader change',
+  () => {
+    const { bounds, ...model } = modelOf('replica');
+    expectExhausted({ ...model, ...withoutDuplicates, bounds: { ...bounds, duplicates: 0 } });
+  },
+  SEARCH_TIMEOUT_MS,
+);

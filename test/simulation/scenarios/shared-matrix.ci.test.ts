@@ -1,0 +1,31 @@
+/**
+ * Runs seeded simulations of a shared intersection that states an intergreen matrix and all other
+ * timing rules, with preemptions, clock drift, crashes and partitions.
+ */
+import { expect, test } from 'vitest';
+import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import { simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { timed } from '../../machines/shared-intersection/timed-intersection.ts';
+
+const district = { ...createSharedDistrict([3]), intersections: [timed] };
+
+test.each([
+  [1, 'none'],
+  [3, 'heavy'],
+  [2, 'light'],
+] as const)(
+  'a shared intersection with a matrix violates no invariant (seed %i, faults: %s)',
+  async (seed, faults) => {
+    const outcome = await simulate({
+      seed,
+      nodes: 3,
+      district,
+      faults,
+      shared: true,
+      durationMs: 6 * 60_000,
+    });
+    expect(outcome.violations).toEqual([]);
+    expect(outcome.greens).toBeGreaterThan(5);
+  },
+  120_000,
+);
