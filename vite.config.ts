@@ -14,6 +14,7 @@ export default defineConfig({
   root: at('visualizer'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
+  resolve: { alias: { stream: at('visualizer/sources/import/missing-stream.ts') } },
   worker: { format: 'es', rolldownOptions: { output } },
   build: {
     outDir: at('dist/page'),
@@ -22,6 +23,8 @@ export default defineConfig({
     // No asset is inlined, so that the content security policy can forbid all inline content.
     assetsInlineLimit: 0,
     modulePreload: false,
+    // The district's page has about 700 kB, and is usually served by the same host.
+    chunkSizeWarningLimit: 1000,
     rolldownOptions: { input: [at('visualizer/index.html'), at('visualizer/centre.html')], output },
   },
 });
