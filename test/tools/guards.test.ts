@@ -10,11 +10,11 @@ import { sampleAlternately } from '../../tools/bench/suite/run.ts';
 describe('a performance guard', () => {
   test.each([
     ['failover', 2000, 2001],
-    ['idleCpu', 2000, 2001],
+    ['idleCpu', 1500, 1501],
     ['memory', 1300, 1301],
-    ['up', 2000, 2001],
-    ['memoryCommits', 250, 249],
-    ['diskCommits', 250, 249],
+    ['up', 1500, 1501],
+    ['memoryCommits', 1500, 1501],
+    ['diskCommits', 1500, 1501],
   ] as const)('%s passes at %d and fails at %d against a baseline of 1000', (name, good, bad) => {
     const check = (median: number) =>
       checkGuard(GUARDS[name], { current: [0, median, 1e6], baseline: [1000] }).hasPassed;
@@ -28,10 +28,10 @@ describe('a performance guard', () => {
   test('is printed with its ratio, limit and result', () => {
     const text = formatGuards([
       checkGuard(GUARDS.failover, { current: [60], baseline: [40] }),
-      checkGuard(GUARDS.up, { current: [4500], baseline: [3000] }),
+      checkGuard(GUARDS.up, { current: [4800], baseline: [3000] }),
     ]);
     expect(text).toMatch(/failover time +│ 1\.50 × +│ at most 2 × +│ pass/);
-    expect(text).toMatch(/leader +│ 1\.50 ×, \+1500 ms +│ at most \+1000 ms +│ FAIL/);
+    expect(text).toMatch(/leader +│ 1\.60 × +│ at most 1\.5 × +│ FAIL/);
   });
 });
 

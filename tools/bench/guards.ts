@@ -1,7 +1,7 @@
 /**
- * Performance regression checks. Each check compares the median result of the current revision with
- * that of a baseline revision measured in the same run. The limits are relative, because absolute
- * figures depend on the host and its load.
+ * Performance guards. Each compares the median of the current revision with that of the previous
+ * release, measured in the same run. The limits are ratios, because absolute figures depend on the
+ * host. Costs are measured in CPU time, because elapsed time depends on the host's load.
  */
 import { createTable } from './figure-table.ts';
 import { summariseSamples } from './statistics.ts';
@@ -9,32 +9,23 @@ import { summariseSamples } from './statistics.ts';
 export interface Guard {
   readonly label: string;
   readonly unit: string;
-  /**
-   * Regression limits. `maxRatio` and `minRatio` apply to the ratio of the current value to the
-   * baseline value. `maxIncrease` applies to their difference.
-   */
-  readonly kind: 'maxRatio' | 'minRatio' | 'maxIncrease';
-  readonly limit: number;
+  /** The largest permitted ratio of the current value to the baseline value. */
+  readonly ratioMax: number;
 }
 
 export const GUARDS = {
-  failover: { label: 'failover time', unit: 'ms', kind: 'maxRatio', limit: 2 },
-  idleCpu: { label: 'CPU time of an idle follower', unit: 'ms/s', kind: 'maxRatio', limit: 2 },
-  memory: { label: 'resident memory of a node', unit: 'MB', kind: 'maxRatio', limit: 1.3 },
-  up: { label: 'greenwave up, time to first leader', unit: 'ms', kind: 'maxIncrease', limit: 1000 },
-  memoryCommits: {
-    label: 'throughput in memory',
-    unit: 'commits/s',
-    kind: 'minRatio',
-    limit: 0.25,
-  },
-  diskCommits: { label: 'throughput on disk', unit: 'commits/s', kind: 'minRatio', limit: 0.25 },
+  // A failover is mostly waiting, so CPU time would not show a regression.
+  failover: { label: 'failover time', unit: 'ms', ratioMax: 2 },
+  idleCpu: { label: 'CPU time of an idle follower', unit: 'ms/s', ratioMax: 1.5 },
+  memory: { label: 'resident memory of a node', unit: 'MB', ratioMax: 1.3 },
+  up: { label: 'greenwave up, CPU time to first leader', unit: 'ms', ratioMax: 1.5 },
+  memoryCommits: { label: 'CPU time per commit, in memory', unit: 'µs', ratioMax: 1.5 },
+  diskCommits: { label: 'CPU time per commit, on disk', unit: 'µs', ratioMax: 1.5 },
 } as const satisfies Record<string, Guard>;
 
 export interface GuardResult {
   readonly guard: Guard;
   readonly ratio: number;
-  readonly increase: number;
   readonly hasPassed: boolean;
 }
 
@@ -46,30 +37,16 @@ export const checkGuard = (
   guard: Guard,
   samples: { readonly current: readonly number[]; readonly baseline: readonly number[] },
 ): GuardResult => {
-  const current = summariseSamples(samples.current).median;
-  const baseline = summariseSamples(samples.baseline).median;
-  const ratio = current / baseline;
-  const increase = current - baseline;
-  const hasPassed = {
-    maxRatio: ratio <= guard.limit,
-    minRatio: ratio >= guard.limit,
-    maxIncrease: increase <= guard.limit,
-  }[guard.kind];
-  return { guard, ratio, increase, hasPassed };
+  const ratio =
+    summariseSamples(samples.current).median / summariseSamples(samples.baseline).median;
+  return { guard, ratio, hasPassed: ratio <= guard.ratioMax };
 };
 
 export const formatGuards = (results: readonly GuardResult[]): string => {
   const table = createTable(['guard', 'current vs. baseline', 'limit', 'result']);
-  for (const { guard, ratio, increase, hasPassed } of results) {
-    const { label, unit, kind, limit } = guard;
-    const times = `${ratio.toFixed(2)} ×`;
-    const difference = `${increase < 0 ? '' : '+'}${Math.round(increase)} ${unit}`;
-    const comparison = {
-      maxRatio: [times, `at most ${limit} ×`],
-      minRatio: [times, `at least ${limit} ×`],
-      maxIncrease: [`${times}, ${difference}`, `at most +${limit} ${unit}`],
-    }[kind];
-    table.push([label, ...comparison, hasPassed ? 'pass' : 'FAIL']);
+  for (const { guard, ratio, hasPassed } of results) {
+    const limit = `at most ${guard.ratioMax} ×`;
+    table.push([guard.label, `${ratio.toFixed(2)} ×`, limit, hasPassed ? 'pass' : 'FAIL']);
   }
   return table.toString();
 };

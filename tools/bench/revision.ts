@@ -1,9 +1,8 @@
 /** Locates or builds the revisions of Greenwave that a benchmark measures. */
-import { execFileSync } from 'node:child_process';
 import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { createTempFolder } from './processes/scratch.ts';
+import { buildRevision } from '../releases/releases.ts';
 
 /** The repository root, relative to `dist/tools/bench/`. */
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -50,23 +49,6 @@ export const locateRevision = (name: string, directory: string): Revision => {
 };
 
 export const currentRevision = (): Revision => locateRevision(CURRENT, ROOT);
-
-/**
- * Exports a Git revision to a temporary directory, and builds it with its own dependencies. The
- * directory is removed when this process exits.
- */
-const buildRevision = (revision: string): string => {
-  const directory = createTempFolder(true);
-  const archive = join(directory, 'source.tar');
-  // Standard output is reserved for the results.
-  const run = (cwd: string, program: string, ...args: string[]) =>
-    execFileSync(program, args, { cwd, stdio: ['ignore', process.stderr.fd, 'inherit'] });
-  run(ROOT, 'git', 'archive', '--output', archive, revision);
-  run(directory, 'tar', '-xf', archive);
-  // No separate build step is needed, because the package's `prepare` script runs the build.
-  run(directory, 'npm', 'ci', '--include=dev', '--no-audit', '--no-fund');
-  return directory;
-};
 
 /** Resolves the argument of `--compare`: the directory of a built checkout, or a Git revision. */
 export const baselineRevision = (argument: string): Revision =>

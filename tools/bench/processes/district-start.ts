@@ -8,15 +8,19 @@ import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { readTreeCpuMs } from './measured-process.ts';
 import { createTempFolder, findFreePorts, removeTempFolder } from './scratch.ts';
 
 const TIMEOUT_S = 30;
 
-/**
- * Starts the bundled six-node district on a free port and returns the start-up time in
- * milliseconds. A red lamp counts as lit.
- */
-export const startDistrict = async (cli: string): Promise<number> => {
+export interface DistrictStart {
+  readonly ms: number;
+  /** CPU time of all processes of the district. It is available only on Linux. */
+  readonly cpuMs: number;
+}
+
+/** Starts the bundled six-node district on a free port. A red lamp counts as lit. */
+export const startDistrict = async (cli: string): Promise<DistrictStart> => {
   const folder = createTempFolder(true);
   const file = join(folder, 'district.json');
   // Each revision runs its own file, because an earlier one rejects newer keys.
@@ -29,20 +33,20 @@ export const startDistrict = async (cli: string): Promise<number> => {
   const startMs = performance.now();
   const up = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] });
   let hasLeader = false;
-  let elapsedMs: number | undefined;
+  let cost: DistrictStart | undefined;
   createInterface({ input: up.stdout }).on('line', (text) => {
     const line = JSON.parse(text) as JournalLine;
     if (line.kind === 'lamps') dark.delete(line.intersection);
     hasLeader ||= line.kind === 'fact' && line.event.type === 'election.elected';
-    if (!hasLeader || dark.size > 0 || elapsedMs !== undefined) return;
-    elapsedMs = performance.now() - startMs;
+    if (!hasLeader || dark.size > 0 || cost !== undefined) return;
+    cost = { ms: performance.now() - startMs, cpuMs: readTreeCpuMs(up.pid ?? 0) };
     up.kill('SIGTERM');
   });
   await once(up, 'close');
   removeTempFolder(folder);
-  if (elapsedMs === undefined)
+  if (cost === undefined)
     throw new Error(
       `greenwave up did not light all lamps and elect a leader within ${TIMEOUT_S} s`,
     );
-  return elapsedMs;
+  return cost;
 };

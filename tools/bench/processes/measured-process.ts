@@ -1,7 +1,7 @@
 /** Runs any program as a child process and reads its CPU time and memory from Linux's `/proc`. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 /** Linux reports CPU time to user space in ticks of 10 ms (`USER_HZ`). */
@@ -9,11 +9,33 @@ const TICK_MS = 10;
 /** Number of trailing output lines that are shown when a process exits unexpectedly. */
 const LAST_LINES_MAX = 5;
 
+/** Returns the fields of `/proc/PID/stat` after the program name, which may contain any character. */
+const splitStat = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+
 /** Parses the sum of user and system CPU time, in milliseconds, from `/proc/PID/stat`. */
 export const parseCpuMs = (stat: string): number => {
-  // In `/proc/PID/stat`, the program name is enclosed in parentheses and may contain any character.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = splitStat(stat);
   return (Number(fields[11]) + Number(fields[12])) * TICK_MS;
+};
+
+/** Returns the CPU time of a process and its running descendants, in milliseconds. */
+export const readTreeCpuMs = (pid: number): number => {
+  if (process.platform !== 'linux') return Number.NaN;
+  const stats = readdirSync('/proc')
+    .filter((name) => /^\d+$/.test(name))
+    .flatMap((name) => {
+      try {
+        const stat = readFileSync(`/proc/${name}/stat`, 'utf8');
+        return { id: Number(name), parent: Number(splitStat(stat)[1]), cpuMs: parseCpuMs(stat) };
+      } catch {
+        return []; // The process exited after /proc was listed.
+      }
+    });
+  const sumTree = (root: number): number =>
+    stats
+      .filter(({ parent }) => parent === root)
+      .reduce((sum, { id }) => sum + sumTree(id), stats.find(({ id }) => id === root)?.cpuMs ?? 0);
+  return sumTree(pid);
 };
 
 /** Parses the resident memory, in MB, from `/proc/PID/status`. */

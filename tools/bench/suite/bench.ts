@@ -4,6 +4,7 @@
  * bound.
  */
 import { Command, InvalidArgumentError } from 'commander';
+import { PREVIOUS_RELEASE, RELEASES } from '../../releases/releases.ts';
 import { FigureTable } from '../figure-table.ts';
 import { formatGuards } from '../guards.ts';
 import { baselineRevision, currentRevision } from '../revision.ts';
@@ -52,7 +53,7 @@ const command = new Command('bench')
   .option('--only <parts>', `comma-separated list of: ${PART_NAMES.join(', ')}`, parseParts)
   .option(
     '--compare <baseline>',
-    'also measure this baseline: a Git revision or the directory of a built checkout',
+    'also measure this baseline: a Git revision or the directory of a built checkout (default with --only guards: the previous release)',
   )
   .option('--kills <n>', 'number of failovers for each system', parseCount, 11)
   .option('--loads <n>', 'number of throughput and start-up samples for each system', parseCount, 5)
@@ -68,9 +69,6 @@ const command = new Command('bench')
 const { only, compare, ...options } = command.opts<
   BenchOptions & { only?: string[]; compare?: string }
 >();
-if (only?.includes('guards') && compare === undefined) {
-  command.error('error: the "guards" benchmark requires a baseline; add --compare');
-}
 
 // A normal exit runs the handlers that stop child processes and remove temporary directories.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -87,7 +85,8 @@ const prepareBaseline = (argument: string) => {
 };
 
 const current = currentRevision();
-const baseline = compare === undefined ? undefined : prepareBaseline(compare);
+const compared = compare ?? (only?.includes('guards') ? RELEASES[PREVIOUS_RELEASE] : undefined);
+const baseline = compared === undefined ? undefined : prepareBaseline(compared);
 const run: BenchRun = {
   options,
   current,

@@ -9,11 +9,14 @@ import { measureIdle } from './idle.ts';
 import type { BenchRun } from './run.ts';
 import { measureDistrictStart, measureNodeStart } from './startup.ts';
 
+/** In its first minutes, a node spends much of its CPU time on JIT compilation. */
+const WARM_UP_MS = 210_000;
+
 export const benchGuards = async (fullRun: BenchRun): Promise<void> => {
   const run = { ...fullRun, options: { ...fullRun.options, peers: false } };
   const { current, baseline, table } = run;
   if (!baseline) {
-    table.note('The regression checks were skipped because they require --compare.');
+    table.note('The guards were skipped. Run them with --only guards.');
     return;
   }
   const check = (guard: Guard, samples: Samples<number>) => {
@@ -25,13 +28,13 @@ export const benchGuards = async (fullRun: BenchRun): Promise<void> => {
       }),
     );
   };
-  const commitRates = async (storage: 'memory' | 'disk') => {
+  const commitCosts = async (storage: 'memory' | 'disk') => {
     const samples = await withVoters(run, storage, (clusters) => measureThroughput(run, clusters));
-    return mapSamples(samples, ({ commitsPerS }) => commitsPerS);
+    return mapSamples(samples, ({ cpuMicros }) => cpuMicros);
   };
 
   check(GUARDS.failover, await measureFailover(run));
-  const idle = await measureIdle(run, 5, []);
+  const idle = await measureIdle(run, 5, [], WARM_UP_MS);
   check(
     GUARDS.idleCpu,
     mapSamples(idle, ({ cpuMsPerS }) => cpuMsPerS),
@@ -41,7 +44,10 @@ export const benchGuards = async (fullRun: BenchRun): Promise<void> => {
     GUARDS.memory,
     mapSamples(starts, ({ residentMB }) => residentMB),
   );
-  check(GUARDS.up, await measureDistrictStart(run));
-  check(GUARDS.memoryCommits, await commitRates('memory'));
-  check(GUARDS.diskCommits, await commitRates('disk'));
+  check(
+    GUARDS.up,
+    mapSamples(await measureDistrictStart(run), ({ cpuMs }) => cpuMs),
+  );
+  check(GUARDS.memoryCommits, await commitCosts('memory'));
+  check(GUARDS.diskCommits, await commitCosts('disk'));
 };

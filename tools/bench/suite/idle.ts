@@ -25,6 +25,7 @@ export const measureIdle = async (
   run: BenchRun,
   nodes: number,
   peers: readonly ('etcd' | 'Serf')[],
+  settleMs = SETTLE_MS,
 ): Promise<Samples<IdleUsage>> => {
   log(`${nodes} idle nodes …`);
   const clusters = new Map<string, IdleCluster>();
@@ -37,7 +38,7 @@ export const measureIdle = async (
     const cluster = name === 'etcd' ? EtcdCluster.start(nodes, false) : SerfCluster.start(nodes);
     clusters.set(name, await cluster);
   }
-  await wait(SETTLE_MS);
+  await wait(settleMs);
   const samples = await Promise.all(
     [...clusters].map(
       async ([name, cluster]) => [name, await cluster.measureIdle(IDLE_S)] as const,

@@ -5,7 +5,7 @@
 import { mapSamples, type Samples } from '../figure-table.ts';
 import { startEtcd } from '../peers/etcd.ts';
 import { startRaftNode } from '../peers/hashicorp-raft.ts';
-import { startDistrict } from '../processes/district-start.ts';
+import { type DistrictStart, startDistrict } from '../processes/district-start.ts';
 import type { StartupCost } from '../processes/measured-cluster.ts';
 import { startNode } from '../processes/node-start.ts';
 import { type BenchRun, log, sampleAlternately, selectPeers } from './run.ts';
@@ -24,11 +24,8 @@ export const measureNodeStart = (run: BenchRun): Promise<Samples<StartupCost>> =
   return sampleAlternately(systems, run.options.loads, ({ start }) => start());
 };
 
-/**
- * Measures the time from starting `greenwave up` until all lamps are lit and a leader is elected,
- * in milliseconds.
- */
-export const measureDistrictStart = (run: BenchRun): Promise<Samples<number>> => {
+/** Measures `greenwave up` until all lamps are lit and a leader is elected. */
+export const measureDistrictStart = (run: BenchRun): Promise<Samples<DistrictStart>> => {
   log('greenwave up …');
   return sampleAlternately(run.revisions, run.options.loads, ({ cli }) => startDistrict(cli));
 };
@@ -50,6 +47,6 @@ export const benchStartup = async (run: BenchRun): Promise<void> => {
   );
   table.addEach(
     { label: 'greenwave up, time to first leader', unit: 'ms' },
-    await measureDistrictStart(run),
+    mapSamples(await measureDistrictStart(run), ({ ms }) => ms),
   );
 };

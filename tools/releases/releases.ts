@@ -1,0 +1,51 @@
+/**
+ * Builds earlier releases from Git history, for the tests with mixed releases and the performance
+ * guards. Each build is kept in `.releases/`, so that it is made only once.
+ */
+import { execFileSync, spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
+
+const ROOT = resolvePackagePath('./');
+const BUILDS = join(ROOT, '.releases');
+
+/** The commit of each earlier release. */
+export const RELEASES = { '0.1.0': '29cc434', '0.2.0': '9f78aa0', '0.3.0': '9a29bca' } as const;
+export const PREVIOUS_RELEASE = '0.3.0';
+
+/** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
+export const findCommit = (revision: string): string | undefined => {
+  const args = ['rev-parse', '--verify', '--quiet', `${revision}^{commit}`];
+  const { status, stdout } = spawnSync('git', args, { cwd: ROOT, encoding: 'utf8' });
+  return status === 0 ? stdout.trim() : undefined;
+};
+
+/**
+ * Builds a Git revision with its own dependencies, and returns the directory of the checkout.
+ *
+ * @throws If the history lacks the revision, or if the build fails.
+ */
+export const buildRevision = (revision: string): string => {
+  const commit = findCommit(revision);
+  if (commit === undefined) throw new Error(`the Git history has no revision ${revision}`);
+  const checkout = join(BUILDS, commit);
+  if (existsSync(checkout)) return checkout;
+
+  // A build gets its name only when it is complete, so an interrupted one is never used.
+  mkdirSync(BUILDS, { recursive: true });
+  const draft = mkdtempSync(`${checkout}-`);
+  const run = (cwd: string, program: string, ...args: string[]) =>
+    execFileSync(program, args, { cwd, stdio: 'pipe' });
+  try {
+    run(ROOT, 'git', 'archive', '--output', join(draft, 'source.tar'), commit);
+    run(draft, 'tar', '-xf', 'source.tar');
+    // The package's `prepare` script runs the build.
+    run(draft, 'npm', 'ci', '--include=dev', '--prefer-offline', '--no-audit', '--no-fund');
+    // Another process may have built the same revision in the meantime.
+    if (!existsSync(checkout)) renameSync(draft, checkout);
+  } finally {
+    rmSync(draft, { recursive: true, force: true });
+  }
+  return checkout;
+};
