@@ -1,13 +1,23 @@
-/** Runs commands of the previous release, whose `dist/bin/greenwave.js` is `GREENWAVE_PREVIOUS`. */
-import type { LaunchOptions } from '../processes.ts';
+/** Runs commands of earlier releases, which are built from Git history on first use. */
+import { join } from 'node:path';
+import { buildRevision, findCommit, RELEASES } from '../../tools/releases/releases.ts';
+import type { LaunchOptions } from './processes.ts';
 
-export type Release = 'current' | 'previous';
+export type EarlierRelease = keyof typeof RELEASES;
+export type Release = 'current' | EarlierRelease;
 
-export const hasPreviousRelease = process.env['GREENWAVE_PREVIOUS'] !== undefined;
-if (!hasPreviousRelease) console.log('skipping mixed releases: GREENWAVE_PREVIOUS is not set');
+/** Replaces this release's program, the second argument, with the one in `$0`. */
+const RUN_OTHER_PROGRAM = 'node=$1; shift 2; exec "$node" "$0" "$@"';
 
-/** The wrapper replaces the script, which is its second argument. */
-const WRAPPER = ['sh', '-c', 'node=$1; shift 2; exec "$node" "$GREENWAVE_PREVIOUS" "$@"', 'sh'];
+/** Returns whether a release can be built, and prints a message if it cannot. */
+export const hasRelease = (release: Release): boolean => {
+  if (release === 'current' || findCommit(RELEASES[release])) return true;
+  console.log(`skipping release ${release}: the Git history lacks ${RELEASES[release]}`);
+  return false;
+};
 
-export const launchOptionsOf = (release: Release): LaunchOptions =>
-  release === 'previous' ? { via: WRAPPER } : {};
+export const launchOptionsOf = (release: Release): LaunchOptions => {
+  if (release === 'current') return {};
+  const program = join(buildRevision(RELEASES[release]), 'dist/bin/greenwave.js');
+  return { via: ['sh', '-c', RUN_OTHER_PROGRAM, program] };
+};

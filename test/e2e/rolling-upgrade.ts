@@ -1,23 +1,17 @@
 /**
- * Upgrades a running district from earlier releases, one process at a time, and gives commands of
- * both releases at every step. The test builds nothing: `GREENWAVE_RELEASES` lists the
- * `dist/bin/greenwave.js` of each earlier release, separated by colons. It takes several minutes.
+ * Upgrades a running district from an earlier release, one process at a time, and gives commands of
+ * both releases in between.
  */
-import { delimiter, resolve } from 'node:path';
-import { test } from 'vitest';
+import type { TestContext } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
+import { RELEASES } from '../../tools/releases/releases.ts';
 import { crossroads } from './crossroads.ts';
+import { type EarlierRelease, launchOptionsOf, type Release } from './earlier-releases.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
-const releases = (process.env['GREENWAVE_RELEASES'] ?? '').split(delimiter).filter(Boolean);
 const HOSTS = [1, 2, 3];
 const COMMAND_MS = 90_000;
-/** Replaces this release's program, the second argument, with the one in `$0`. */
-const RUN_OTHER_PROGRAM = 'node=$1; shift 2; exec "$node" "$0" "$@"';
-
-/** The path of an earlier release's program, or undefined for this release. */
-type Build = string | undefined;
 
 class MixedDistrict {
   readonly sandbox = new Sandbox();
@@ -32,23 +26,22 @@ class MixedDistrict {
     this.sandbox.file('town.json', this.file);
   }
 
-  launch(build: Build, words: string): Process {
-    const via = build === undefined ? [] : ['sh', '-c', RUN_OTHER_PROGRAM, resolve(build)];
-    return this.sandbox.launch(words.split(' '), { via });
+  launch(build: Release, words: string): Process {
+    return this.sandbox.launch(words.split(' '), launchOptionsOf(build));
   }
 
   /** Runs a command, and returns its exit code followed by its output. */
-  async run(build: Build, words: string): Promise<string> {
+  async run(build: Release, words: string): Promise<string> {
     const command = this.launch(build, `${words} town.json --key-file town.operator.key`);
     return `${await command.ended(COMMAND_MS)} ${command.stdout}${command.stderr}`;
   }
 
-  startDriver(host: number, build: Build): void {
+  startDriver(host: number, build: Release): void {
     const words = `lamps town.json x${host} --driver memory --key-file town.key --json`;
     this.drivers.get(host)?.push(this.launch(build, words));
   }
 
-  async startNode(host: number, build: Build): Promise<void> {
+  async startNode(host: number, build: Release): Promise<void> {
     const words = `node town.json n${host} --data n${host} --lamps own --key-file town.key --json`;
     const node = this.launch(build, words);
     this.nodes.set(host, node);
@@ -62,12 +55,12 @@ class MixedDistrict {
       running.signal('SIGTERM');
       await running.ended();
     }
-    if (withDriver) this.startDriver(host, undefined);
-    await this.startNode(host, undefined);
+    if (withDriver) this.startDriver(host, 'current');
+    await this.startNode(host, 'current');
   }
 
   async status(): Promise<DistrictStatus> {
-    const text = await this.run(undefined, 'status --json --for 2');
+    const text = await this.run('current', 'status --json --for 2');
     return JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
   }
 
@@ -94,80 +87,78 @@ class MixedDistrict {
   }
 }
 
-if (releases.length === 0) {
-  test('a rolling upgrade from earlier releases', ({ skip }) =>
-    skip('set GREENWAVE_RELEASES to the dist/bin/greenwave.js of earlier releases'));
+export interface Upgrade {
+  readonly release: EarlierRelease;
+  /** The hosts after whose driver's upgrade commands are given. They follow every node's upgrade. */
+  readonly checkedDrivers: readonly number[];
 }
 
-test.concurrent.for(releases.map((release, index) => ({ release, index })))(
-  'a rolling upgrade from $release blocks no log and shows no unsafe lamp',
-  { timeout: 1_200_000 },
-  async ({ release, index }, { expect, onTestFinished }) => {
-    const district = new MixedDistrict(discoveryPort(index));
-    onTestFinished(() => district.sandbox.clear());
-    await district.launch(release, 'key town.key').ended(COMMAND_MS);
-    const help = district.launch(release, '--help');
-    await help.ended(COMMAND_MS);
-    const hasOrders = /^\s+order\b/m.test(help.stdout);
-    // The release that added `history` was the first whose nodes announce their features.
-    const announcesFeatures = /^\s+history\b/m.test(help.stdout);
+export const expectRollingUpgrade = async (
+  { release, checkedDrivers }: Upgrade,
+  { expect, onTestFinished }: TestContext,
+): Promise<void> => {
+  const district = new MixedDistrict(discoveryPort(Object.keys(RELEASES).indexOf(release)));
+  onTestFinished(() => district.sandbox.clear());
+  await district.launch(release, 'key town.key').ended(COMMAND_MS);
+  const help = district.launch(release, '--help');
+  await help.ended(COMMAND_MS);
+  const hasOrders = /^\s+order\b/m.test(help.stdout);
+  // The release that added `history` was the first whose nodes announce their features.
+  const announcesFeatures = /^\s+history\b/m.test(help.stdout);
 
-    /** `refusal` is the expected reason why this release's order is refused, if it is. */
-    const giveCommands = async (step: string, target: number, refusal?: RegExp) => {
-      const give = async (build: Build, words: string, expected = /^0 /) => {
-        const result = await district.run(build, words);
-        expect(result, `${step}: ${build ?? 'this release'}: ${words}`).toMatch(expected);
-        return result.startsWith('0 ');
-      };
-      const x = `x${target}`;
-      if (await give(undefined, `order ${x} dark`, refusal))
-        await give(undefined, `order ${x} normal`);
-      // A leader of this release refuses the old client's order while a member announces nothing.
-      if (
-        hasOrders &&
-        (await give(release, `order ${x} flash`, refusal && /^0 |^2 .*newer release/s))
-      )
-        await give(release, `order ${x} normal`);
-      for (const build of [undefined, release]) {
-        await give(build, `plan ${district.writePlan()}`);
-        await give(build, `preempt ${x} ${build ? 'NS' : 'EW'} --for 8`);
-      }
-      const committed = Math.max(...district.appliedIndexes());
-      await expect
-        .poll(() => Math.min(...district.appliedIndexes()), { timeout: 20_000, message: step })
-        .toBeGreaterThanOrEqual(committed);
+  /** `refusal` is the expected reason why this release's order is refused, if it is. */
+  const giveCommands = async (step: string, target: number, refusal?: RegExp) => {
+    const give = async (build: Release, words: string, expected = /^0 /) => {
+      const result = await district.run(build, words);
+      expect(result, `${step}: ${build}: ${words}`).toMatch(expected);
+      return result.startsWith('0 ');
     };
-
-    for (const host of HOSTS) district.startDriver(host, release);
-    await Promise.all(HOSTS.map((host) => district.startNode(host, release)));
-    const naming = (hosts: number[]) =>
-      announcesFeatures
-        ? undefined
-        : new RegExp(`^2 .*${hosts.map((k) => `n${k}`).join(', ')}`, 's');
-    await giveCommands('before the upgrade', 1, naming(HOSTS));
-
-    // The leader goes second, so that both an old and a new node are likely to lead a mixed district.
-    const leader = Number((await district.status()).groups[0]?.leader?.slice(1));
-    const [first = 0, last = 0] = HOSTS.filter((host) => host !== leader);
-    const oldDriver = hasOrders ? undefined : /^2 .*lamp driver is too old/s;
-    let old = HOSTS;
-    for (const host of [first, leader, last]) {
-      await district.upgrade(host, { withDriver: false });
-      old = old.filter((other) => other !== host);
-      await giveCommands(`after n${host}`, host, old.length > 0 ? naming(old) : oldDriver);
+    const x = `x${target}`;
+    if (await give('current', `order ${x} dark`, refusal))
+      await give('current', `order ${x} normal`);
+    // A leader of this release refuses the old client's order while a member announces nothing.
+    if (
+      hasOrders &&
+      (await give(release, `order ${x} flash`, refusal && /^0 |^2 .*newer release/s))
+    )
+      await give(release, `order ${x} normal`);
+    for (const build of ['current', release] as const) {
+      await give(build, `plan ${district.writePlan()}`);
+      await give(build, `preempt ${x} ${build === 'current' ? 'EW' : 'NS'} --for 8`);
     }
-    for (const host of HOSTS) {
-      await district.upgrade(host, { withDriver: true });
-      await giveCommands(`after the driver of x${host}`, host);
-    }
+    const committed = Math.max(...district.appliedIndexes());
+    await expect
+      .poll(() => Math.min(...district.appliedIndexes()), { timeout: 20_000, message: step })
+      .toBeGreaterThanOrEqual(committed);
+  };
 
-    const { groups, alarms } = await district.status();
-    expect([groups.map(({ view }) => view), alarms]).toEqual([[['n1', 'n2', 'n3']], []]);
-    const checker = createSafetyChecker(district.file.intersections);
-    for (const { lines } of [...district.drivers.values()].flat()) {
-      for (const line of lines) if (line.kind === 'lamps') checker.see(line);
-    }
-    expect(checker.verdict().unsafe).toEqual([]);
-    expect(checker.verdict().lines).toBeGreaterThan(300);
-  },
-);
+  for (const host of HOSTS) district.startDriver(host, release);
+  await Promise.all(HOSTS.map((host) => district.startNode(host, release)));
+  const naming = (hosts: number[]) =>
+    announcesFeatures ? undefined : new RegExp(`^2 .*${hosts.map((k) => `n${k}`).join(', ')}`, 's');
+  await giveCommands('before the upgrade', 1, naming(HOSTS));
+
+  // The leader goes second, so that both an old and a new node are likely to lead a mixed district.
+  const leader = Number((await district.status()).groups[0]?.leader?.slice(1));
+  const [first = 0, last = 0] = HOSTS.filter((host) => host !== leader);
+  const oldDriver = hasOrders ? undefined : /^2 .*lamp driver is too old/s;
+  let old = HOSTS;
+  for (const host of [first, leader, last]) {
+    await district.upgrade(host, { withDriver: false });
+    old = old.filter((other) => other !== host);
+    await giveCommands(`after n${host}`, host, old.length > 0 ? naming(old) : oldDriver);
+  }
+  for (const host of HOSTS) {
+    await district.upgrade(host, { withDriver: true });
+    if (checkedDrivers.includes(host)) await giveCommands(`after the driver of x${host}`, host);
+  }
+
+  const { groups, alarms } = await district.status();
+  expect([groups.map(({ view }) => view), alarms]).toEqual([[['n1', 'n2', 'n3']], []]);
+  const checker = createSafetyChecker(district.file.intersections);
+  for (const { lines } of [...district.drivers.values()].flat()) {
+    for (const line of lines) if (line.kind === 'lamps') checker.see(line);
+  }
+  expect(checker.verdict().unsafe).toEqual([]);
+  expect(checker.verdict().lines).toBeGreaterThan(300);
+};

@@ -1,7 +1,7 @@
 /**
  * After a fault of a NATS server, every event that still exists reaches the control centre, or an
  * alarm names the district. The servers are real; the gateway's engine and the control centre run in
- * this process. `hours-faults.test.ts` repeats this with real processes and an earlier release.
+ * this process. `faults.sweep.test.ts` repeats this with real processes and earlier releases.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';

@@ -1,25 +1,18 @@
 /**
- * Injects each server fault into a city of real processes, with the current and the previous release
- * on either side. Every event that still exists must reach the control centre within a minute, or an
+ * Injects each server fault into a city of real processes, with the current or an earlier release on
+ * either side. Every event that still exists must reach the control centre within a minute, or an
  * alarm must name the district. All cities observe one district, whose lamp driver fails regularly.
- *
- * `GREENWAVE_PREVIOUS` is the path of the previous release's `dist/bin/greenwave.js`. The first
- * `nats-server` on the `PATH` is used.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test, vi } from 'vitest';
 import type { TimelineEvent } from '../../../integrations/nats/centre/timeline.ts';
 import { streamsOf } from '../../../integrations/nats/subjects.ts';
-import { ConfiguredCity } from '../../e2e/city/configured-city.ts';
-import { hasNats } from '../../e2e/city/nats.ts';
-import {
-  hasPreviousRelease,
-  launchOptionsOf,
-  type Release,
-} from '../../e2e/city/previous-release.ts';
-import { crossroads } from '../../e2e/crossroads.ts';
-import { type RunningDistrict, startDistrict } from '../../e2e/district.ts';
-import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
+import { crossroads } from '../crossroads.ts';
+import { type RunningDistrict, startDistrict } from '../district.ts';
+import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';
+import { discoveryPort, Sandbox } from '../processes.ts';
+import { ConfiguredCity } from './configured-city.ts';
+import { hasNats } from './nats.ts';
 
 const LIMIT_MS = 60_000;
 /** Earlier gateways poll for alarms every 10 s. */
@@ -68,16 +61,18 @@ const FAULTS = {
 
 const CASES: [keyof typeof FAULTS, gateway: Release, centre: Release, 'events' | 'alarm'][] = [
   ['repeated event', 'current', 'current', 'events'],
-  ['repeated event', 'previous', 'current', 'events'],
-  ['repeated event', 'current', 'previous', 'events'],
+  ['repeated event', '0.2.0', 'current', 'events'],
+  ['repeated event', 'current', '0.2.0', 'events'],
   ['leaf store lost', 'current', 'current', 'events'],
-  ['leaf store lost', 'previous', 'current', 'alarm'],
-  ['leaf store lost', 'current', 'previous', 'events'],
+  ['leaf store lost', '0.2.0', 'current', 'alarm'],
+  ['leaf store lost', 'current', '0.2.0', 'events'],
+  ['leaf store lost', '0.3.0', 'current', 'events'],
+  ['leaf store lost', 'current', '0.3.0', 'events'],
   ['leaf store lost, gateway restarted', 'current', 'current', 'events'],
-  ['leaf store lost, gateway restarted', 'previous', 'current', 'events'],
+  ['leaf store lost, gateway restarted', '0.2.0', 'current', 'events'],
   ['hub store lost', 'current', 'current', 'events'],
-  ['hub store lost, centre restarted', 'previous', 'current', 'events'],
-  ['misspelt domain', 'previous', 'current', 'alarm'],
+  ['hub store lost, centre restarted', '0.2.0', 'current', 'events'],
+  ['misspelt domain', '0.2.0', 'current', 'alarm'],
   ['no domain', 'current', 'current', 'alarm'],
   ['the hub’s domain', 'current', 'current', 'alarm'],
   ['--keep changed', 'current', 'current', 'events'],
@@ -113,9 +108,9 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
     { timeout: 600_000 },
     async ([fault, gatewayRelease, centreRelease, outcome], context) => {
       const { expect, onTestFinished, skip, task } = context;
-      skip(!hasPreviousRelease && [gatewayRelease, centreRelease].includes('previous'));
-      // The previous release cannot log in with a password.
-      const isOpen = centreRelease === 'previous';
+      skip(![gatewayRelease, centreRelease].every(hasRelease));
+      // Release 0.2.0 cannot log in with a password.
+      const isOpen = centreRelease === '0.2.0';
       const city = await ConfiguredCity.open(sandbox);
       if (isOpen) await city.start('hub', (text) => `${text}no_auth_user: centre\n`);
       const hub = isOpen ? ['--nats', city.optionsFor('hub').nats] : city.argumentsFor('hub');

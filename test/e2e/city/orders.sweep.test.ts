@@ -7,15 +7,11 @@ import { connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../protocol/cluster/audit.ts';
 import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
-import { hasNats, NatsServer } from '../../e2e/city/nats.ts';
-import {
-  hasPreviousRelease,
-  launchOptionsOf,
-  type Release,
-} from '../../e2e/city/previous-release.ts';
-import { crossroads } from '../../e2e/crossroads.ts';
-import { type RunningDistrict, startDistrict } from '../../e2e/district.ts';
-import { discoveryPort, type LaunchOptions, type Process, Sandbox } from '../../e2e/processes.ts';
+import { crossroads } from '../crossroads.ts';
+import { type RunningDistrict, startDistrict } from '../district.ts';
+import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';
+import { discoveryPort, type LaunchOptions, type Process, Sandbox } from '../processes.ts';
+import { hasNats, NatsServer } from './nats.ts';
 
 const sandbox = new Sandbox();
 let run: RunningDistrict;
@@ -110,17 +106,17 @@ describe.skipIf(!hasNats('orders over a failing link'))('an order', { timeout: 4
     },
   );
 
-  test.skipIf(!hasPreviousRelease)(
+  test.skipIf(!hasRelease('0.2.0'))(
     'passes between releases, and its author is recorded',
     async () => {
-      const previous = launchOptionsOf('previous');
+      const previous = launchOptionsOf('0.2.0');
       expect((await greenwave(['order', 'x1', 'flash'], previous)).code).toBe(0);
       expect((await readHistory()).at(-1)).toMatchObject({
         kind: 'order.give',
         by: { via: 'nats' },
       });
 
-      await startGateway('previous');
+      await startGateway('0.2.0');
       expect((await greenwave(['status'])).code).toBe(0);
       expect((await greenwave(['order', 'x1', 'normal'])).code).toBe(0);
       expect((await greenwave(['order', '--all', 'dark', '--for', '1h', '--by', 'ann'])).code).toBe(
