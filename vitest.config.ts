@@ -81,7 +81,7 @@ const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
 export default defineConfig({
   test: {
     reporters: ['default', new SkipReporter()],
-    tags: [...platformTags, { name: 'long' }, { name: 'repeated' }],
+    tags: platformTags,
     projects,
   },
 });

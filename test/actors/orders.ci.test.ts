@@ -4,9 +4,7 @@ import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { TestDistrict } from './test-district.ts';
 
-test('a preempt input that is forced on holds its green until the override ends, and observers see the override and the lamps', {
-  tags: ['long'],
-}, async () => {
+test('a preempt input that is forced on holds its green until the override ends, and observers see the override and the lamps', async () => {
   const town = new TestDistrict(1);
   const { node, lines } = await town.open('n1');
   const watcher = await town.open('watcher', { isObserver: true });

@@ -10,13 +10,10 @@ import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import { further } from '../breadth.ts';
 import { MachineRunner, only } from '../machines/machine-runner.ts';
 import { crossroads } from '../machines/signal-control/two-stage-intersection.ts';
 
 const MINUTE_MS = 60_000;
-/** The minutes of each half hour that are checked. Plans change only at its beginning. */
-const CHECKED_MINUTES = [0, 1, ...further(...Array.from({ length: 27 }, (_, k) => k + 2)), 29];
 const HOLIDAYS = ['01-01', '05-01', '2026-04-03', '12-25'];
 
 const state: State = {
@@ -126,7 +123,6 @@ test('the correct plan is active throughout a year', () => {
   const wrong: string[] = [];
   const seen = new Set<string>();
   for (; nowMs < endMs; nowMs += MINUTE_MS) {
-    if (!CHECKED_MINUTES.includes((nowMs / MINUTE_MS) % 30)) continue;
     sendLocalTime();
     const expected = expectedPlanAt(nowMs);
     seen.add(expected);

@@ -49,9 +49,7 @@ const readMode = (path: string) =>
     socket.write(serialiseLampLine({ type: 'lamps.status' }));
   });
 
-test('on a hung disk, latched lamps keep flashing and the driver reports that the latch was not persisted', {
-  tags: 'long',
-}, async () => {
+test('on a hung disk, latched lamps keep flashing and the driver reports that the latch was not persisted', async () => {
   const home = temporaryFolder();
   simulateHungDisk(home);
   const { driver, exit, socket, text } = start(home);
@@ -72,9 +70,7 @@ test('on a hung disk, latched lamps keep flashing and the driver reports that th
   expect(await exit).toBe(0);
 });
 
-test('a driver that crashes with a hung disk leaves the lamps red, exits with code 4 and leaves no child process', {
-  tags: 'long',
-}, async () => {
+test('a driver that crashes with a hung disk leaves the lamps red, exits with code 4 and leaves no child process', async () => {
   const home = temporaryFolder();
   simulateHungDisk(home);
   const { driver, exit, socket } = start(home, ...crashAfter('refused'));
@@ -88,9 +84,7 @@ test('a driver that crashes with a hung disk leaves the lamps red, exits with co
   }
 });
 
-test('a latch is persisted even if the I/O process has just been killed', {
-  tags: 'long',
-}, async () => {
+test('a latch is persisted even if the I/O process has just been killed', async () => {
   const home = temporaryFolder();
   const { driver, socket, latch } = start(home);
   await send(socket, 1);
@@ -101,9 +95,7 @@ test('a latch is persisted even if the I/O process has just been killed', {
   await vi.waitFor(() => expect(stored()).toContain('north'), SOON);
 });
 
-test('a driver survives an I/O process that dies with an unread job', {
-  tags: 'long',
-}, async () => {
+test('a driver survives an I/O process that dies with an unread job', async () => {
   const home = temporaryFolder();
   const { driver, socket, latch } = start(home);
   await send(socket, 1);
@@ -118,7 +110,7 @@ test('a driver survives an I/O process that dies with an unread job', {
   await send(socket, 1);
 });
 
-test('a driver reloads its key file when the file changes', { tags: 'long' }, async () => {
+test('a driver reloads its key file when the file changes', async () => {
   const home = temporaryFolder();
   const file = join(home, 'town.key');
   createKeyFile(file, { district: [newDistrictKey('seal')] });

@@ -203,7 +203,7 @@ test('a second driver for the same intersection reports the first one and exits'
 });
 
 test('a second driver for the same bulbs reports the first one and exits, even with a different TMPDIR and path', {
-  tags: ['long', 'linux'],
+  tags: 'linux',
 }, async () => {
   const [home, elsewhere] = [temporaryFolder(), temporaryFolder()];
   const file = quickDistrictFile(home);

@@ -38,9 +38,7 @@ test('a paused reader does not block the driver and loses no lines', async () =>
   expect(await exit).toBe(0);
 });
 
-test('the driver survives a reader that exits, and the next reader receives complete lines', {
-  tags: 'long',
-}, async () => {
+test('the driver survives a reader that exits, and the next reader receives complete lines', async () => {
   const pipe = new NamedPipe(join(temporaryFolder(), 'pipe'));
   const { driver, socket, exit, latch } = startLamps({ stdio: ['ignore', pipe.fd, pipe.fd] });
   await send(socket, 1);
@@ -57,9 +55,7 @@ test('the driver survives a reader that exits, and the next reader receives comp
   expect(readdirSync(latch)).toEqual([]);
 });
 
-test('a killed I/O process is replaced, and the possible loss of lines is reported', {
-  tags: 'long',
-}, async () => {
+test('a killed I/O process is replaced, and the possible loss of lines is reported', async () => {
   const { driver, socket } = startLamps({ stdio: ['ignore', 'pipe', 'inherit'] });
   let text = '';
   driver.stdout?.on('data', (bytes) => {
@@ -82,7 +78,6 @@ test.each([
   ['a crash', 4, crashAfter('latecomer')],
 ])(
   'after %s, the driver exits promptly with the right code even if its output is not read',
-  { tags: 'long' },
   async (how, code, flags) => {
     const pipe = new NamedPipe(join(temporaryFolder(), 'pipe'));
     const { driver, socket, exit } = startLamps({ stdio: ['ignore', pipe.fd, pipe.fd], flags });
@@ -127,7 +122,7 @@ test('a custom driver keeps running and loses no lines while its output is not r
   expect(await exit).toEqual([0, null]);
 });
 
-test('a node keeps running while its output is not read', { tags: 'long' }, async () => {
+test('a node keeps running while its output is not read', async () => {
   const home = temporaryFolder();
   const pipe = new NamedPipe(join(home, 'pipe'));
   const lamps = createServer().listen(join(home, 's'));

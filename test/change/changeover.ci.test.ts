@@ -21,7 +21,7 @@ const lastLamps = (district: ChangingDistrict) => district.lampsOf('x1').at(-1)?
 const order = (district: ChangingDistrict, kind: 'dark' | 'flash') =>
   void district.host('n3').node?.propose({ kind: 'order.give', intersection: 'x1', order: kind });
 
-describe('a power cut leaves the old or the new description', { tags: ['long'] }, () => {
+describe('a power cut leaves the old or the new description', () => {
   test.each([
     ['after the file is copied', SINGLE, ALL, -200, 'old'],
     ['before the node knows of the change', SINGLE, ['n1'], -200, 'new'],
@@ -152,7 +152,7 @@ const withCrossing = (base: Intersection): Intersection => ({
 test.each([
   ['added at an intersection with one node', before, withCrossing(before)],
   ['removed at a shared intersection', withCrossing(SHARED.before), SHARED.before],
-])('a signal group is %s only under an order', { tags: ['long'] }, async (_, from, to) => {
+])('a signal group is %s only under an order', async (_, from, to) => {
   const district = await startDistrict(from);
   const cabinets = [...district.hosts.values()].filter(({ filed }) => filed.id === 'x1');
   const agreed = () =>
@@ -180,9 +180,7 @@ test.each([
   expect([cabinets.flatMap(({ alarms }) => alarms), district.failures]).toEqual([[], []]);
 });
 
-test('a shared intersection waits for a cabinet that is cut off with old leases', {
-  tags: ['long'],
-}, async () => {
+test('a shared intersection waits for a cabinet that is cut off with old leases', async () => {
   const district = await startDistrict(SHARED.before);
   for (const id of ['n1', 'n2']) district.host(id).copyFile(districtWith(SHARED.after));
   district.network.partition([['n1', 'n3'], ['n2']]);

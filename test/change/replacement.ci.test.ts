@@ -69,7 +69,7 @@ test('a board with a wrong file shows no green until the agreed file is copied',
   expect(board.alarms).toEqual([]);
 });
 
-describe('a replacement board', { tags: ['long'] }, () => {
+describe('a replacement board', () => {
   test.each<[string, DistrictFile, Condition]>([
     ['on a slow link', wrong, slowLink],
     ['with expect 1 on a slow link', { ...wrong, expect: 1 }, slowLink],
@@ -161,7 +161,7 @@ describe('a replacement board', { tags: ['long'] }, () => {
   });
 });
 
-describe('after an operator changes the roster', { tags: ['long'] }, () => {
+describe('after an operator changes the roster', () => {
   test('a retired node shows no green, even after a restart without its network', async () => {
     const district = await startDistrict(agreed);
     const retire = { nodes: [], intersections: ['x1'] };

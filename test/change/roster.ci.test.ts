@@ -35,7 +35,7 @@ const start = async (file = threeNodes) => {
   return { district, leader, state, commit, retire, voters };
 };
 
-describe('a stopped node', { tags: ['long'] }, () => {
+describe('a stopped node', () => {
   test('keeps its vote, so that the district survives the loss of the leader', async () => {
     const { district, leader, voters } = await start();
     await district.host('n1').stopNode();
@@ -78,7 +78,7 @@ describe('a stopped node', { tags: ['long'] }, () => {
   });
 });
 
-describe('retiring', { tags: ['long'] }, () => {
+describe('retiring', () => {
   test.each([2, 3, 4])(
     'the running leader of %i nodes ends its vote and its greens for good',
     async (count) => {
@@ -122,9 +122,7 @@ describe('retiring', { tags: ['long'] }, () => {
   });
 });
 
-test('a shared intersection loses a node and regains it, without a violation', {
-  tags: ['long'],
-}, async () => {
+test('a shared intersection loses a node and regains it, without a violation', async () => {
   const { district, state, commit } = await start(districtWith(SHARED.before));
   for (const [{ before: to }, nodes] of [
     [SINGLE, ['n1']],

@@ -13,7 +13,6 @@ beforeEach(() => {
 afterEach(() => sandbox.clear());
 
 test('a Synchro file is retimed into five files, and is never overwritten', {
-  tags: 'long',
   timeout: 2 * LIMIT_MS,
 }, async () => {
   const file = sandbox.file('street.csv', `\ufeff${generateUtdfStreet(2)}`);

@@ -107,9 +107,7 @@ test('the node arms the cycle again after a preemption', async () => {
   expect(await runFor(300_000)).toEqual(CYCLING);
 });
 
-test('peers raise an alarm during fallback, and a pending order applies when the node returns', {
-  tags: ['long'],
-}, async () => {
+test('peers raise an alarm during fallback, and a pending order applies when the node returns', async () => {
   const { simulation, runFor } = await startDistrict({ count: 3 });
   const findAlarm = () =>
     simulation.place('n2').alarms.find(({ alarm }) => alarm === 'fallbackActive');
@@ -145,9 +143,7 @@ test('a node that takes over does not repeat a pedestrian clearance in all-red',
   expect(Math.max(...redsMs)).toBeLessThan(10_000);
 });
 
-test('every group is served while the node crashes every 15 s, and a stable node takes over', {
-  tags: ['long'],
-}, async () => {
+test('every group is served while the node crashes every 15 s, and a stable node takes over', async () => {
   const { simulation, runFor } = await startDistrict({ control: 'fixed' });
   for (let afterMs = 0; afterMs < 180_000; afterMs += 15_000) {
     simulation.at(simulation.now() + afterMs, () => simulation.kill('n1'));

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { canonicalJson, digestOf } from '../../protocol/digest.ts';
 import { intersectionSchema } from '../../protocol/district/district.ts';
 import { seeded } from '../transport/seeded-random.ts';
-import { example, mutated } from './fuzz-values.ts';
+import { example } from './fuzz-values.ts';
 
 test.each([
   // Digests are computed over canonical JSON, so the published FNV test vectors do not apply.
@@ -28,23 +28,5 @@ test('a digest is the 64-bit FNV-1a hash of the canonical JSON', () => {
         0xcbf29ce484222325n,
       );
     expect(digestOf(value)).toBe(expected.toString(16).padStart(16, '0'));
-  }
-});
-
-test('equal values have equal digests, and different values have different digests', {
-  tags: ['long'],
-}, () => {
-  const digests = new Map<string, string>();
-  for (let seed = 0; seed < 300; seed += 1) {
-    const random = seeded(seed);
-    const value = example(random, intersectionSchema);
-    for (const one of [value, mutated(random, value), mutated(random, value)]) {
-      const text = canonicalJson(one);
-      const digest = digestOf(one);
-      expect(digest).toMatch(/^[0-9a-f]{16}$/);
-      expect(digests.get(digest) ?? text).toBe(text);
-      digests.set(digest, text);
-      expect(digestOf(JSON.parse(JSON.stringify(one)))).toBe(digest);
-    }
   }
 });

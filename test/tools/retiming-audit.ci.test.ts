@@ -34,7 +34,7 @@ const tempe = externalData('field/tempe/UTDF.csv');
 
 test.runIf(existsSync(tempe))(
   'a retimed street of Tempe passes the audit, imports again, and its lamps show the new timing',
-  { tags: ['long'], timeout: 300_000 },
+  { timeout: 300_000 },
   () => {
     const input = parseSynchroInput(readFileSync(tempe, 'utf8'), { street: ['Broadway'] });
     const { text } = retimeUtdf(input, { name: 'tempe', cycles: { minS: 90, maxS: 110 } });

@@ -1,38 +1,14 @@
 /** Judges imported Synchro controllers at their bulbs. */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { CONTROLS, type NumberedIntersection } from '../../protocol/district/district.ts';
-import { judgeBulbs, readRows } from '../../tools/synchro/bulb-judge.ts';
-import { recordBulbs } from '../../tools/synchro/bulb-recording.ts';
-import { sample } from '../breadth.ts';
-import { externalData } from '../external-data.ts';
+import { CONTROLS } from '../../protocol/district/district.ts';
 import { importNode } from '../integrations/synchro/utdf-fixture.ts';
+import { judge } from './judged-bulbs.ts';
 
 const signal = readFileSync(
   new URL('../integrations/synchro/protected-permitted.csv', import.meta.url),
   'utf8',
 );
-const tempe = externalData('field/tempe/UTDF.csv');
-
-const judge = async (text: string, edit = (one: NumberedIntersection) => one, step = 1) => {
-  const [{ district }, rows] = [importNode(text), readRows(text)];
-  const judged = sample(district.intersections, step);
-  const result = {
-    judged: judged.length,
-    controllers: district.intersections.length,
-    ambers: 0,
-    violations: [] as string[],
-  };
-  for (const intersection of judged.map(edit)) {
-    const { changes, problems } = await recordBulbs(district, intersection);
-    const { ambers, violations } = judgeBulbs(rows, intersection, changes);
-    result.ambers += ambers;
-    result.violations.push(
-      ...[...problems, ...violations].map((one) => `${intersection.id}: ${one}`),
-    );
-  }
-  return result;
-};
 
 test('a protected-permitted turn gets a five-section head, both ambers and the review mark', () => {
   const { intersection, group } = importNode(signal, '7');
@@ -65,18 +41,3 @@ test.each([
   );
   expect(violations.join()).toContain(message);
 });
-
-test.skipIf(!existsSync(tempe))(
-  'the bulbs of Tempe keep to its file',
-  { tags: ['long'], timeout: 540_000 },
-  async () => {
-    const { controllers, judged, ambers, violations } = await judge(
-      readFileSync(tempe, 'utf8'),
-      undefined,
-      4,
-    );
-    expect(violations).toEqual([]);
-    expect(controllers).toBe(227);
-    expect(ambers).toBeGreaterThan(10 * judged);
-  },
-);

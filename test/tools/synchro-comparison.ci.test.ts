@@ -1,13 +1,9 @@
 /** The lamps of imported Synchro controllers match their UTDF file, under every kind of plan. */
-
-import { existsSync, readFileSync } from 'node:fs';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
-import { sample } from '../breadth.ts';
-import { externalData } from '../external-data.ts';
 import { LEAD_LAG, mainStreet, withRows } from '../integrations/synchro/utdf-fixture.ts';
 
 /** Compares node 1 of `imported` with `filed`, and returns what deviates. */
@@ -33,31 +29,4 @@ test.each(MODES)('a lead-lag controller keeps its greens, cycle and offset: %s',
 
 test('the comparison notices the greens of another phase order', () => {
   expect(findDeviations(mainStreet, leadLag, 'fixed')).toEqual(['EBT (phase 2)', 'WBL (phase 1)']);
-});
-
-const tempe = externalData('field/tempe/UTDF.csv');
-if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe} does not exist`);
-
-describe.runIf(existsSync(tempe))('Tempe', () => {
-  /** Seven controllers with a pedestrian-only phase. */
-  const exceptions = ['47', '54', '95', '209', '507', '514', '537'];
-
-  test.for(MODES)(
-    'the controllers are within 1 s of the file, except for known reasons: %s',
-    { tags: ['long'], timeout: 900_000 },
-    (mode) => {
-      const text = readFileSync(tempe, 'utf8');
-      const { district } = importUtdf(text, { name: 'tempe' });
-      const controllers = readFiledControllers(text);
-      // Sensor readings make a run eight times slower.
-      const sampled = sample(controllers, mode === 'coordinated, constant queues' ? 16 : 1);
-      const verdicts = controllers
-        .filter((one) => sampled.includes(one) || exceptions.includes(one.id))
-        .map((one) => judgeController(district, one, mode));
-      const deviating = verdicts.filter(({ excessive }) => excessive.length > 0);
-      expect(controllers).toHaveLength(227);
-      expect(deviating.filter(({ reason }) => reason === undefined)).toEqual([]);
-      expect(deviating.map(({ id }) => id)).toEqual(mode === 'fixed' ? [] : exceptions);
-    },
-  );
 });

@@ -139,9 +139,7 @@ describe('an unknown incarnation', () => {
     expect(sentChallenges(world).length).toBeLessThan(20);
   });
 
-  test('causes at most five challenges per second, however many incarnations are replayed', {
-    tags: ['long'],
-  }, async () => {
+  test('causes at most five challenges per second, however many incarnations are replayed', async () => {
     const world = await createKeyedWire();
     for (let k = 0; k < 2000; k += 1) {
       world.peers[0]?.port.sendAll(authenticate(beat, { incarnation: k + 10 }));

@@ -124,7 +124,7 @@ describe('the term bound', () => {
     }
   });
 
-  test('never rejects terms that result from normal elections', { tags: 'long' }, () => {
+  test('never rejects terms that result from normal elections', () => {
     const { now, pass } = clock();
     const terms = new CounterBound(now, TERM_STEP_MAX);
     for (let term = 1; term < 3 * TERM_STEP_MAX; term += 1) {
@@ -209,9 +209,7 @@ test('rejections are counted by reason and source, for a limited number of sourc
   expect({ reports: reports.length, details }).toEqual({ reports: 2, details: 2 });
 });
 
-test('a verified MAC is cached until thousands of newer MACs have been verified', {
-  tags: ['long'],
-}, () => {
+test('a verified MAC is cached until thousands of newer MACs have been verified', () => {
   const seals = new SeenMacs();
   const sealedAs = (counter: number) => keyring().seal(encode(beat, sender({ counter })), 'node');
   const first = sealedAs(1);

@@ -48,7 +48,6 @@ test.each([
 });
 
 test('a controller that is silent for many steps is not awaited, and resumes', {
-  tags: ['long'],
   timeout: 60_000,
 }, async () => {
   const { ask } = start(eachStep(`if [ $n = 1 ] || [ $n -gt 100 ]; then ${ANSWER}; fi`), 300);
@@ -99,7 +98,7 @@ const expectEnded = (pids: readonly string[]) =>
   vi.waitFor(() => expect(pids.filter(isRunning)).toEqual([]), { timeout: LONG_MS });
 
 test('closing ends a controller that hangs, and its children', {
-  tags: ['linux', 'long'],
+  tags: 'linux',
 }, async () => {
   const { command, readPids } = createStubbornCommand();
   const { controller } = start(command);

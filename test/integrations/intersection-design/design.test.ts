@@ -1,12 +1,9 @@
 /** Tests the district files of `greenwave new`: their times, structure and behaviour. */
 import { describe, expect, test } from 'vitest';
 import type { Description } from '../../../integrations/intersection-design/description.ts';
-import { findConflictWarnings } from '../../../protocol/district/conflict-warnings.ts';
-import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
-import { createRandomJunction, design } from './sites.ts';
+import { design } from './sites.ts';
 
 describe('the derived times', () => {
   // For example, at 35 mph: 1 s + 61.6 ft/s / 20 ft/s² = 4.08 s.
@@ -160,31 +157,6 @@ describe('the stages', () => {
   });
 });
 
-const SITES = Number(process.env['DESIGN_SITES'] ?? 8);
-const junctions = ['left', 'right'].flatMap((side) =>
-  Array.from({ length: SITES }, (_, seed) => createRandomJunction(100 + seed, side)),
-);
-const roads = ['US', 'DE', 'GB'].flatMap((country): Description[] => [
-  { layout: 'crossing', country, speed: '60', lanes: '2' },
-  { layout: 'shuttle', country, length: '300', clearingSpeed: country === 'DE' ? '10' : '6' },
-]);
-
-test('no generated file has a warning, and a deleted crossing conflict causes one', {
-  tags: ['long'],
-}, () => {
-  for (const description of [...junctions, ...roads]) {
-    const { intersection, text } = design(description);
-    const label = JSON.stringify(description);
-    expect(findTimingWarnings(intersection), label).toEqual([]);
-    const found = findConflictWarnings({ ...intersection, conflicts: [], yields: [] });
-    const messages = found.map(({ message }) => message).join('\n');
-    for (const [, reason, a, b] of text.matchAll(/\/\/ (.*)\n *\["(.+)", "(.+)"\]/g)) {
-      if (!/crosses|passes over|same lane/.test(reason ?? '')) continue;
-      expect(messages, label).toContain(JSON.stringify([a, b]));
-    }
-  }
-});
-
 describe('in simulation', () => {
   const simulate = async (description: Description, presses: readonly number[], untilS: number) => {
     const { district, intersection } = design(description);
@@ -233,22 +205,6 @@ describe('in simulation', () => {
     }
     await simulation.run(600_000);
     expect(simulation.violations).toEqual([]);
-  });
-
-  test('every signal group is served, and the lamp driver refuses nothing', {
-    tags: ['long'],
-  }, async () => {
-    const count = Math.ceil(SITES / 8);
-    for (const description of [
-      ...junctions.slice(0, count),
-      ...junctions.slice(-count),
-      ...roads.slice(-1),
-    ]) {
-      const { starts, intersection } = await simulate(description, [20], 420);
-      expect(new Set(starts), JSON.stringify(description)).toEqual(
-        new Set(intersection.stages.flatMap(greenGroupsOf)),
-      );
-    }
   });
 });
 

@@ -30,7 +30,6 @@ const usesBorderForecast = (districts: JoinedDistricts): boolean => {
 };
 
 test('a node plans a green for vehicles that only the neighbouring district has detected', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const districts = new JoinedDistricts({ seed: 1, perHour: 400, hasGateways: true });

@@ -87,7 +87,7 @@ describe.skipIf(!canRun)('signal states match SUMO’s in generated networks', (
     `${walks} --tls.group-signals`,
     '--tls.join --tls.join-dist 260 --tls.layout incoming',
     '--bikelanes.guess',
-  ])('netgenerate %s', { tags: 'long' }, async (options) => {
+  ])('netgenerate %s', async (options) => {
     expect(await compareStates(generate(options))).toMatchObject(same);
   });
 });
@@ -95,15 +95,14 @@ describe.skipIf(!canRun)('signal states match SUMO’s in generated networks', (
 const shared = (path: string) => externalData(`scenarios/${path}`);
 
 /** Networks with many traffic lights need a longer timeout. */
-const long = { tags: 'long', timeout: 300_000 };
 
 describe.skipIf(!canRun || !hasScenarios)('signal states match SUMO’s in real networks', () => {
-  test.each(SCENARIOS)('%s', long, async (name) => {
+  test.each(SCENARIOS)('%s', async (name) => {
     expect(await compareStates(scenarioFile(name))).toMatchObject(same);
   });
 
   const network = shared('pasubio/pasubio_buslanes.net.xml');
-  test.skipIf(!existsSync(network))('pasubio', long, async () => {
+  test.skipIf(!existsSync(network))('pasubio', async () => {
     const programs = shared('pasubio/pasubio_tls.add.xml');
     // The programs of two traffic lights have yellow traps.
     const warned = ['218', '231', '231'].map((id) => `${id} program utopia`);
@@ -113,7 +112,6 @@ describe.skipIf(!canRun || !hasScenarios)('signal states match SUMO’s in real 
   const town = shared('hamburg/network.net.xml.gz');
   test.skipIf(!existsSync(town))(
     'hamburg, except for traffic lights with import warnings',
-    long,
     async () => {
       const { differing, warned, ...rest } = await compareStates(town);
       const named = (id: string) => warned.some((place) => place.split(' ')[0] === id);

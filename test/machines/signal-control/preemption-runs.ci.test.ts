@@ -109,7 +109,6 @@ describe('random preemptions', () => {
   }, 120_000);
 
   test('cause no safety violation when many are called, replaced and cleared at random times', {
-    tags: 'long',
     timeout: 120_000,
   }, () => {
     for (let seed = 200; seed < 200 + SEEDS; seed += 1) {

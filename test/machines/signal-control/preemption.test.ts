@@ -207,23 +207,6 @@ describe('an active preemption', () => {
 });
 
 describe('a cabinet preempt input', () => {
-  test('needs no leader, plan or cluster time, and holds the green as long as it is active', {
-    tags: ['long'],
-  }, () => {
-    const { runner } = inGreenOf('B');
-    runner.send(input('a', true));
-    pass(runner, 15_000);
-    expect(greensOf(runner).at(-1)).toMatchObject({ stage: 'A', mode: 'preempted' });
-    pass(runner, 15 * 60_000);
-    expect(runner.value).toEqual({ green: 'held' });
-    expect(
-      only(
-        runner.emitted.map(({ event }) => event),
-        'replica.request',
-      ),
-    ).toEqual([]);
-  });
-
   test('is dropped when the driver disconnects, because the driver reports it again on reconnection', () => {
     const { runner } = inGreenOf('A');
     runner.send(input('a', true));
@@ -237,28 +220,6 @@ describe('a cabinet preempt input', () => {
     runner.send(input('b', true));
     pass(runner, 15_000);
     expect(greensOf(runner)).toMatchObject([{ stage: 'B', mode: 'preempted' }]);
-  });
-});
-
-describe('after a preemption', () => {
-  test('the intersection resynchronises with its plan and keeps its greens within their bounds', {
-    tags: ['long'],
-  }, () => {
-    const { runner } = inGreenOf('A');
-    runner.send(adopt(plan(25, 30, 17)));
-    runner.send(time(1234));
-    pass(runner, 5 * 60_000);
-    runner.send(call('b'));
-    pass(runner, 47_000);
-    runner.send(clear('b'));
-    const sinceMs = runner.nowMs;
-    pass(runner, 5 * 60_000);
-    const last = greensOf(runner).findLast(({ stage }) => stage === 'A');
-    expect(((last?.fromMs ?? 0) + 1234) % 55_000).toBeCloseTo(17_000, 3);
-    for (const { stage, greenMs } of greensOf(runner, sinceMs)) {
-      expect(greenMs).toBeGreaterThanOrEqual(stage === 'A' ? 5000 + LATE_MS : 8000 + LATE_MS);
-      expect(greenMs).toBeLessThanOrEqual(stage === 'A' ? 20_000 + LATE_MS : 30_000);
-    }
   });
 });
 

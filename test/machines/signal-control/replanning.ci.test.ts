@@ -51,9 +51,7 @@ const anyPlan = (random: Random, intersection: Intersection): Plan => {
   };
 };
 
-test('adopting plans at random times violates no minimum green or clearance', {
-  tags: ['long'],
-}, () => {
+test('adopting plans at random times violates no minimum green or clearance', () => {
   let greens = 0;
   for (let seed = 0; seed < SEEDS; seed += 1) {
     const random = seeded(seed);

@@ -70,7 +70,7 @@ describe('decoding never throws', () => {
     }
   });
 
-  test('for randomly mutated messages', { tags: ['long'] }, () => {
+  test('for randomly mutated messages', () => {
     let passed = 0;
     for (let round = 0; round < 4000; round += 1) {
       const random = seeded(round);
@@ -86,7 +86,7 @@ describe('decoding never throws', () => {
     expect(({} as Record<string, unknown>)['polluted']).toBeUndefined();
   });
 
-  test('for messages with one changed byte', { tags: ['long'] }, () => {
+  test('for messages with one changed byte', () => {
     for (let round = 0; round < 4000; round += 1) {
       const random = seeded(round);
       const bytes = encode(anyMessage(random, types[round % types.length] as MessageType), sender);

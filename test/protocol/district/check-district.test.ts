@@ -277,9 +277,7 @@ describe('for arbitrary input', () => {
     file(),
   ];
 
-  test('validation never throws, and returns either problems or a district', {
-    tags: 'long',
-  }, () => {
+  test('validation never throws, and returns either problems or a district', () => {
     let passed = 0;
     for (let round = 0; round < 1500; round += 1) {
       const random = seeded(round);

@@ -152,7 +152,7 @@ describe('a key rotation', () => {
   });
 
   test('is picked up by running processes, which keep their keys if the file is rejected', {
-    tags: ['posix', 'long'],
+    tags: 'posix',
   }, async () => {
     const { node, operator } = pair();
     const ring = ringOf(node);

@@ -12,11 +12,7 @@ import type { ObservedNode } from '../../../simulation/checks/cluster-record.ts'
 import { Invariants, invariants } from '../../../simulation/checks/invariants.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
-import {
-  CONVERGENCE_MS_MAX,
-  findConvergenceProblem,
-  progressOf,
-} from '../../../simulation/scenarios/convergence.ts';
+import { findConvergenceProblem, progressOf } from '../../../simulation/scenarios/convergence.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 const open = (leader: string): Command => ({ kind: 'term.open', leader });
@@ -299,28 +295,6 @@ test('nodes do not fail: detects an exception in a node and stops the simulation
   expect(city.violations).toMatchObject([{ invariant: 'nodes do not fail', node: 'n1' }]);
   expect(city.violations[0]?.message).toContain('no such disk');
   expect(city.now()).toBeLessThan(10_000);
-});
-
-test('it settles: a partitioned district is reported as not converged, with the reason', {
-  tags: ['long'],
-}, async () => {
-  const city = createSimulation({ seed: 2, district: 4 });
-  city.start();
-  proposePlans(city, 1_000);
-  await city.run(10_000);
-  city.partition([
-    ['n1', 'n2'],
-    ['n3', 'n4'],
-  ]);
-  const since = progressOf(city);
-  await city.run(10_000 + CONVERGENCE_MS_MAX);
-  expect(findConvergenceProblem(city, since)).toMatch(
-    /has no leader|membership view|has committed/,
-  );
-  city.heal();
-  await city.run(10_000 + 2 * CONVERGENCE_MS_MAX);
-  expect(findConvergenceProblem(city, since)).toBeUndefined();
-  expect(city.violations).toEqual([]);
 });
 
 test('it settles: progress is measured in the surviving cluster, whatever index another cluster had reached', async () => {

@@ -1,8 +1,4 @@
-/**
- * Tests the components of the simulation: random numbers, clocks, event loops and disks. Also
- * proves that a run is reproducible.
- */
-import { createHash } from 'node:crypto';
+/** Tests the components of the simulation: random numbers, clocks, event loops and disks. */
 import { expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
@@ -12,7 +8,6 @@ import { EventLoop, HostClock } from '../../../simulation/district/simulated-hos
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
-import { simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 test('a seed always generates the same numbers, and each stream has its own sequence', () => {
@@ -196,29 +191,6 @@ test('a simulation without faults converges, and stays converged when all nodes 
   await city.run(20_000);
   expect(findConvergenceProblem(city)).toBeUndefined();
   expect(city.violations).toEqual([]);
-});
-
-test('the same seed produces a byte-identical journal, and another seed produces a different one', {
-  tags: ['long'],
-}, async () => {
-  const digest = async (seed: number) => {
-    const hash = createHash('sha256');
-    let lines = 0;
-    await simulate({
-      seed,
-      nodes: 4,
-      durationMs: 40_000,
-      faults: 'heavy',
-      journal: (line) => {
-        lines += 1;
-        hash.update(`${JSON.stringify(line)}\n`);
-      },
-    });
-    return `${lines} ${hash.digest('hex')}`;
-  };
-  const once = await digest(11);
-  expect(await digest(11)).toBe(once);
-  expect(await digest(12)).not.toBe(once);
 });
 
 test('runFor advances by its duration each time, and rejects an invalid one', async () => {

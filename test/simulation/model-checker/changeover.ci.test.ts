@@ -12,7 +12,7 @@ import {
 } from '../../../simulation/model-checker/models/changeover.ts';
 import { expectExhausted, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
 
-const options = { tags: ['long'], timeout: SEARCH_TIMEOUT_MS };
+const options = { timeout: SEARCH_TIMEOUT_MS };
 const withFault = (fault: Parameters<typeof descriptionMachine.provide>[0]): Model => {
   const machines = { ...changeover.setup.machines, description: descriptionMachine.provide(fault) };
   return { ...changeover, setup: { ...changeover.setup, machines } };

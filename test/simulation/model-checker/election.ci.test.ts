@@ -17,13 +17,13 @@ test(
 
 test(
   'there is at most one leader per term in every state with three nodes and two new terms',
-  { tags: 'long', timeout: SEARCH_TIMEOUT_MS },
+  { timeout: SEARCH_TIMEOUT_MS },
   () => expectExhausted(modelOf('elections')),
 );
 
 test(
   'there is at most one leader per term in every state with five nodes',
-  { tags: 'long', timeout: SEARCH_TIMEOUT_MS },
+  { timeout: SEARCH_TIMEOUT_MS },
   () => expectExhausted(modelOf('election-of-five')),
 );
 

@@ -8,7 +8,6 @@ import { StateSpace } from '../../../simulation/model-checker/cluster-state-spac
 import { electorate } from '../../../simulation/model-checker/models/electorate.ts';
 
 test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', {
-  tags: ['long', 'repeated'],
   timeout: 60_000,
 }, () => {
   const space = new StateSpace(electorate);

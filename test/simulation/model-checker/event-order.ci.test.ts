@@ -237,7 +237,6 @@ const runSequence = (
 };
 
 test('a pure node emits the same bus events in the same order as real actors', {
-  tags: 'long',
   timeout: 120_000,
 }, () => {
   const model = new NodeModel(nodes);

@@ -1,6 +1,6 @@
 /** Model-checks rights of way with clock drift and a leader change, a crash or a preemption. */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 
 const testNames = {
   rights: 'conflicting groups are never lit together during a leader change',
@@ -16,10 +16,4 @@ const testNames = {
     'no cabinet flashes while another shows green, even if a node learns late that the override has ended',
 };
 
-/** The model that is also searched with XState's own interpreter. */
-const REPEATED = 'rights-called';
-
-for (const [model, testName] of Object.entries(testNames)) {
-  const tags = model === REPEATED ? ['long', 'repeated'] : ['long'];
-  test(testName, { tags, timeout: SEARCH_TIMEOUT_MS }, () => expectExhausted(modelOf(model)));
-}
+test.each(Object.entries(testNames))('%s: %s', (model) => expectExhausted(modelOf(model)));

@@ -7,7 +7,7 @@ import { copyOf } from './sabotaged-copy.ts';
 
 const ELECTORATE = 'machines/consensus/electorate.ts';
 const ROSTER = 'machines/replicated-state/roster.ts';
-const options = { tags: ['long'], timeout: 300_000 };
+const options = { timeout: 300_000 };
 
 test(
   'only an operator removes an intersection, or one of three votes that can return',

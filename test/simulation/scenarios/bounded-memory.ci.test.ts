@@ -11,9 +11,7 @@ import {
 
 const MINUTE = 60_000;
 
-test('no machine’s context grows between minutes 8 and 20 of plans, preemptions and crashes', {
-  tags: 'long',
-}, async () => {
+test('no machine’s context grows between minutes 8 and 20 of plans, preemptions and crashes', async () => {
   const city = startSoakSimulation(51, 3, 1_000);
   const most = new Map<string, number>();
   const measureUntil = async (untilMinute: number) => {

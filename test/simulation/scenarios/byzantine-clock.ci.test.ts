@@ -14,9 +14,7 @@ import { LIT_MS } from './shared-scenarios.ts';
 /** Offset by which the forged timestamps are ahead of or behind cluster time. */
 const OFF_MS = 3_600_000;
 
-test('unsolicited time responses are ignored, and shared intersections keep operating', {
-  tags: ['long'],
-}, async () => {
+test('unsolicited time responses are ignored, and shared intersections keep operating', async () => {
   const lines: JournalLine[] = [];
   const city = createSimulation({
     seed: 31,

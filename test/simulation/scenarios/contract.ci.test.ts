@@ -236,7 +236,6 @@ test.each([81, 82, 83])(
 );
 
 test('a configuration change interrupts no green at shared intersections, and the next leader uses the new timing limits', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const clocks = { offsetMsMax: 100_000_000, driftPpmMax: lan().clockDriftPpmMax };

@@ -30,7 +30,6 @@ const recover = async (city: Simulation, id: string): Promise<void> => {
 };
 
 test('after a majority of voters is lost, one survivor is recovered and the other nodes join it', {
-  tags: ['long'],
   timeout: 60_000,
 }, async () => {
   const city = createSimulation({ seed: 31, district: 5 });

@@ -53,9 +53,7 @@ test('five nodes bootstrap a cluster, elect a leader, enrol and adopt a plan', a
   golden.expectGolden('founding', 'Five nodes found a group, elect a leader and adopt a plan');
 });
 
-test('a crashed leader is replaced and rejoins as a follower', {
-  tags: ['long', 'repeated'],
-}, async () => {
+test('a crashed leader is replaced and rejoins as a follower', async () => {
   const { city, golden, leader } = await startFiveNodes(22);
   city.kill(leader);
   await city.run(15_000);
@@ -67,9 +65,7 @@ test('a crashed leader is replaced and rejoins as a follower', {
   golden.expectGolden('leader-crash', 'The leader crashes and comes back');
 });
 
-test('when five nodes are partitioned into two and three, only the majority keeps committing', {
-  tags: ['long', 'repeated'],
-}, async () => {
+test('when five nodes are partitioned into two and three, only the majority keeps committing', async () => {
   const { city, golden, leader, others } = await startFiveNodes(23);
   const two = [leader, others[0] as string].sort();
   const three = others.slice(1);
@@ -84,9 +80,7 @@ test('when five nodes are partitioned into two and three, only the majority keep
   golden.expectGolden('partition', 'Five nodes are split into two, with the leader, and three');
 });
 
-test('an isolated leader steps down, and does not disrupt the new leader when it rejoins', {
-  tags: ['long', 'repeated'],
-}, async () => {
+test('an isolated leader steps down, and does not disrupt the new leader when it rejoins', async () => {
   const { city, golden, leader, others } = await startFiveNodes(24);
   city.partition([[leader]]);
   await city.run(18_000);
@@ -101,9 +95,7 @@ test('an isolated leader steps down, and does not disrupt the new leader when it
   golden.expectGolden('cut-off-leader', 'The leader is cut off and returns');
 });
 
-test('a follower that is far behind receives a snapshot and the tail of the log', {
-  tags: ['long', 'repeated'],
-}, async () => {
+test('a follower that is far behind receives a snapshot and the tail of the log', async () => {
   const { city, golden, others } = await startFiveNodes(25, 50);
   const late = others.at(-1) as string;
   city.kill(late);

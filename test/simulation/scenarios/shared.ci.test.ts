@@ -90,7 +90,6 @@ test('the first stage after flashing is lit for the whole of its right of way', 
 }, 60_000);
 
 test('two clusters never control the same intersection, even if one is unaware of the other', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const { city, moved } = await separateClusters({ createSimulation });

@@ -1,6 +1,6 @@
 /**
- * Tests which interpreter runs the machines. This file runs in two Vitest projects: `virtual` uses
- * compiled machines, and `reference` must use XState's own interpreter.
+ * Tests which interpreter runs the machines. Simulations use compiled machines, but the tests in
+ * `test/simulation/reference`, which repeat this file, must use XState's own interpreter.
  */
 import { expect, type TestContext, test } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
@@ -15,7 +15,8 @@ import { isCompiled } from '../../../simulation/stepper/compiled-machine.ts';
 
 const names = Object.keys(concerns) as (keyof typeof concerns)[];
 
-const usesStepper = ({ task }: TestContext): boolean => task.file.projectName !== 'reference';
+const usesStepper = ({ task }: TestContext): boolean =>
+  !task.file.projectName?.endsWith(':reference');
 
 /** Returns the machines that a simulated node is running. */
 const runningMachines = async (options: Partial<SimulationOptions>): Promise<AnyStateMachine[]> => {

@@ -4,7 +4,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type SimulateOptions, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
-import { further } from '../../breadth.ts';
 import { type Comparison, compareSteps } from './step-comparison.ts';
 
 const comparison: Comparison = { steps: 0, differences: [] };
@@ -38,9 +37,9 @@ test('compiled machines match XState in a small simulation', { timeout: 60_000 }
   expect(steps).toBeGreaterThan(2_000);
 });
 
-test.each([1, ...further(2, 3)])(
+test.each([1, 2, 3])(
   'compiled machines match XState with five nodes, heavy faults and shared intersections: seed %i',
-  { tags: 'long', timeout: 300_000 },
+  { timeout: 300_000 },
   async (seed) => {
     const run = { seed, nodes: 5, durationMs: 60_000, faults: 'heavy', shared: true } as const;
     expect(await stepsIn(run)).toBeGreaterThan(20_000);

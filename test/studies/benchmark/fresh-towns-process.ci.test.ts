@@ -11,7 +11,6 @@ import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts';
 import { generateScenario } from '../../../studies/benchmark/random-scenario.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
-import { further } from '../../breadth.ts';
 import { Process } from '../../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 
@@ -36,7 +35,7 @@ const contents = (file: string) =>
 
 test.skipIf(!canRun)(
   'a generated scenario is determined by its seed, and is congested under its fixed-time programs',
-  { tags: 'long', timeout: 600_000 },
+  { timeout: 600_000 },
   async () => {
     const [one, same, other] = [
       await generateCrossings(),
@@ -54,10 +53,10 @@ test.skipIf(!canRun)(
 
 test.skipIf(!canRun)(
   'adaptive control keeps the queues of an overloaded grid from locking around a block',
-  { tags: 'long', timeout: 600_000 },
+  { timeout: 600_000 },
   async () => {
     const file = await generateScenario(join(folder, 'grid'), 'evaluation 2026-12-27', 'town-02');
-    for (const sensing of ['loops,missed=10%', ...further('vehicles' as const)] as const) {
+    for (const sensing of ['loops,missed=10%', 'vehicles'] as const) {
       const options = { control: 'adaptive', sensing, seed: 2, keepClearanceTimes: true } as const;
       const { figures } = await performRun({ file, options });
       expect(figures.teleports).toBeLessThanOrEqual(2);

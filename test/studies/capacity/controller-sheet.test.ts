@@ -54,7 +54,7 @@ test('only a sheet with characters outside ASCII has a byte order mark', () => {
   expect(['Oak', 'Peña'].map((name) => formatSheet([[name]]))).toEqual(['Oak\n', '\ufeffPeña\n']);
 });
 
-test('a long street is drawn in sections', { tags: 'long' }, () => {
+test('a long street is drawn in sections', () => {
   expect(buildStreetDiagrams(retime(lock(street(9))).retiming).map(({ title }) => title)).toEqual([
     'Main Street, from signal 1 to 5',
     'Main Street, from signal 5 to 9',

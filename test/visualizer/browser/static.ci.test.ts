@@ -110,7 +110,6 @@ test('the web UI shows an error if the simulation worker cannot be loaded', asyn
 }, 60_000);
 
 test('a shared link opens the same point in time, and replays all earlier actions', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const { page } = await open(fixture.browser, `${fixture.url}?seed=5`);
@@ -136,7 +135,6 @@ test('a shared link opens the same point in time, and replays all earlier action
 });
 
 test('a saved journal can be opened, and shows the same leader', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const { page, errors } = await open(fixture.browser, fixture.url);
@@ -158,7 +156,6 @@ test('a saved journal can be opened, and shows the same leader', {
 });
 
 test('the web UI can be operated by keyboard, and every control has an accessible name', {
-  tags: 'long',
   timeout: 60_000,
 }, async () => {
   const { page } = await open(fixture.browser, `${fixture.url}?district=town9`);
@@ -187,7 +184,6 @@ test('the web UI can be operated by keyboard, and every control has an accessibl
 });
 
 test('the simulation shows traffic, the slider raises demand, and the time-space diagram shows trajectories', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=60000`;
@@ -212,7 +208,6 @@ test('the simulation shows traffic, the slider raises demand, and the time-space
 });
 
 test('the time-space diagram of the arterial shows a strip for each intersection, and the green band', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=300000#view=time-space`;
@@ -239,7 +234,6 @@ test('the time-space diagram of the arterial shows a strip for each intersection
 });
 
 test('the measures view of an intersection shows arrivals on green, green durations and delay', {
-  tags: 'long',
   timeout: 120_000,
 }, async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=200000#view=measures`;
@@ -256,7 +250,6 @@ test('the measures view of an intersection shows arrivals on green, green durati
 });
 
 test('a controller event log is shown together with the detector table that is opened with it', {
-  tags: 'long',
   timeout: 60_000,
 }, async () => {
   const { page, errors } = await open(fixture.browser, fixture.url);

@@ -5,22 +5,12 @@
 import { expect, test } from 'vitest';
 import { simulateDistrictInCity } from '../../../../integrations/nats/scenarios/district-in-city.ts';
 import type { JournalLine } from '../../../../protocol/journal/journal.ts';
-import { further } from '../../../breadth.ts';
+import { MINUTE_MS, runSeed } from './city-seeds.ts';
 
-const MINUTE_MS = 60_000;
-
-const TEST_NAME =
-  'seed %i: the control centre receives every event once while nodes, gateways and servers fail';
-const run = async (seed: number) => {
-  const heavy = { seed, nodes: 3, durationMs: 8 * MINUTE_MS, faults: 'heavy' as const };
-  const { problems, violations, ...counts } = await simulateDistrictInCity(heavy);
-  expect({ problems, violations }).toEqual({ problems: [], violations: [] });
-  expect(counts.events).toBeGreaterThan(10);
-  expect(counts.outages).toBeGreaterThan(0);
-  expect(counts.gatewayStarts).toBeGreaterThan(2);
-};
-test.each([1])(TEST_NAME, { timeout: 60_000 }, run);
-test.each([2, 3, 4, ...further(5, 6, 7, 8, 9)])(TEST_NAME, { tags: 'long', timeout: 60_000 }, run);
+test.each([1])(
+  'seed %i: the control centre receives every event once while nodes, gateways and servers fail',
+  runSeed,
+);
 
 test('the lamp sequence is the same whether or not the district belongs to a city', async () => {
   const lampsOf = async (isInCity: boolean) => {

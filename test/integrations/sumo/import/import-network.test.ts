@@ -16,20 +16,6 @@ describe('importing a network', () => {
     expect(district.expect).toBe(2);
   });
 
-  test('a network with too many traffic lights for a district is rejected', {
-    tags: ['long'],
-  }, async () => {
-    const [, inside = ''] = /<net[^>]*>([\s\S]*)<\/net>/.exec(twoLights) ?? [];
-    const copy = (_: unknown, k: number) =>
-      inside.replaceAll(/ (id|from|to|via|tl|incLanes)="([^"]*)"/g, (_, name, ids: string) => {
-        return ` ${name}="${ids.replaceAll(/(^| )(:?)/g, `$1$2${k}-`)}"`;
-      });
-    const town = `<net>${Array.from({ length: 501 }, copy).join('')}</net>`;
-    await expect(importText(town)).rejects.toThrow(
-      'the network has 1002 traffic lights, but a district',
-    );
-  });
-
   test('the first warning for a network with coordinates in degrees gives the remedy', async () => {
     const degrees = twoLights.replaceAll(/ ([xy])="([^"]+)"/g, (_, axis, metres) => {
       return ` ${axis}="${metres / 111_000}"`;

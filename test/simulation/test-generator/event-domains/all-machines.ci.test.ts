@@ -13,7 +13,7 @@ import { ROOT } from '../../../source-text.ts';
 const FOLDER = 'test/generated';
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
-describe.each(allMachines)('the machine $name', { tags: 'long' }, (subject) => {
+describe.each(allMachines)('the machine $name', (subject) => {
   let generated: ReturnType<typeof generatePaths>;
   beforeAll(() => {
     generated = generatePaths(subject.name, subject.machine, subject.eventDomain);

@@ -1,0 +1,138 @@
+/** Tests that an observer's journal shows the running nodes, the leader and the committed log. */
+import { Compile } from 'typebox/compile';
+import { expect, test } from 'vitest';
+import { formatAlarm, mergeAlarms } from '../../../protocol/alarm-rows.ts';
+import { type JournalLine, journalSchema } from '../../../protocol/journal/journal.ts';
+import { ObservedJournal } from '../../../runtime/operator/observed-journal.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { leaderOf, roleOf } from '../../../visualizer/model/district-view.ts';
+import { History } from '../../../visualizer/model/history.ts';
+import { TestDistrict } from '../../actors/test-district.ts';
+
+const schema = Compile(journalSchema);
+
+/** Starts three nodes, and an observer that builds its journal from network messages alone. */
+const startObservedDistrict = async () => {
+  const cluster = new TestDistrict(3);
+  const lines: JournalLine[] = [];
+  const opened = [];
+  for (const id of ['n1', 'n2', 'n3']) opened.push(await cluster.open(id));
+  const watcher = await cluster.open('watcher', { isObserver: true });
+  const journal = new ObservedJournal({
+    by: 'watch',
+    beatMs: 320,
+    now: () => cluster.clock.now(),
+    wall: () => Math.floor(cluster.clock.now()),
+    write: (line) => lines.push(line),
+  });
+  watcher.node.watch((event) => journal.record(event));
+  await cluster.advance(12_000);
+  watcher.node.survey(60_000);
+  await cluster.advance(12_000);
+  journal.writeSuspicions();
+  return { cluster, opened, lines, journal, watcher };
+};
+
+const historyOf = (lines: readonly JournalLine[]) => {
+  const { name, intersections, links } = createDistrict(3);
+  const history = new History({ name, streets: { intersections, links } });
+  history.append(lines);
+  return history;
+};
+
+test('the journal contains the role, term, commit, incarnation, φ and stage of every node', async () => {
+  const { lines } = await startObservedDistrict();
+  for (const line of lines) {
+    expect({ line, problems: schema.Check(line) ? [] : schema.Errors(line) }).toEqual({
+      line,
+      problems: [],
+    });
+  }
+  const picture = historyOf(lines).at(Number.POSITIVE_INFINITY);
+  const nodes = [...picture.nodes.values()];
+  expect(nodes.map(roleOf).sort()).toEqual(['backup', 'backup', 'leader']);
+  for (const node of nodes) {
+    expect(node).toMatchObject({ term: 1, incarnation: 1, mode: expect.any(String) });
+    expect(node.commit).toBeGreaterThan(3);
+    expect(node.phi).toBeGreaterThanOrEqual(0);
+    expect(node.stage).toBeDefined();
+  }
+  expect(picture.log.length).toBeGreaterThan(3);
+});
+
+test('unchanged state is not written again', async () => {
+  const { lines, journal } = await startObservedDistrict();
+  const count = lines.length;
+  journal.writeSuspicions();
+  expect(lines.length).toBe(count);
+});
+
+test('a killed leader is reported as down, and another node becomes the leader', async () => {
+  const { cluster, opened, lines } = await startObservedDistrict();
+  const former = leaderOf(historyOf(lines).at(Number.POSITIVE_INFINITY))?.node ?? '';
+  opened.find(({ node }) => node.id === former)?.node.kill();
+  cluster.network.crash(former);
+  await cluster.advance(8_000);
+  const picture = historyOf(lines).at(Number.POSITIVE_INFINITY);
+  expect(roleOf(picture.nodes.get(former)!)).toBe('down');
+  expect(leaderOf(picture)).toBeDefined();
+  expect(leaderOf(picture)?.node).not.toBe(former);
+});
+
+test('a delayed message does not revive a node that has left', async () => {
+  const { cluster, lines, journal } = await startObservedDistrict();
+  const at = cluster.clock.now();
+  journal.record({
+    type: 'membership.left',
+    peer: 'n2',
+    how: 'goodbye',
+    reason: 'graceful shutdown',
+    at,
+  });
+  const beat = {
+    type: 'detector.beat',
+    term: 1,
+    leader: 'n1',
+    store: 's',
+    index: 9,
+    commit: 9,
+  } as const;
+  journal.record({ ...beat, from: 'n2', group: 'g', incarnation: 1, bytes: 90, at: at + 1 });
+  journal.writeSuspicions();
+  const picture = historyOf(lines).at(Number.POSITIVE_INFINITY);
+  expect(roleOf(picture.nodes.get('n2')!)).toBe('down');
+});
+
+test('an alarm is shown until the node reports that it has been cleared', async () => {
+  const { cluster, opened, lines, watcher } = await startObservedDistrict();
+  const [first] = opened;
+  const requestAlarms = async () => {
+    watcher.node.survey(60_000, { alarms: true });
+    await cluster.advance(1_000);
+  };
+  const shown = () =>
+    mergeAlarms(historyOf(lines).at(Number.POSITIVE_INFINITY).alarms).map(formatAlarm);
+  first?.node.alarms.raise('storeFailed', 'the disk is full');
+  await requestAlarms();
+  await requestAlarms();
+  expect(shown()).toEqual(['n1 cannot use its store']);
+  first?.node.alarms.end('storeFailed');
+  await requestAlarms();
+  expect(shown()).toEqual([]);
+  const alarmLines = lines.filter(({ kind }) => kind === 'alarm');
+  expect(alarmLines).toMatchObject([{ standing: 'raised' }, { standing: 'ended' }]);
+});
+
+test('a forecast is shown until the signals stop cycling', async () => {
+  const { cluster, opened, lines, watcher } = await startObservedDistrict();
+  const requestForecast = async () => {
+    watcher.node.survey(60_000, { alarms: true, forecasts: true });
+    await cluster.advance(1_000);
+    const { activity } = historyOf(lines).at(Number.POSITIVE_INFINITY).nodes.get('n1') ?? {};
+    return activity?.forecast?.groups.map(({ group }) => group);
+  };
+  expect(await requestForecast()).toEqual(['a', 'b']);
+  void opened[0]?.node.propose({ kind: 'order.give', intersection: 'x1', order: 'flash' });
+  await cluster.advance(20_000);
+  expect(await requestForecast()).toEqual([]);
+});

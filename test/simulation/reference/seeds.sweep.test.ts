@@ -1,0 +1,4 @@
+/** Repeats seeded simulations on XState's own interpreter. */
+import '../scenarios/run-seed.ci.test.ts';
+import '../scenarios/run-seed.sweep.test.ts';
+import '../scenarios/shared-seeds.ci.test.ts';

@@ -1,0 +1,23 @@
+/** Imports a Synchro file, runs its controllers and judges their bulbs. */
+import type { NumberedIntersection } from '../../protocol/district/district.ts';
+import { judgeBulbs, readRows } from '../../tools/synchro/bulb-judge.ts';
+import { recordBulbs } from '../../tools/synchro/bulb-recording.ts';
+import { importNode } from '../integrations/synchro/utdf-fixture.ts';
+
+export const judge = async (text: string, edit = (one: NumberedIntersection) => one) => {
+  const [{ district }, rows] = [importNode(text), readRows(text)];
+  const result = {
+    controllers: district.intersections.length,
+    ambers: 0,
+    violations: [] as string[],
+  };
+  for (const intersection of district.intersections.map(edit)) {
+    const { changes, problems } = await recordBulbs(district, intersection);
+    const { ambers, violations } = judgeBulbs(rows, intersection, changes);
+    result.ambers += ambers;
+    result.violations.push(
+      ...[...problems, ...violations].map((one) => `${intersection.id}: ${one}`),
+    );
+  }
+  return result;
+};

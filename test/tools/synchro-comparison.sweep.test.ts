@@ -1,0 +1,32 @@
+/** The lamps of all controllers of Tempe match their UTDF file, under every kind of plan. */
+
+import { existsSync, readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { MODES } from '../../tools/synchro/timing-comparison.ts';
+import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
+import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { externalData } from '../external-data.ts';
+
+const tempe = externalData('field/tempe/UTDF.csv');
+if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe} does not exist`);
+
+describe.runIf(existsSync(tempe))('Tempe', () => {
+  /** Seven controllers with a pedestrian-only phase. */
+  const exceptions = ['47', '54', '95', '209', '507', '514', '537'];
+
+  test.for(MODES)(
+    'the controllers are within 1 s of the file, except for known reasons: %s',
+    { timeout: 900_000 },
+    (mode) => {
+      const text = readFileSync(tempe, 'utf8');
+      const { district } = importUtdf(text, { name: 'tempe' });
+      const controllers = readFiledControllers(text);
+      const verdicts = controllers.map((one) => judgeController(district, one, mode));
+      const deviating = verdicts.filter(({ excessive }) => excessive.length > 0);
+      expect(controllers).toHaveLength(227);
+      expect(deviating.filter(({ reason }) => reason === undefined)).toEqual([]);
+      expect(deviating.map(({ id }) => id)).toEqual(mode === 'fixed' ? [] : exceptions);
+    },
+  );
+});
