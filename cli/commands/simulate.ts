@@ -12,7 +12,11 @@ import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/pr
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
-import { generateFaults, type Outcome, simulate } from '../../simulation/scenarios/run-seed.ts';
+import {
+  generateRunSchedule,
+  type Outcome,
+  simulate,
+} from '../../simulation/scenarios/run-seed.ts';
 import { sumOutcomes } from '../../simulation/scenarios/run-totals.ts';
 import { shrinkSchedule } from '../../simulation/scenarios/shrink-schedule.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -93,7 +97,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   )
   .option(
     '--maintenance',
-    'also stop, replace and retire boards, cut TCP or UDP alone and slow all links (implies --orders)',
+    'also replace, restore, recover and retire boards, fill disks, use keys and degrade links (implies --orders)',
   )
   .addOption(
     new Option(
@@ -214,7 +218,8 @@ const printShrunkSchedule = async (failed: Outcome, options: SimulateArguments):
     report(() => `shrinking: trying ${count} faults`),
   );
   log(`${only.length} faults reproduce the failure:`);
-  for (const fault of generateFaults({ ...failedRun, only })) log(`  ${JSON.stringify(fault)}`);
+  for (const fault of generateRunSchedule({ ...failedRun, only }))
+    log(`  ${JSON.stringify(fault)}`);
   log(`  replay: ${replayCommand(failed.seed, options, only)}`);
 };
 

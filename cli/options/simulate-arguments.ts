@@ -7,6 +7,7 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
 import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
+import { operatorTools } from './simulated-operator-tools.ts';
 import { NO_TIMING_WARNINGS, type TimingWarningOptions } from './timing-warnings.ts';
 
 export interface SimulateArguments extends TimingWarningOptions {
@@ -41,7 +42,7 @@ export const toSimulateOptions = (seed: number, options: SimulateArguments): Sim
   faults: options.faults,
   ...(options.apart && { apart: true }),
   ...(options.orders && { orders: true }),
-  ...(options.maintenance && { maintenance: true }),
+  ...(options.maintenance && { maintenance: true, operatorTools }),
   ...((options.sharers ?? options.shared) && { shared: options.sharers ?? true }),
   ...(options.only && { only: options.only }),
   ...(options.reference && { reference: true }),

@@ -34,6 +34,7 @@ import { fingerprint, fingerprintOfState } from './fingerprint.ts';
 import { MaintenanceChecker, maintenanceInvariants } from './maintenance-invariants.ts';
 import { OrderChecker, orderInvariants } from './order-invariants.ts';
 import { RightOfWayChecker, rightOfWayInvariants } from './right-of-way-invariants.ts';
+import { ruleInvariants } from './rule-invariants.ts';
 
 /** Maps the name of each invariant to its description. The names are stable identifiers. */
 export const invariants = {
@@ -52,6 +53,7 @@ export const invariants = {
   ...rightOfWayInvariants,
   ...orderInvariants,
   ...maintenanceInvariants,
+  ...ruleInvariants,
   'lamps are safe':
     'conflicting signal groups are never lit together, and all minimum times and stated waiting limits are observed',
   'nodes do not fail': 'no actor of a node throws an exception',
@@ -83,6 +85,8 @@ export class Invariants {
   readonly orders: OrderChecker;
   /** The checker that follows confirmed commands across stores and clusters. */
   readonly maintenance: MaintenanceChecker;
+  /** The stores that were restored from an image. Raft promises nothing about their own nodes. */
+  readonly restoredStores = new Set<string>();
   readonly #now: () => number;
   readonly #safetyChecker: ReturnType<typeof createSafetyChecker>;
   readonly #waitChecker: WaitingLimitChecker;
@@ -124,7 +128,7 @@ export class Invariants {
     const cluster = this.#clusterOf.get(node.id);
     this.orders.heard(node, event, cluster?.name);
     this.maintenance.onEvent(node, cluster?.name ?? '', event);
-    if (!cluster) return;
+    if (!cluster || this.restoredStores.has(node.store)) return;
     this.streets.heard(node, cluster.name, event);
     switch (event.type) {
       case 'wire.send':

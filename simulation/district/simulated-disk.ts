@@ -19,6 +19,8 @@ const LATENCY_MS_MAX = 1.2;
 const SPIKE_RATIO = 0.002;
 const SPIKE_MS_MAX = 80;
 
+export const DISK_FULL = 'the disk is full';
+
 interface PendingWrite {
   readonly batch: Batch;
   /**
@@ -53,6 +55,13 @@ export interface StartConditions {
   readonly known?: number | undefined;
 }
 
+/** A copy of a disk, like an image of a memory card. */
+export interface DiskImage {
+  readonly storeId: string;
+  readonly incarnation: number;
+  readonly content: ReadonlyMap<string, unknown>;
+}
+
 export class Disk {
   readonly #clock: VirtualClock;
   readonly #random: Random;
@@ -70,6 +79,8 @@ export class Disk {
   } | null = null;
   /** The factor by which write latency is multiplied. */
   slowness = 1;
+  /** If set, the disk is full: no write completes, and each failed attempt calls this function. */
+  onWriteFailed: (() => void) | undefined;
 
   constructor({ clock, random }: DiskOptions) {
     this.#clock = clock;
@@ -109,11 +120,17 @@ export class Disk {
       id: this.#storeId,
       incarnation: this.#incarnation,
       recovered: this.#recover(),
-      write: (batch, done) => {
+      write: (batch, done, onFailed?: (reason: string) => void) => {
+        if (this.onWriteFailed) {
+          this.#clock.setTimeout(this.onWriteFailed, LATENCY_MS_MIN);
+          this.#clock.setTimeout(() => enqueue(() => onFailed?.(DISK_FULL)), LATENCY_MS_MIN);
+          return;
+        }
         this.#pending.push({ batch, done: () => enqueue(done) });
         if (!this.#writing) this.#startWrite();
       },
       reset: (puts, done) => {
+        if (this.onWriteFailed) return;
         const batch = { puts: [], removes: [] };
         this.#pending.push({ batch, newStore: puts, done: () => enqueue(done) });
         if (!this.#writing) this.#startWrite();
@@ -145,6 +162,29 @@ export class Disk {
     if (!wipe) return;
     this.#startNewStore();
     this.#incarnation = 0;
+  }
+
+  /** Copies the durable content. */
+  copy(): DiskImage {
+    const content = new Map(this.#content);
+    return { storeId: this.#storeId, incarnation: this.#incarnation, content };
+  }
+
+  /** Replaces the content with an earlier copy. The node must be down. */
+  restore({ storeId, incarnation, content }: DiskImage): void {
+    this.settle({});
+    this.#storeId = storeId;
+    this.#incarnation = incarnation;
+    this.#content = new Map(content);
+    this.#lastLogKey = this.#findLastLogKey();
+  }
+
+  /** Replaces the store with a new one that `build` derives from it. The node must be down. */
+  rewrite(build: (stored: Stored, id: string) => Batch['puts']): void {
+    this.settle({});
+    const stored = this.#recover();
+    const batch = { puts: [], removes: [] };
+    this.#apply({ batch, newStore: (id) => build(stored, id), done: () => {} });
   }
 
   #startNewStore(): void {

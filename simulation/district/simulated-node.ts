@@ -27,7 +27,7 @@ import type { ObservedNode } from '../checks/cluster-record.ts';
 import { decodeOnce } from './decode-cache.ts';
 import type { createDirectForecasts } from './direct-forecasts.ts';
 import type { Cabinet } from './simulated-cabinet.ts';
-import type { Disk, DiskLoss } from './simulated-disk.ts';
+import { DISK_FULL, type Disk, type DiskLoss } from './simulated-disk.ts';
 import { EventLoop, type HostClock } from './simulated-host.ts';
 
 export interface SimulatedNodeOptions {
@@ -45,6 +45,7 @@ export interface SimulatedNodeOptions {
   readonly hasContents: boolean;
   readonly stopwatch?: Stopwatch | undefined;
   readonly seal?: MessageAuthenticator | undefined;
+  readonly isObserver?: boolean;
   readonly directForecasts?: ReturnType<typeof createDirectForecasts> | undefined;
   readonly heard: (node: ObservedNode, event: Emitted) => void;
   readonly failed: (reason: string) => void;
@@ -101,12 +102,17 @@ export class SimulatedNode {
   wakesMs = 0;
   /** The district file on the node's host, which the node reads when it starts. */
   file: District;
+  /** The keys on the node's host, which the node reads when it starts. */
+  seal: MessageAuthenticator | undefined;
+  /** True if the node starts with the option `waitForDistrict`. */
+  waitsForDistrict = false;
   /** What the next incarnation inherits if the node restarts within its process. */
   #agreed: AgreedDescription | undefined;
 
   constructor(options: SimulatedNodeOptions) {
     this.id = options.id;
     this.file = options.district;
+    this.seal = options.seal;
     this.disk = options.disk;
     this.clock = options.clock;
     this.#options = options;
@@ -191,7 +197,9 @@ export class SimulatedNode {
       minute: () => Math.floor(this.readWallMs() / 60_000) % 1440,
       decode: directForecasts?.decode ?? decodeOnce,
       ...(directForecasts && { encode: directForecasts.encode }),
-      seal: this.#options.seal,
+      seal: this.seal,
+      ...(this.waitsForDistrict && { waitForDistrict: true }),
+      ...(this.#options.isObserver && { isObserver: true }),
       stopwatch: this.#options.stopwatch,
       ...(journal && {
         // The journal keeps virtual time, so that the lines of all nodes stay in order.
@@ -247,6 +255,17 @@ export class SimulatedNode {
     const loop = this.#loop;
     loop?.stall();
     return () => loop?.resume();
+  }
+
+  /** Lets the running node notice that its `file` has changed. */
+  reloadFile(): void {
+    this.#loop?.enqueue(() => this.#node?.description?.updateFile(this.file));
+  }
+
+  /** Fills the disk or frees it again. Like a real store, a full one raises `storeFailed`. */
+  setDiskFull(isFull: boolean): void {
+    const report = () => this.#node?.alarms.raise('storeFailed', DISK_FULL);
+    this.disk.onWriteFailed = isFull ? () => this.#loop?.enqueue(report) : undefined;
   }
 
   /** Delivers a frame of sensor readings to the node. */

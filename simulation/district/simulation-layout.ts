@@ -119,6 +119,31 @@ class IntersectionLamps {
   }
 }
 
+/** Creates an observer on a host of its own. The invariant checker ignores its events. */
+export const createSimulatedObserver = (options: LayoutOptions, id: string): SimulatedNode => {
+  const { seed, virtual, network, district, machines, invariants, wall } = options;
+  const ignore = () => {};
+  return new SimulatedNode({
+    id,
+    district: { ...district, intersections: [], links: [], plans: [] },
+    machines,
+    clock: new HostClock(virtual, { offsetMs: 0, driftPpm: 0 }),
+    disk: new Disk({ clock: virtual, random: createRandom(seed, `disk ${id}`) }),
+    cabinet: undefined,
+    transport: network.transport(id),
+    wall,
+    hasContents: false,
+    isObserver: true,
+    heard: ignore,
+    yielded: ignore,
+    onConfigurationChanged: ignore,
+    onSequence: ignore,
+    outlived: ignore,
+    failed: (reason) => invariants.violate('nodes do not fail', id, reason),
+    reportBusyLoop: (message) => invariants.violate('nodes come to rest', id, message),
+  });
+};
+
 const createSimulatedNode = (
   options: LayoutOptions,
   id: string,

@@ -23,7 +23,12 @@ import { createDistrict } from './generated-district.ts';
 import { createRandom, type Random } from './random.ts';
 import type { DiskLoss } from './simulated-disk.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import { type ClockErrors, createSimulatedNodes } from './simulation-layout.ts';
+import {
+  type ClockErrors,
+  createSimulatedNodes,
+  createSimulatedObserver,
+  type LayoutOptions,
+} from './simulation-layout.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
 /**
@@ -135,6 +140,7 @@ export class Simulation {
   readonly counts: FaultCounts = createFaultCounts();
   readonly #clock = new VirtualClock();
   readonly #seed: number;
+  readonly #layout: LayoutOptions;
   readonly #nodes: ReadonlyMap<string, SimulatedNode>;
   readonly #journal: ((line: JournalLine) => void) | undefined;
   /** Hosts that are down. They are unreachable regardless of any network partition. */
@@ -152,7 +158,7 @@ export class Simulation {
       faults: network,
     });
     this.invariants = new Invariants(this.district.intersections, this.now);
-    this.#nodes = createSimulatedNodes({
+    this.#layout = {
       seed,
       virtual: this.#clock,
       network: this.network,
@@ -173,7 +179,8 @@ export class Simulation {
       onSuperseded: (id, by) => this.#startNextIncarnation(id, by),
       ...(clocks && { clocks }),
       ...(rest.shown && { onLampsChanged: rest.shown }),
-    });
+    };
+    this.#nodes = createSimulatedNodes(this.#layout);
   }
 
   /** Returns the virtual time in milliseconds since the start of the simulation. */
@@ -319,6 +326,21 @@ export class Simulation {
     this.invariants.started({ id });
     this.#isOpening = true;
     node.start(loss, knownIncarnation);
+  }
+
+  /**
+   * Starts an observer, as operator commands and `greenwave watch` do. It is not one of {@link ids}.
+   *
+   * @param id An id that no node or earlier observer has. Partitions can name it.
+   * @param seal The observer's keys.
+   * @returns The observer. Its `kill` method ends it.
+   */
+  startObserver(id: string, seal?: MessageAuthenticator): SimulatedNode {
+    const observer = createSimulatedObserver(this.#layout, id);
+    observer.seal = seal;
+    this.#isOpening = true;
+    observer.start();
+    return observer;
   }
 
   /** Starts a graceful stop of a node. */

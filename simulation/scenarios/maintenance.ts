@@ -29,7 +29,7 @@ const findIntersection = ({ district }: Simulation, node: string): Intersection 
 const stateOf = (simulation: Simulation, node: string): State | undefined =>
   simulation.node(node).observed.replica()?.state;
 
-const shiftMaximumGreens = (intersection: Intersection, byS: number): Intersection => ({
+export const shiftMaximumGreens = (intersection: Intersection, byS: number): Intersection => ({
   ...intersection,
   groups: intersection.groups.map((group) => ({ ...group, maxGreenS: group.maxGreenS + byS })),
 });

@@ -23,6 +23,8 @@ import {
   generateSchedule,
 } from './fault-schedule.ts';
 import { type Fault, injectFaults } from './faults.ts';
+import { generateIncidents, type Incident, runIncidents } from './incidents/incident-run.ts';
+import type { OperatorTools } from './incidents/operator-tools.ts';
 import { generateMaintenance } from './maintenance-schedule.ts';
 import { misadjustClocks, proposeOverrides } from './operator-workload.ts';
 import { leaderOf, proposePlans, proposePreemptions, requestReads } from './workload.ts';
@@ -63,6 +65,11 @@ export interface SimulateOptions {
    * round trips of up to one second. Implies `orders`.
    */
   readonly maintenance?: boolean;
+  /**
+   * The parts of the operator's commands that need a real host. With these and `maintenance`, three
+   * of four seeds run a succession of incidents instead of overlapping faults.
+   */
+  readonly operatorTools?: OperatorTools;
   /** The indices of the scheduled faults to inject. Defaults to all of them. */
   readonly only?: readonly number[];
   /**
@@ -149,6 +156,21 @@ const PROGRESS_INTERVAL_MS = 30_000;
 /** Interval between convergence checks. */
 const CONVERGENCE_CHECK_INTERVAL_MS = 100;
 
+/** With maintenance, the multiples of this number are the seeds that have overlapping faults. */
+const OVERLAPPING_SEED_STEP = 4;
+
+/** Returns the operator's tools if the run is a succession of incidents. */
+const selectIncidentTools = (options: SimulateOptions): OperatorTools | undefined => {
+  const { seed, maintenance, apart, operatorTools } = options;
+  if (!maintenance || apart || seed % OVERLAPPING_SEED_STEP === 0) return undefined;
+  const { intersections } = createRunDistrict(options);
+  return intersections.length > 1 && !intersections.some(isShared) ? operatorTools : undefined;
+};
+
+/** Generates the faults or incidents of a run. The option `only` selects from this list. */
+export const generateRunSchedule = (options: SimulateOptions): readonly (Fault | Incident)[] =>
+  selectIncidentTools(options) ? generateIncidents(options) : generateFaults(options);
+
 /** Generates the faults that a run with these options injects. */
 export const generateFaults = (options: SimulateOptions): Fault[] => {
   const { seed, durationMs, faults, apart, only } = options;
@@ -180,6 +202,12 @@ export const generateFaults = (options: SimulateOptions): Fault[] => {
  */
 export const simulate = async (options: SimulateOptions): Promise<Outcome> => {
   const { seed, durationMs, faults: level, journal, progress } = options;
+  const tools = selectIncidentTools(options);
+  if (tools) {
+    const district = createRunDistrict(options);
+    const { simulation, ...run } = await runIncidents({ ...options, district, tools });
+    return summariseRun(simulation, { options, ...run });
+  }
   const clocks = clockErrorsOf(level);
   const simulation = createSimulation({
     seed,

@@ -1,5 +1,5 @@
 /** Minimises the fault schedule of a failed simulation run. */
-import { generateFaults, type Outcome, type SimulateOptions, simulate } from './run-seed.ts';
+import { generateRunSchedule, type Outcome, type SimulateOptions, simulate } from './run-seed.ts';
 import { shrink } from './shrink.ts';
 
 /** Maximum number of simulation runs when minimising a schedule. */
@@ -16,7 +16,7 @@ export const shrinkSchedule = (
   onAttempt: (faults: number) => void,
 ): Promise<readonly number[]> =>
   shrink({
-    indices: only ?? generateFaults(base).map((_, index) => index),
+    indices: only ?? generateRunSchedule(base).map((_, index) => index),
     runsMax: SHRINK_RUNS_MAX,
     fails: async (subset) => {
       onAttempt(subset.length);

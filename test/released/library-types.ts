@@ -844,7 +844,14 @@ export type InvariantName =
   | 'commands survive'
   | 'orders survive merges'
   | 'boards are checked'
-  | 'the roster is kept';
+  | 'the roster is kept'
+  | 'orders hold'
+  | 'settings follow the rule'
+  | 'conflicts raise an alarm'
+  | 'files are not commands'
+  | 'unsigned commands are held back'
+  | 'retired nodes show no green'
+  | 'commands are confirmed';
 export interface Violation {
   readonly invariant: InvariantName;
   readonly t: number;

@@ -1,0 +1,182 @@
+/**
+ * An operator's session with one cluster. Like the real commands, it joins as an observer, builds
+ * each command from the observer's state, and submits it with the operator's key.
+ */
+import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../../actors/command-submitter.ts';
+import { tentativeState } from '../../../machines/consensus/replica-state.ts';
+import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
+import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
+import { assert } from '../../../protocol/assert.ts';
+import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import { listCurrent, type Setting } from '../../checks/command-ledger.ts';
+import type { Random } from '../../district/random.ts';
+import type { SimulatedNode } from '../../district/simulated-node.ts';
+import { shiftMaximumGreens } from '../maintenance.ts';
+import type { Field } from './field.ts';
+
+/** Time for a cluster to elect a leader, and for an observer to receive its state. */
+const JOIN_TIMEOUT_MS = 30_000;
+/** Time for a confirmed command to reach every connected node. */
+const REPLICATION_TIMEOUT_MS = 15_000;
+const COMMIT_POLL_INTERVAL_MS = 2;
+const ORDER_MS_MIN = 20_000;
+const ORDER_MS_MAX = 120_000;
+
+/**
+ * Runs `action` with an operator at the cluster of these nodes, which must be able to commit. They
+ * are the nodes that store the commands. The operator has the key if they have keys.
+ */
+export const withOperator = async (
+  field: Field,
+  nodes: readonly string[],
+  action: (operator: Operator) => Promise<void>,
+): Promise<void> => {
+  const [first = ''] = nodes;
+  const observer = field.startObserver(
+    first,
+    field.simulation.node(first).seal && field.keys?.operator,
+  );
+  const hasJoined = () => {
+    const replica = observer.observed.replica();
+    const members = replica?.leader ? replica.state.members.map(({ node }) => node) : [];
+    const commitIndexes = nodes.map((id) => field.simulation.node(id).observed.replica()?.commit);
+    const isCurrent = commitIndexes.every((index = 0) => index <= (replica?.commit ?? 0));
+    return isCurrent && nodes.every((node) => members.includes(node));
+  };
+  if (!(await field.waitUntil(hasJoined, JOIN_TIMEOUT_MS))) {
+    field.fail(
+      'commands are confirmed',
+      first,
+      `an operator finds no leader of ${nodes.join(', ')}`,
+    );
+  }
+  await action(new Operator(field, observer, nodes));
+  observer.kill();
+};
+
+export class Operator {
+  readonly #field: Field;
+  readonly #observer: SimulatedNode;
+  readonly #nodes: readonly string[];
+
+  constructor(field: Field, observer: SimulatedNode, nodes: readonly string[]) {
+    this.#field = field;
+    this.#observer = observer;
+    this.#nodes = nodes;
+  }
+
+  /** Gives an order to the intersections of `targets`, or returns them to normal control. */
+  async order(targets: readonly string[], value: 'dark' | 'flash' | 'normal', forMs?: number) {
+    const ids = targets.map((node) => this.#field.intersectionOf(node).id);
+    const [intersection = '', ...alsoAt] = ids;
+    const expiry = forMs ? { forMs, untilMs: this.#observer.readWallMs() + forMs } : undefined;
+    const order = { intersection, alsoAt, spec: { order: value }, expiry };
+    await this.#submit(
+      this.#field.tools.buildOrderCommand(this.#readState(), order),
+      ids.map((id) => ({ kind: 'lamps', intersection: id, value, ...(forMs && { forMs }) })),
+    );
+  }
+
+  /** Lengthens the maximum greens of a node's intersection, so that every plan still fits. */
+  async change(node: string): Promise<void> {
+    const field = this.#field;
+    const own = field.intersectionOf(node);
+    const intersection = shiftMaximumGreens(own, Math.ceil(field.simulation.now()) / 100_000);
+    const state = this.#readState();
+    const member = state.members.find((one) => one.intersection?.id === own.id);
+    const change = { id: field.createId('change'), from: digestOf(descriptionOf(state, own.id)) };
+    if (this.#nodes.includes(node)) {
+      field.copyFile(node, intersection);
+      field.simulation.node(node).reloadFile();
+    }
+    field.rule.disputed.delete(node);
+    await this.#submit(
+      { kind: 'district.admit', node, store: member?.store ?? '', intersection, links: [], change },
+      [{ kind: 'description', intersection: own.id, value: digestOf(intersection) }],
+    );
+  }
+
+  async adoptPlan(): Promise<void> {
+    const plan = buildPlan(this.#readState(), this.#field.createId('plan'));
+    await this.#submit({ kind: 'plan.adopt', plan }, [{ kind: 'plan', value: plan.id }]);
+  }
+
+  async retire(nodes: readonly string[]): Promise<void> {
+    const retirement = { nodes: [...nodes], intersections: [] };
+    await this.#submit(buildRetireCommand(this.#readState(), retirement), []);
+  }
+
+  /** Switches fixed-time control on and off, which only fills the history. */
+  async fillHistory(count: number): Promise<void> {
+    const { id: intersection } = this.#field.intersectionOf(this.#nodes[0] ?? '');
+    for (let k = 0; k < count; k += 2) {
+      for (const order of ['fixed', 'normal'] as const) {
+        const request = { intersection, alsoAt: [], spec: { order } };
+        await this.#submit(this.#field.tools.buildOrderCommand(this.#readState(), request), []);
+      }
+    }
+  }
+
+  /** Gives a random command, which mostly concerns the intersection of `focus`. */
+  async improvise(rng: Random, focus: string): Promise<void> {
+    const { nodes, simulation } = this.#field;
+    const members = this.#readState().members.map(({ node }) => node);
+    const node = rng.chance(0.75) ? focus : rng.pick(nodes);
+    const kind = rng.pick(['order', 'order', 'order', 'order', 'change', 'plan'] as const);
+    if (kind === 'change' && members.includes(node)) return this.change(node);
+    if (kind === 'plan' && members.length === simulation.ids.length) return this.adoptPlan();
+    if (this.hasOrder(node) && rng.chance(0.7)) return this.order([node], 'normal');
+    const forMs = rng.chance(0.25)
+      ? Math.round(rng.between(ORDER_MS_MIN, ORDER_MS_MAX))
+      : undefined;
+    return this.order(
+      rng.chance(0.1) ? nodes : [node],
+      rng.pick(['dark', 'flash'] as const),
+      forMs,
+    );
+  }
+
+  /** True if the cluster holds a flash or dark order without an end for a node's intersection. */
+  hasOrder(node: string): boolean {
+    const holdings = this.#field.rule.ledger.heldBy(this.#nodes);
+    const { id: intersection } = this.#field.intersectionOf(node);
+    return listCurrent(holdings, { kind: 'lamps', intersection }).some(
+      (order) => order.kind === 'lamps' && order.value !== 'normal' && order.forMs === undefined,
+    );
+  }
+
+  #readState(): State {
+    const replica = this.#observer.observed.replica();
+    assert(replica, 'the observer has joined');
+    return tentativeState(replica);
+  }
+
+  /** Submits a command, and waits until the nodes have stored it. Every command passes here. */
+  async #submit(command: Command, settings: readonly Setting[]): Promise<void> {
+    const [field, nodes] = [this.#field, this.#nodes];
+    const { simulation, rule } = field;
+    const entries = settings.map((one) => rule.ledger.submit(one, nodes, simulation.now()));
+    const results: CommandOutcome[] = [];
+    const identity = { requestId: field.createId('request'), by: { user: 'operator' } };
+    this.#observer.submit({ ...identity, ...command }, (result) => results.push(result));
+    await field.waitUntil(() => results.length > 0, 2 * COMMIT_TIMEOUT_MS, COMMIT_POLL_INTERVAL_MS);
+    const [result = { outcome: 'unknown' } as const] = results;
+    const failWith = (text: string) =>
+      field.fail('commands are confirmed', nodes[0] ?? '', `${command.kind} ${text}`);
+    if (result.outcome === 'unknown') return failWith('was not committed');
+    if (result.outcome === 'refused') return failWith(`was refused: ${result.problems.join('; ')}`);
+    simulation.invariants.orders.counts.committed += 1;
+    const listLacking = () =>
+      nodes.filter((id) => {
+        const { disk, observed } = simulation.node(id);
+        return Math.min(disk.lastIndex(), observed.replica()?.commit ?? 0) < result.index;
+      });
+    const isStored = () => listLacking().length === 0;
+    if (!(await field.waitUntil(isStored, REPLICATION_TIMEOUT_MS, COMMIT_POLL_INTERVAL_MS))) {
+      failWith(`was confirmed, but has not reached ${listLacking().join(', ')}`);
+    }
+    rule.ledger.share(nodes, entries);
+  }
+}
