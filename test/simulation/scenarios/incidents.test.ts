@@ -1,0 +1,86 @@
+/** Runs successions of incidents, and shows that they detect faults of the operator's commands. */
+import { expect, test, vi } from 'vitest';
+import { emptyStoredState } from '../../../actors/storage.ts';
+import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
+import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { Field, ViolationError } from '../../../simulation/scenarios/incidents/field.ts';
+import { type Founding, foundDistrict } from '../../../simulation/scenarios/incidents/founding.ts';
+import { withOperator } from '../../../simulation/scenarios/incidents/operator.ts';
+import type { OperatorTools } from '../../../simulation/scenarios/incidents/operator-tools.ts';
+import { settle } from '../../../simulation/scenarios/incidents/settlement.ts';
+import { generateRunSchedule, simulate } from '../../../simulation/scenarios/run-seed.ts';
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const found = async (founding: Founding, tools: Partial<OperatorTools> = {}) => {
+  const district = createDistrict(3);
+  const field = new Field({
+    seed: 1,
+    district,
+    hasKeys: true,
+    tools: { ...operatorTools, ...tools },
+  });
+  await foundDistrict(field, founding, field.simulation.random('founding'));
+  return field;
+};
+
+const findViolation = async (field: Field, script: Promise<unknown>) => {
+  await expect(script).rejects.toThrow(ViolationError);
+  return field.simulation.violations[0]?.invariant;
+};
+
+test('an aged district has a full history of signed commands, and has merged', async () => {
+  const { simulation } = await found('aged');
+  const history = simulation.node('n2').observed.replica()?.state.history ?? [];
+  expect(history).toHaveLength(HISTORY_MAX);
+  expect(JSON.stringify(history[HISTORY_MAX / 2])).toContain('"key"');
+  expect(simulation.counts.yields).toBeGreaterThan(0);
+});
+
+test('a recovery that loses the log violates "settings follow the rule"', async () => {
+  const recoverAlone = async (field: Field) => {
+    await withOperator(field, field.nodes, (operator) => operator.order(['n2'], 'dark'));
+    field.switchOff(field.nodes);
+    field.recover('n1');
+    for (const node of ['n2', 'n3']) field.install(node, { start: 'plain' });
+    await settle(field);
+  };
+  await recoverAlone(await found('together'));
+  const field = await found('together', {
+    buildRecoveredStore: (stored, self) =>
+      operatorTools.buildRecoveredStore({ ...emptyStoredState, group: stored.group }, self),
+  });
+  expect(await findViolation(field, recoverAlone(field))).toBe('settings follow the rule');
+});
+
+test('two full disks of three violate "commands are confirmed"', async () => {
+  const field = await found('together');
+  for (const node of ['n2', 'n3']) field.simulation.node(node).setDiskFull(true);
+  const order = withOperator(field, ['n1'], (operator) => operator.order(['n1'], 'dark'));
+  expect(await findViolation(field, order)).toBe('commands are confirmed');
+  expect(field.simulation.node('n2').alarms.map(({ alarm }) => alarm)).toContain('storeFailed');
+});
+
+const options = { nodes: 3, durationMs: 45_000, faults: 'heavy', maintenance: true } as const;
+
+test('a run of incidents is the same every time', async () => {
+  const record = async () => {
+    const lines: unknown[] = [];
+    await simulate({ ...options, seed: 1, operatorTools, journal: (line) => lines.push(line) });
+    return JSON.stringify(lines);
+  };
+  const journal = await record();
+  expect(journal).toContain('incident 0');
+  expect(await record()).toBe(journal);
+});
+
+test.each([
+  { run: 'without tools', seed: 1, hasIncidents: false },
+  { run: 'of every fourth seed', seed: 4, operatorTools, hasIncidents: false },
+  { run: 'of shared intersections', seed: 1, operatorTools, shared: true, hasIncidents: false },
+  { run: 'of any other seed', seed: 1, operatorTools, hasIncidents: true },
+])('a run $run has incidents: $hasIncidents', ({ run: _, hasIncidents, ...rest }) => {
+  const [first = {}] = generateRunSchedule({ ...options, ...rest });
+  expect('index' in first).toBe(hasIncidents);
+});
