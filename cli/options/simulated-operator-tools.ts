@@ -6,7 +6,7 @@ import { createHash, createPrivateKey, createPublicKey } from 'node:crypto';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { buildOrderCommand } from '../../runtime/operator/order-commands.ts';
 import { buildRecoveredStore } from '../../runtime/store/new-cluster.ts';
-import type { OperatorTools } from '../../simulation/scenarios/incidents/operator-tools.ts';
+import type { OperatorTools } from '../../simulation/scenarios/operator-tools.ts';
 
 /** The PKCS #8 encoding of an Ed25519 private key, up to its 32 secret bytes (RFC 8410). */
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');

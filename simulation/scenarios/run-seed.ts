@@ -23,9 +23,9 @@ import {
   generateSchedule,
 } from './fault-schedule.ts';
 import { type Fault, injectFaults } from './faults.ts';
-import { generateIncidents, type Incident, runIncidents } from './incidents/incident-run.ts';
-import type { OperatorTools } from './incidents/operator-tools.ts';
+import { generateIncidents, type Incident, runIncidents } from './incident-run.ts';
 import { generateMaintenance } from './maintenance-schedule.ts';
+import type { OperatorTools } from './operator-tools.ts';
 import { misadjustClocks, proposeOverrides } from './operator-workload.ts';
 import { leaderOf, proposePlans, proposePreemptions, requestReads } from './workload.ts';
 

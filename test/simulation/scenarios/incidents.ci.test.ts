@@ -1,7 +1,11 @@
 /** Runs seeds of `simulate --maintenance` that are successions of incidents. */
 import { expect, test, vi } from 'vitest';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
-import { incidents } from '../../../simulation/scenarios/incidents/incidents.ts';
+import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { Field } from '../../../simulation/scenarios/incident-field.ts';
+import { foundDistrict } from '../../../simulation/scenarios/incident-founding.ts';
+import { incidents } from '../../../simulation/scenarios/incidents.ts';
 import { generateRunSchedule, simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
@@ -27,4 +31,19 @@ test.each(runs)(
 test('these runs have every kind of incident', () => {
   const kinds = runs.flatMap(generateRunSchedule).map(({ kind }) => kind);
   expect(new Set(kinds)).toEqual(new Set(Object.keys(incidents)));
+});
+
+test('an aged district has a full history of signed commands, and has merged', async () => {
+  const field = new Field({
+    seed: 1,
+    district: createDistrict(3),
+    hasKeys: true,
+    tools: operatorTools,
+  });
+  const { simulation } = field;
+  await foundDistrict(field, 'aged', simulation.random('founding'));
+  const history = simulation.node('n2').observed.replica()?.state.history ?? [];
+  expect(history).toHaveLength(HISTORY_MAX);
+  expect(JSON.stringify(history[HISTORY_MAX / 2])).toContain('"key"');
+  expect(simulation.counts.yields).toBeGreaterThan(0);
 });

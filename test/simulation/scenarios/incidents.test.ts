@@ -2,18 +2,17 @@
 import { expect, test, vi } from 'vitest';
 import { emptyStoredState } from '../../../actors/storage.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
-import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
-import { Field, ViolationError } from '../../../simulation/scenarios/incidents/field.ts';
-import { type Founding, foundDistrict } from '../../../simulation/scenarios/incidents/founding.ts';
-import { withOperator } from '../../../simulation/scenarios/incidents/operator.ts';
-import type { OperatorTools } from '../../../simulation/scenarios/incidents/operator-tools.ts';
-import { settle } from '../../../simulation/scenarios/incidents/settlement.ts';
+import { Field, ViolationError } from '../../../simulation/scenarios/incident-field.ts';
+import { foundDistrict } from '../../../simulation/scenarios/incident-founding.ts';
+import { withOperator } from '../../../simulation/scenarios/incident-operator.ts';
+import { settle } from '../../../simulation/scenarios/incident-settlement.ts';
+import type { OperatorTools } from '../../../simulation/scenarios/operator-tools.ts';
 import { generateRunSchedule, simulate } from '../../../simulation/scenarios/run-seed.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
-const found = async (founding: Founding, tools: Partial<OperatorTools> = {}) => {
+const found = async (tools: Partial<OperatorTools> = {}) => {
   const district = createDistrict(3);
   const field = new Field({
     seed: 1,
@@ -21,7 +20,7 @@ const found = async (founding: Founding, tools: Partial<OperatorTools> = {}) => 
     hasKeys: true,
     tools: { ...operatorTools, ...tools },
   });
-  await foundDistrict(field, founding, field.simulation.random('founding'));
+  await foundDistrict(field, 'together', field.simulation.random('founding'));
   return field;
 };
 
@@ -29,14 +28,6 @@ const findViolation = async (field: Field, script: Promise<unknown>) => {
   await expect(script).rejects.toThrow(ViolationError);
   return field.simulation.violations[0]?.invariant;
 };
-
-test('an aged district has a full history of signed commands, and has merged', async () => {
-  const { simulation } = await found('aged');
-  const history = simulation.node('n2').observed.replica()?.state.history ?? [];
-  expect(history).toHaveLength(HISTORY_MAX);
-  expect(JSON.stringify(history[HISTORY_MAX / 2])).toContain('"key"');
-  expect(simulation.counts.yields).toBeGreaterThan(0);
-});
 
 test('a recovery that loses the log violates "settings follow the rule"', async () => {
   const recoverAlone = async (field: Field) => {
@@ -46,8 +37,8 @@ test('a recovery that loses the log violates "settings follow the rule"', async 
     for (const node of ['n2', 'n3']) field.install(node, { start: 'plain' });
     await settle(field);
   };
-  await recoverAlone(await found('together'));
-  const field = await found('together', {
+  await recoverAlone(await found());
+  const field = await found({
     buildRecoveredStore: (stored, self) =>
       operatorTools.buildRecoveredStore({ ...emptyStoredState, group: stored.group }, self),
   });
@@ -55,7 +46,7 @@ test('a recovery that loses the log violates "settings follow the rule"', async 
 });
 
 test('two full disks of three violate "commands are confirmed"', async () => {
-  const field = await found('together');
+  const field = await found();
   for (const node of ['n2', 'n3']) field.simulation.node(node).setDiskFull(true);
   const order = withOperator(field, ['n1'], (operator) => operator.order(['n1'], 'dark'));
   expect(await findViolation(field, order)).toBe('commands are confirmed');

@@ -2,24 +2,24 @@
  * A simulated district as its technicians see it: boards, cables and memory cards. Every action
  * also tells the rule checker what has happened to the commands on a board.
  */
-import { readQuorumStatus } from '../../../actors/roster-view.ts';
-import { assert } from '../../../protocol/assert.ts';
-import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
-import { digestOf } from '../../../protocol/digest.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
-import { intersectionOf, nodesOf } from '../../../protocol/district/queries.ts';
-import type { District } from '../../../protocol/district/resolved-district.ts';
-import { type Holdings, listCurrent } from '../../checks/command-ledger.ts';
-import type { InvariantName } from '../../checks/invariants.ts';
-import { type Finding, RuleChecker } from '../../checks/rule-invariants.ts';
-import type { DiskImage } from '../../district/simulated-disk.ts';
-import type { SimulatedNode } from '../../district/simulated-node.ts';
+import { readQuorumStatus } from '../../actors/roster-view.ts';
+import { assert } from '../../protocol/assert.ts';
+import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { intersectionOf, nodesOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { type Holdings, listCurrent } from '../checks/command-ledger.ts';
+import type { InvariantName } from '../checks/invariants.ts';
+import { type Finding, RuleChecker } from '../checks/rule-invariants.ts';
+import type { DiskImage } from '../district/simulated-disk.ts';
+import type { SimulatedNode } from '../district/simulated-node.ts';
 import {
   createSimulation,
   type Simulation,
   type SimulationOptions,
-} from '../../district/simulation.ts';
-import { falsifyDescription } from '../maintenance.ts';
+} from '../district/simulation.ts';
+import { falsifyDescription } from './maintenance.ts';
 import type { DistrictKeys, OperatorTools } from './operator-tools.ts';
 
 export interface FieldOptions extends Omit<SimulationOptions, 'district' | 'seal' | 'shown'> {

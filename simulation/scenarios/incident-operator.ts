@@ -2,19 +2,19 @@
  * An operator's session with one cluster. Like the real commands, it joins as an observer, builds
  * each command from the observer's state, and submits it with the operator's key.
  */
-import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../../actors/command-submitter.ts';
-import { tentativeState } from '../../../machines/consensus/replica-state.ts';
-import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
-import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
-import { assert } from '../../../protocol/assert.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
-import { digestOf } from '../../../protocol/digest.ts';
-import { listCurrent, type Setting } from '../../checks/command-ledger.ts';
-import type { Random } from '../../district/random.ts';
-import type { SimulatedNode } from '../../district/simulated-node.ts';
-import { shiftMaximumGreens } from '../maintenance.ts';
-import type { Field } from './field.ts';
+import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/command-submitter.ts';
+import { tentativeState } from '../../machines/consensus/replica-state.ts';
+import { buildPlan } from '../../machines/coordination/plan-builder.ts';
+import { descriptionOf } from '../../machines/replicated-state/intersection-change.ts';
+import { assert } from '../../protocol/assert.ts';
+import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { buildRetireCommand } from '../../protocol/cluster/roster.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import { listCurrent, type Setting } from '../checks/command-ledger.ts';
+import type { Random } from '../district/random.ts';
+import type { SimulatedNode } from '../district/simulated-node.ts';
+import type { Field } from './incident-field.ts';
+import { shiftMaximumGreens } from './maintenance.ts';
 
 /** Time for a cluster to elect a leader, and for an observer to receive its state. */
 const JOIN_TIMEOUT_MS = 30_000;

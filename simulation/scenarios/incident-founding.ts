@@ -1,9 +1,9 @@
 /** Brings a district into service, and gives some districts the past of an old one. */
-import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
-import type { Random } from '../../district/random.ts';
-import type { Field } from './field.ts';
-import { withOperator } from './operator.ts';
-import { converge } from './settlement.ts';
+import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
+import type { Random } from '../district/random.ts';
+import type { Field } from './incident-field.ts';
+import { withOperator } from './incident-operator.ts';
+import { converge } from './incident-settlement.ts';
 
 /**
  * - `together`: all nodes start at once.

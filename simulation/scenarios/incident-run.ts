@@ -2,15 +2,15 @@
  * Runs a succession of incidents in one district. Unlike overlapping faults, each incident ends
  * before the next begins, so the rule checker can state exactly what the district must show.
  */
-import type { District } from '../../../protocol/district/resolved-district.ts';
-import { createRandom } from '../../district/random.ts';
-import { clockErrorsOf } from '../fault-schedule.ts';
-import type { SimulateOptions } from '../run-seed.ts';
-import { Field, ViolationError } from './field.ts';
-import { type Founding, foundDistrict } from './founding.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { createRandom } from '../district/random.ts';
+import { clockErrorsOf } from './fault-schedule.ts';
+import { Field, ViolationError } from './incident-field.ts';
+import { type Founding, foundDistrict } from './incident-founding.ts';
+import { settle } from './incident-settlement.ts';
 import { type IncidentKind, improvise, incidents } from './incidents.ts';
 import type { OperatorTools } from './operator-tools.ts';
-import { settle } from './settlement.ts';
+import type { SimulateOptions } from './run-seed.ts';
 
 export interface Incident {
   readonly kind: IncidentKind;

@@ -1,8 +1,8 @@
 /** Ends an incident: waits until the district has converged, and compares it with the ledger. */
-import { listCurrent } from '../../checks/command-ledger.ts';
-import { findConvergenceProblem } from '../convergence.ts';
-import type { Field } from './field.ts';
-import { withOperator } from './operator.ts';
+import { listCurrent } from '../checks/command-ledger.ts';
+import { findConvergenceProblem } from './convergence.ts';
+import type { Field } from './incident-field.ts';
+import { withOperator } from './incident-operator.ts';
 
 /** Time for several clusters to merge one after the other. */
 const CONVERGENCE_TIMEOUT_MS = 60_000;

@@ -4,11 +4,11 @@
  *
  * Commands are only given while it is certain which boards receive them, so the ledger is exact.
  */
-import type { Random } from '../../district/random.ts';
-import { leaderOf } from '../workload.ts';
-import type { Field } from './field.ts';
-import { withOperator } from './operator.ts';
-import { converge, GREEN_INTERVAL_MS } from './settlement.ts';
+import type { Random } from '../district/random.ts';
+import type { Field } from './incident-field.ts';
+import { withOperator } from './incident-operator.ts';
+import { converge, GREEN_INTERVAL_MS } from './incident-settlement.ts';
+import { leaderOf } from './workload.ts';
 
 export interface Scene {
   readonly field: Field;
