@@ -38,16 +38,29 @@ const NEEDS = [
   { need: 'alone', paths: ['test/alone/**'], options: { maxWorkers: 1 } },
   // A browser uses both cores at times.
   { need: 'browser', paths: ['test/visualizer/browser/**'], options: { maxWorkers: 1 } },
-  // Hosts in network namespaces and other real processes mostly wait for lamp changes.
+  // Real nodes mostly wait for lamp changes. A district on virtual hosts starts ten processes at once.
+  { need: 'network', paths: ['test/network/**'], options: { maxWorkers: 3 } },
+  // A rolling upgrade needs earlier releases, which are built from Git history.
+  { need: 'upgrade', paths: ['test/upgrade/**'], options: { maxWorkers: 1 } },
+  // SUMO, compilers and commands that compute keep one core busy each.
   {
-    need: 'network',
-    paths: ['test/network/**'],
-    options: { maxWorkers: 3, provide: { rounds: { four: 2, shared: 2 } } },
+    need: 'programs',
+    paths: [
+      'test/{programs,e2e/command-line}/**',
+      'test/{integrations/sumo,studies}/**/*-process.*',
+    ],
+    options: { maxWorkers: 2 },
   },
+  // Real processes and sockets on this host wait for most of the time.
   {
     need: 'processes',
-    paths: ['test/e2e/**', 'test/**/*-process.*', 'test/transport/udp-tcp*'],
-    options: { maxWorkers: 3 },
+    paths: [
+      'test/e2e/**',
+      'test/**/*-process.*',
+      'test/{cabinet,runtime}/**/*.ci.*',
+      'test/transport/udp-tcp*',
+    ],
+    options: { maxWorkers: 5 },
   },
   // XState's own interpreter replaces the compiled machines.
   {
@@ -58,7 +71,7 @@ const NEEDS = [
   { need: 'virtual', paths: ['test/**'], options: computing },
 ];
 
-const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
+export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
   NEEDS.map(({ need, paths, options }, index) => ({
     // Resolves the `greenwave` import in examples/project without installing the package.
     resolve: { alias: { greenwave: fileURLToPath(new URL('index.ts', import.meta.url)) } },
@@ -70,6 +83,7 @@ const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
         ...NEEDS.slice(0, index).flatMap((earlier) => earlier.paths),
         ...TIERS.flatMap((other) => (other.tier === tier ? [] : `**/${other.ending}`)),
       ],
+      provide: { tier },
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       // Needs run one after another, starting with the tests that only compute.

@@ -18,4 +18,4 @@ test('every file, export and dependency is used or is part of the public API', a
   );
   expect(found).toBe('');
   // knip needs 4 s of CPU time; the timeout allows for a heavily loaded machine.
-}, 180_000);
+});

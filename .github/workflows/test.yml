@@ -1,10 +1,13 @@
-# Runs the README's commands on each system. `.ci/run` has the longer tests, which need Linux and root.
+# Runs the README's commands on each system, and `.ci/run` on Debian. The sweep runs every week.
 name: Test
 
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '17 2 * * 6'
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -31,3 +34,38 @@ jobs:
       - run: npm start -- --for 20
         shell: bash
       - run: npm test
+
+  ci:
+    runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      # The tests create network namespaces and mount file systems.
+      options: --privileged --init
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # Earlier releases are built from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory '*'
+      - run: .ci/run
+
+  sweep:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3, 4, 5, 6]
+    runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - run: git config --global --add safe.directory '*'
+      - run: .ci/sweep install ${{ matrix.part }}

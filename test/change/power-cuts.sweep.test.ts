@@ -11,18 +11,14 @@ test.each([
   ['one node', SINGLE, ['n1', 'n2', 'n3']],
   ['a shared intersection', SHARED, ['n2']],
   ['a shared intersection', SHARED, ['n1', 'n2', 'n3']],
-])(
-  'a power cut leaves old or new (%s, case %#)',
-  { timeout: 600_000 },
-  async (_, change, hosts) => {
-    const outcomes: string[] = [];
-    for (const [k, atMs] of MOMENTS_MS.entries()) {
-      const cut = { change, hosts, atMs, forMs: k % 2 === 0 ? 100 : 5_000, seed: k };
-      const outcome = await changeWithPowerCut(cut).catch((error: Error) => {
-        throw new Error(`cut at ${atMs} ms: ${error.message}`, { cause: error });
-      });
-      outcomes.push(outcome);
-    }
-    expect(outcomes.at(-1)).toBe('new');
-  },
-);
+])('a power cut leaves old or new (%s, case %#)', async (_, change, hosts) => {
+  const outcomes: string[] = [];
+  for (const [k, atMs] of MOMENTS_MS.entries()) {
+    const cut = { change, hosts, atMs, forMs: k % 2 === 0 ? 100 : 5_000, seed: k };
+    const outcome = await changeWithPowerCut(cut).catch((error: Error) => {
+      throw new Error(`cut at ${atMs} ms: ${error.message}`, { cause: error });
+    });
+    outcomes.push(outcome);
+  }
+  expect(outcomes.at(-1)).toBe('new');
+});

@@ -1,6 +1,6 @@
 /**
  * Checks that every library call in the documentation is part of a program that
- * `test/e2e/package.ci.test.ts` compiles and runs against the installed package.
+ * `test/programs/package.ci.test.ts` compiles and runs against the installed package.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -136,7 +136,7 @@ export const fourApproaches: DistrictVariant = {
   nodesInService: (sides) => [...(sides.find((side) => side.length > 2) ?? [])],
 };
 
-/** The district variants, keyed by the names used in test files and in the Vitest configuration. */
+/** The district variants, keyed by the names used in test files and in `rounds.ts`. */
 export const districtVariants: Readonly<Record<string, DistrictVariant>> = {
   own: ownIntersections,
   shared: sharedIntersection,

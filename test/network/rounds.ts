@@ -1,13 +1,14 @@
-/**
- * Parameters of the network tests: the seed, and the number of random rounds per district variant.
- * A normal run has a few rounds at shared intersections. `npm run test:network:long` runs more
- * rounds and includes all variants.
- */
+/** The seed of the network tests, and the number of random rounds in each tier. */
+import { inject } from 'vitest';
+
 declare module 'vitest' {
   interface ProvidedContext {
-    /** Number of rounds per district variant. Variants without an entry are skipped. */
-    readonly rounds: Readonly<Record<string, number>>;
+    readonly tier: string;
   }
 }
 
 export const SEED = 20_261_125;
+
+/** Returns the number of rounds for each district variant. Variants without an entry are skipped. */
+export const selectRounds = (): Readonly<Record<string, number>> =>
+  inject('tier') === 'sweep' ? { four: 20, shared: 20, own: 4 } : { four: 2, shared: 2 };

@@ -1,11 +1,11 @@
 /**
  * Runs fault scenarios on a testbed. Each scenario runs once per district variant, provided that
- * both the test file and the Vitest configuration select that variant.
+ * both the test file and `rounds.ts` select that variant.
  */
-import { afterAll, beforeAll, describe, inject, test } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
 import { districtVariants } from './districts.ts';
 import { isSkipped, missingForHosts } from './prerequisites.ts';
-import { SEED } from './rounds.ts';
+import { SEED, selectRounds } from './rounds.ts';
 import { Testbed } from './testbed.ts';
 
 /** Base timeout of a scenario. Each wait within a scenario also has its own timeout. */
@@ -23,7 +23,7 @@ export const scenarios = (
   names: readonly string[],
   define: (options: ScenarioOptions) => void,
 ): void => {
-  const roundsByVariant = inject('rounds');
+  const roundsByVariant = selectRounds();
   const rows = names.flatMap((name) => {
     const [kind, rounds] = [districtVariants[name], roundsByVariant[name]];
     return kind && rounds ? [{ kind, rounds, name: kind.name }] : [];

@@ -105,7 +105,6 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
       expect(wrong).toEqual([]);
       expect(known.length).toBeGreaterThan(200);
     },
-    120_000,
   );
 
   test('at a shared intersection with timing rules', async () => {
@@ -115,7 +114,7 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
     );
     expect(wrong).toEqual([]);
     expect(known.length).toBeGreaterThan(50);
-  }, 120_000);
+  });
 
   test('at an intersection that two nodes share', async () => {
     const forecasts = await evaluateForecasts({

@@ -41,4 +41,4 @@ test('every vehicle signal group of the shipped district turns green within the 
   expect(samples.filter(exceedsBound)).toEqual([]);
   // At least one preemption call must have waited for both a minimum green and a stage change.
   expect(Math.max(...samples.map(({ responseMs }) => responseMs))).toBeGreaterThan(10_000);
-}, 60_000);
+});

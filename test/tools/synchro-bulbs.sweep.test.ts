@@ -6,13 +6,9 @@ import { judge } from './judged-bulbs.ts';
 
 const tempe = externalData('field/tempe/UTDF.csv');
 
-test.skipIf(!existsSync(tempe))(
-  'the bulbs of Tempe keep to its file',
-  { timeout: 540_000 },
-  async () => {
-    const { controllers, ambers, violations } = await judge(readFileSync(tempe, 'utf8'));
-    expect(violations).toEqual([]);
-    expect(controllers).toBe(227);
-    expect(ambers).toBeGreaterThan(10 * controllers);
-  },
-);
+test.skipIf(!existsSync(tempe))('the bulbs of Tempe keep to its file', async () => {
+  const { controllers, ambers, violations } = await judge(readFileSync(tempe, 'utf8'));
+  expect(violations).toEqual([]);
+  expect(controllers).toBe(227);
+  expect(ambers).toBeGreaterThan(10 * controllers);
+});

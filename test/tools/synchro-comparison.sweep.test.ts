@@ -17,7 +17,6 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
 
   test.for(MODES)(
     'the controllers are within 1 s of the file, except for known reasons: %s',
-    { timeout: 900_000 },
     (mode) => {
       const text = readFileSync(tempe, 'utf8');
       const { district } = importUtdf(text, { name: 'tempe' });

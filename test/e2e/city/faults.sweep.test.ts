@@ -1,183 +1,202 @@
 /**
- * Injects each server fault into a city of real processes, with the current or an earlier release on
- * either side. Every event that still exists must reach the control centre within a minute, or an
- * alarm must name the district. All cities observe one district, whose lamp driver fails regularly.
+ * After a fault of a NATS server, every event that still exists reaches the control centre, or an
+ * alarm names the district. The servers are real; the gateway's engine and the control centre run in
+ * this process. `mixed-releases.sweep.test.ts` repeats this with real processes.
  */
 import { setTimeout as wait } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, test, vi } from 'vitest';
-import type { TimelineEvent } from '../../../integrations/nats/centre/timeline.ts';
-import { streamsOf } from '../../../integrations/nats/subjects.ts';
-import { crossroads } from '../crossroads.ts';
-import { type RunningDistrict, startDistrict } from '../district.ts';
-import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';
-import { discoveryPort, Sandbox } from '../processes.ts';
+import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { afterAll, describe, type TestContext, test, vi } from 'vitest';
+import { CityState } from '../../../integrations/nats/centre/city-state.ts';
+import { CityStream } from '../../../integrations/nats/centre/city-stream.ts';
+import { classifyCondition } from '../../../integrations/nats/centre/condition.ts';
+import { runCentre } from '../../../integrations/nats/centre/run-centre.ts';
+import { connectPersistently } from '../../../integrations/nats/client/connection.ts';
+import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
+import { encodeJson } from '../../../integrations/nats/messages.ts';
+import { centreStreams, streamsOf, subjectsOf } from '../../../integrations/nats/subjects.ts';
+import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
+import { Sandbox } from '../processes.ts';
 import { ConfiguredCity } from './configured-city.ts';
 import { hasNats } from './nats.ts';
 
-const LIMIT_MS = 60_000;
-/** Earlier gateways poll for alarms every 10 s. */
-const LAMP_FAULT_MS = 12_000;
+const sandbox = new Sandbox();
+afterAll(() => sandbox.clear());
 
-interface Actions {
-  readonly city: ConfiguredCity;
-  readonly restartGateway: (...args: string[]) => Promise<void>;
-  readonly restartCentre: () => Promise<void>;
-  readonly setLampDriver: (mode: 'failed' | 'alternating') => Promise<void>;
-}
+const north = streamsOf('north');
+const eventually = (check: () => unknown) => vi.waitFor(check, { timeout: 90_000, interval: 500 });
 
-const setDomain = (domain: string) => (text: string) => text.replace('domain: "north",', domain);
+/** Starts the servers, a control centre and an engine that publishes a summary every second. */
+const openCity = async ({ expect, onTestFinished }: TestContext) => {
+  const city = await ConfiguredCity.open(sandbox);
+  const gatewayLog: string[] = [];
+  const report = (text: string | undefined) => void gatewayLog.push(text ?? 'ok');
+  const connection = await connectPersistently(city.optionsFor('leaf'), {
+    name: 'gateway',
+    onStatus: report,
+  });
+  const createEngine = (retainedBytesMax: number) =>
+    new StreamEngine({
+      connection,
+      district: 'north',
+      retainedBytesMax,
+      onError: report,
+      onWarning: report,
+      onStoreLost: () => report('store lost'),
+    });
+  let engine = createEngine(1_000_000);
+  const timer = setInterval(() => {
+    const atMs = Date.now();
+    engine.replace(summary('north', { atMs, toldMs: atMs }));
+  }, 1_000);
+  const state = new CityState();
+  /** The ids of the printed events, and the changes of the centre's own alarms. */
+  const printed: string[] = [];
+  let stop = () => {};
+  const running = runCentre({
+    ...city.optionsFor('hub'),
+    state,
+    stream: new CityStream(state, {}),
+    retainedBytesMax: 20_000_000,
+    stopped: new Promise((resolve) => {
+      stop = resolve;
+    }),
+    log: (line) => {
+      if (line.kind !== 'happening') return;
+      const { id, kind, alarm } = line.happening;
+      printed.push(alarm === undefined ? id : `${line.name} ${kind} ${alarm}`);
+    },
+  });
+  onTestFinished(async () => {
+    clearInterval(timer);
+    stop();
+    await running;
+    void connection.close();
+    await city.close();
+  });
+  /** Retries like the gateway's outbox. */
+  const publish = (id: string) =>
+    eventually(async () => {
+      const message = event('north', id, Date.now());
+      expect(await new Promise((done) => engine.keep(message, done))).toBe(true);
+    });
+  const expectInStream = (stream: string, ids: readonly string[]) =>
+    eventually(async () => expect((await city.readEventIds('hub', stream)).sort()).toEqual(ids));
+  const expectPrinted = (lines: readonly string[]) =>
+    eventually(() => expect(printed).toEqual(lines));
+  await publish('first');
+  await expectInStream(centreStreams.past, ['first']);
+  await expectPrinted(['first']);
+  const restartGateway = (retainedBytesMax = 1_000_000) => {
+    engine = createEngine(retainedBytesMax);
+  };
+  const condition = () => state.districts.map((one) => classifyCondition(one, Date.now()));
+  return {
+    city,
+    gatewayLog,
+    printed,
+    publish,
+    restartGateway,
+    expectInStream,
+    expectPrinted,
+    condition,
+  };
+};
 
-const FAULTS = {
-  'repeated event': async ({ city, restartGateway, setLampDriver }) => {
-    await setLampDriver('failed');
+describe.skipIf(!hasNats('city fault tests')).concurrent('faults', { timeout: 240_000 }, () => {
+  test('a wrong leaf domain raises an alarm until it is corrected', async (context) => {
+    const { city, publish, expectPrinted, condition, printed } = await openCity(context);
+    await city.start('leaf', (text) => text.replace('domain: "north"', 'domain: "nort"'));
+    await publish('second');
+    await expectPrinted(['first', 'north raised streamsUnreachable']);
+    context.expect(condition()).toEqual(['urgent']);
+    await city.start('leaf');
+    await eventually(() => context.expect(printed).toContain('north ended streamsUnreachable'));
+    context.expect(printed).toContain('second');
+    context.expect(condition()).toEqual(['well']);
+  });
+
+  test('an event that an earlier gateway repeats blocks no later message', async (context) => {
+    const { city, expectPrinted } = await openCity(context);
+    const client = jetstream(await city.connect('leaf'));
+    const publishAsEarlierGateway = (id: string) =>
+      client.publish(subjectsOf('north').event(id), encodeJson(event('north', id, Date.now())), {
+        expect: { lastSubjectSequence: 0 },
+      });
+    await publishAsEarlierGateway('repeated');
+    await expectPrinted(['first', 'repeated']);
     await city.floodWithLogs();
-    await restartGateway();
-    await wait(2 * LAMP_FAULT_MS);
-    await setLampDriver('alternating');
-  },
-  'leaf store lost': ({ city }) => city.loseStore('leaf'),
-  'leaf store lost, gateway restarted': async ({ city, restartGateway }) => {
+    await publishAsEarlierGateway('repeated');
+    await publishAsEarlierGateway('later');
+    await expectPrinted(['first', 'repeated', 'later']);
+    await eventually(async () =>
+      context.expect(await city.readEventIds('hub', centreStreams.past)).toContain('later'),
+    );
+  });
+
+  test('after the leaf is restored from a backup, events with reused numbers arrive', async (context) => {
+    const { city, publish, expectPrinted } = await openCity(context);
+    const restore = await city.backUp('leaf');
+    await publish('second');
+    await expectPrinted(['first', 'second']);
+    await restore();
+    await publish('third');
+    await expectPrinted(['first', 'second', 'third']);
+  });
+
+  test('logs do not evict events, and a repeated event is not stored again', async (context) => {
+    const { city, publish, restartGateway, expectInStream, expectPrinted } =
+      await openCity(context);
+    await city.floodWithLogs();
+    context.expect(await city.readEventIds('leaf', north.past)).toEqual([]);
+    restartGateway();
+    await publish('first');
+    await publish('second');
+    context.expect(await city.readEventIds('leaf', north.events)).toEqual(['first', 'second']);
+    await expectInStream(centreStreams.past, ['first', 'second']);
+    await expectInStream(centreStreams.events, ['first', 'second']);
+    await expectPrinted(['first', 'second']);
+  });
+
+  test('after the leaf has lost its store, events arrive on both paths', async (context) => {
+    const { city, publish, gatewayLog, expectInStream, expectPrinted } = await openCity(context);
     await city.loseStore('leaf');
-    await restartGateway();
-  },
-  'hub store lost': ({ city }) => city.loseStore('hub'),
-  'hub store lost, centre restarted': async ({ city, restartCentre }) => {
+    await publish('second');
+    await expectPrinted(['first', 'second']);
+    await expectInStream(centreStreams.past, ['first', 'second']);
+    context.expect(gatewayLog).toContain('store lost');
+  });
+
+  test('after the hub has lost its store, its streams are filled again', async (context) => {
+    const { city, publish, expectInStream, expectPrinted } = await openCity(context);
+    await city.floodWithLogs();
     await city.loseStore('hub');
-    await restartCentre();
-  },
-  'misspelt domain': ({ city }) => city.start('leaf', setDomain('domain: "nort",')),
-  'no domain': ({ city }) => city.start('leaf', setDomain('')),
-  'the hub’s domain': ({ city }) => city.start('leaf', setDomain('domain: "centre",')),
-  '--keep changed': ({ restartGateway }) => restartGateway('--keep', '500'),
-  'logins refused for 10 s': async ({ city }) => {
+    await publish('second');
+    await expectInStream(centreStreams.events, ['first', 'second']);
+    await expectInStream(centreStreams.past, ['second']);
+    await expectPrinted(['first', 'second']);
+  });
+
+  test('a changed limit is applied, and one that the server refuses stops nothing', async (context) => {
+    const { city, publish, restartGateway, gatewayLog, expectPrinted } = await openCity(context);
+    restartGateway(5_000_000);
+    await publish('second');
+    const manager = await jetstreamManager(await city.connect('leaf'));
+    context.expect((await manager.streams.info(north.past)).config.max_bytes).toBe(5_000_000);
+    restartGateway(1e15);
+    await publish('third');
+    await expectPrinted(['first', 'second', 'third']);
+    context.expect(gatewayLog.join('\n')).toMatch(/cannot apply --keep .* remains 5 MB/);
+  });
+
+  test('gateway and centre reconnect after their logins were refused', async (context) => {
+    const { city, publish, gatewayLog, printed } = await openCity(context);
     await city.start('leaf', (text) => `${text}authorization { user: a, password: b }\n`);
     await city.start('hub', (text) => text.replaceAll('password: "', 'password: "x'));
     await wait(10_000);
+    await eventually(() => context.expect(gatewayLog.join('\n')).toMatch(/login was refused/));
     await city.start('hub');
     await city.start('leaf');
-  },
-  'leaf login refused': ({ city }) => city.start('leaf', (text) => text.replace('@', 'x@')),
-} satisfies Record<string, (actions: Actions) => Promise<void>>;
-
-const CASES: [keyof typeof FAULTS, gateway: Release, centre: Release, 'events' | 'alarm'][] = [
-  ['repeated event', 'current', 'current', 'events'],
-  ['repeated event', '0.2.0', 'current', 'events'],
-  ['repeated event', 'current', '0.2.0', 'events'],
-  ['leaf store lost', 'current', 'current', 'events'],
-  ['leaf store lost', '0.2.0', 'current', 'alarm'],
-  ['leaf store lost', 'current', '0.2.0', 'events'],
-  ['leaf store lost', '0.3.0', 'current', 'events'],
-  ['leaf store lost', 'current', '0.3.0', 'events'],
-  ['leaf store lost, gateway restarted', 'current', 'current', 'events'],
-  ['leaf store lost, gateway restarted', '0.2.0', 'current', 'events'],
-  ['hub store lost', 'current', 'current', 'events'],
-  ['hub store lost, centre restarted', '0.2.0', 'current', 'events'],
-  ['misspelt domain', '0.2.0', 'current', 'alarm'],
-  ['no domain', 'current', 'current', 'alarm'],
-  ['the hub’s domain', 'current', 'current', 'alarm'],
-  ['--keep changed', 'current', 'current', 'events'],
-  ['logins refused for 10 s', 'current', 'current', 'events'],
-  ['leaf login refused', 'current', 'current', 'alarm'],
-];
-
-describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city', () => {
-  const sandbox = new Sandbox();
-  let run: RunningDistrict;
-  /** The number of cases that need the lamp driver to stay down. */
-  let holds = 0;
-  let timer: NodeJS.Timeout;
-
-  beforeAll(async () => {
-    run = await startDistrict(sandbox, crossroads(1, discoveryPort(23), 'north'));
-    let { lamps } = run;
-    timer = setInterval(() => {
-      if (lamps.code === undefined) lamps.signal('SIGKILL');
-      else if (holds === 0) lamps = sandbox.start('lamps', run.file, '--json');
-    }, LAMP_FAULT_MS);
-  }, 120_000);
-  afterAll(async () => {
-    clearInterval(timer);
-    await sandbox.clear();
-  }, 120_000);
-
-  const launch = (release: Release, args: readonly string[]) =>
-    sandbox.launch([...args, '--json'], launchOptionsOf(release));
-
-  test.for(CASES)(
-    '%s, %s gateway, %s centre: %s',
-    { timeout: 600_000 },
-    async ([fault, gatewayRelease, centreRelease, outcome], context) => {
-      const { expect, onTestFinished, skip, task } = context;
-      skip(![gatewayRelease, centreRelease].every(hasRelease));
-      // Release 0.2.0 cannot log in with a password.
-      const isOpen = centreRelease === '0.2.0';
-      const city = await ConfiguredCity.open(sandbox);
-      if (isOpen) await city.start('hub', (text) => `${text}no_auth_user: centre\n`);
-      const hub = isOpen ? ['--nats', city.optionsFor('hub').nats] : city.argumentsFor('hub');
-      const startCentre = () => launch(centreRelease, ['centre', ...hub, '--page-port', '0']);
-      const gatewayArgs = ['city', run.file, ...city.argumentsFor('leaf'), '--keep', '1'];
-      let centre = startCentre();
-      let gateway = launch(gatewayRelease, gatewayArgs);
-      onTestFinished(async () => {
-        for (const one of [centre, gateway]) one.signal('SIGKILL');
-        await city.close();
-      });
-      const printed = () =>
-        centre.lines.flatMap((line) => (line as { happening?: TimelineEvent }).happening ?? []);
-      const alarms = () => printed().filter(({ alarm }) => alarm !== undefined);
-      const readStoredIds = async () => {
-        const { past, events } = streamsOf('north');
-        const ids = [
-          await city.readEventIds('leaf', past),
-          await city.readEventIds('leaf', events),
-        ];
-        return [...new Set(ids.flat())];
-      };
-      await centre.until('an alarm', () => printed().some(({ kind }) => kind === 'ended'), 200_000);
-
-      await FAULTS[fault]({
-        city,
-        restartGateway: async (...args) => {
-          gateway.signal('SIGKILL');
-          await gateway.ended();
-          gateway = launch(gatewayRelease, [...gatewayArgs, ...args]);
-        },
-        restartCentre: async () => {
-          centre.signal('SIGKILL');
-          await centre.ended();
-          centre = startCentre();
-        },
-        setLampDriver: async (mode) => {
-          holds += mode === 'failed' ? 1 : -1;
-          if (mode === 'failed') await wait(2 * LAMP_FAULT_MS);
-        },
-      });
-      const faultMs = Date.now();
-
-      if (outcome === 'alarm') {
-        const { alarm } = await centre.until('an alarm', () => alarms()[0], LIMIT_MS);
-        console.log(`${task.name}: ${alarm} after ${(Date.now() - faultMs) / 1000} s`);
-        return;
-      }
-      const before = await readStoredIds();
-      const stored = await vi.waitFor(
-        async () => {
-          const ids = await readStoredIds();
-          expect(ids.filter((id) => id.startsWith('ended') && !before.includes(id))).not.toEqual(
-            [],
-          );
-          return ids;
-        },
-        { timeout: 2 * LIMIT_MS, interval: 2_000 },
-      );
-      const storedMs = Date.now();
-      const hasAll = () => stored.every((id) => printed().some((one) => one.id === id));
-      await centre.until('all events', hasAll, LIMIT_MS);
-      const ids = printed().map(({ id }) => id);
-      expect(new Set(ids).size).toBe(ids.length);
-      const raised = alarms().map(({ kind, alarm }) => `, ${kind} ${alarm}`);
-      const delayS = (Date.now() - storedMs) / 1000;
-      console.log(`${task.name}: all ${stored.length} after ${delayS} s${raised.join('')}`);
-    },
-  );
+    await publish('second');
+    await eventually(() => context.expect(printed).toContain('second'));
+  });
 });

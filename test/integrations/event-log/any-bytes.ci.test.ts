@@ -60,4 +60,4 @@ test('mutated logs are either parsed or rejected', async () => {
     }),
     { seed: SEED, numRuns: 100 },
   );
-}, 120_000);
+});

@@ -29,9 +29,7 @@ const usesBorderForecast = (districts: JoinedDistricts): boolean => {
   return includesBorderGroup(withForecast?.green) && !includesBorderGroup(withoutForecast?.green);
 };
 
-test('a node plans a green for vehicles that only the neighbouring district has detected', {
-  timeout: 120_000,
-}, async () => {
+test('a node plans a green for vehicles that only the neighbouring district has detected', async () => {
   const districts = new JoinedDistricts({ seed: 1, perHour: 400, hasGateways: true });
   let isPlanned = false;
   for (let second = 0; second < 900 && !isPlanned; second += 1) {

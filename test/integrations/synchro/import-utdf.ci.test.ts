@@ -145,7 +145,6 @@ if (!existsSync(tempe)) console.log(`skipped the city of Tempe: ${tempe} does no
 
 test.runIf(existsSync(tempe))(
   'a real city of 243 signals is imported with the file’s phases, cycles, offsets and clearance times',
-  { timeout: 60_000 },
   () => {
     const saved = readFileSync(tempe, 'utf8');
     // Search only from the [Timeplans] section onwards, because the section for links also has an

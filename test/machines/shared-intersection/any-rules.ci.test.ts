@@ -81,4 +81,4 @@ test('a random shared intersection breaks no rule, and serves every signal group
     });
   }
   expect(count).toBeGreaterThan(SEEDS / 3);
-}, 120_000);
+});

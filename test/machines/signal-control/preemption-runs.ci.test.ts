@@ -106,11 +106,9 @@ describe('random preemptions', () => {
       expectSafe(seed, run);
     }
     expect(waits).toHaveLength(SEEDS * CALLS);
-  }, 120_000);
+  });
 
-  test('cause no safety violation when many are called, replaced and cleared at random times', {
-    timeout: 120_000,
-  }, () => {
+  test('cause no safety violation when many are called, replaced and cleared at random times', () => {
     for (let seed = 200; seed < 200 + SEEDS; seed += 1) {
       const run = startRun(seed);
       const { random, intersection, path } = run;

@@ -15,18 +15,6 @@ test(
   SEARCH_TIMEOUT_MS,
 );
 
-test(
-  'there is at most one leader per term in every state with three nodes and two new terms',
-  { timeout: SEARCH_TIMEOUT_MS },
-  () => expectExhausted(modelOf('elections')),
-);
-
-test(
-  'there is at most one leader per term in every state with five nodes',
-  { timeout: SEARCH_TIMEOUT_MS },
-  () => expectExhausted(modelOf('election-of-five')),
-);
-
 test('a violated property is reported with a shortest counterexample', () => {
   const model = modelOf('election');
   const noLeader: Model = {
@@ -43,4 +31,4 @@ test('a violated property is reported with a shortest counterexample', () => {
     wrong: expect.stringContaining('a leader was elected'),
   });
   expect(found.moves.length).toBeLessThan(12);
-}, 60_000);
+});

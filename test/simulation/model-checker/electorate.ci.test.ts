@@ -7,9 +7,7 @@ import { explore } from '../../../simulation/model-checker/breadth-first-search.
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import { electorate } from '../../../simulation/model-checker/models/electorate.ts';
 
-test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', {
-  timeout: 60_000,
-}, () => {
+test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', () => {
   const space = new StateSpace(electorate);
   const { verdict, states, transitions, depth } = explore(space);
   expect({ verdict, states, transitions, depth }).toEqual({

@@ -236,9 +236,7 @@ const runSequence = (
   return { eventCount, types };
 };
 
-test('a pure node emits the same bus events in the same order as real actors', {
-  timeout: 120_000,
-}, () => {
+test('a pure node emits the same bus events in the same order as real actors', () => {
   const model = new NodeModel(nodes);
   const types = new Set<string>();
   let eventCount = 0;

@@ -41,7 +41,7 @@ test('a diagram shows how far each clock advances', async () => {
   await expect(renderTrace(space, moves, wrong)).toMatchFileSnapshot(
     '../../golden/diagram-time.txt',
   );
-}, 60_000);
+});
 
 const time: TimeModel = { timedMachines: ['lease'], advances: [1, 2], latenessMax: 1 };
 

@@ -78,25 +78,21 @@ describe.each([
   test.each([
     ['one node', site],
     ['two nodes', share(site)],
-  ])(
-    'flash and dark end with amber, and no green is lost, on %s',
-    async (_, intersection) => {
-      const street = start(intersection);
-      await street.waitFor('N-srl', 'greenPermissive');
-      for (const order of ['flash', 'dark'] as const) {
-        street.order(order);
-        await street.wait(120);
-        if (order === 'flash') expect(street.lamps()).toEqual(orderedFlashOf(site));
-        street.normal();
-        await street.waitFor('W-srl', 'greenPermissive');
-        const shown = order === 'flash' ? mainLamp : 'dark';
-        const round = `greenPermissive amber red (flashingRed )?${shown} amber red (redAmber )?greenPermissive$`;
-        expect(street.history('W-srl')).toMatch(new RegExp(round));
-      }
-      expect([...street.city.violations, ...street.errors]).toEqual([]);
-    },
-    60_000,
-  );
+  ])('flash and dark end with amber, and no green is lost, on %s', async (_, intersection) => {
+    const street = start(intersection);
+    await street.waitFor('N-srl', 'greenPermissive');
+    for (const order of ['flash', 'dark'] as const) {
+      street.order(order);
+      await street.wait(120);
+      if (order === 'flash') expect(street.lamps()).toEqual(orderedFlashOf(site));
+      street.normal();
+      await street.waitFor('W-srl', 'greenPermissive');
+      const shown = order === 'flash' ? mainLamp : 'dark';
+      const round = `greenPermissive amber red (flashingRed )?${shown} amber red (redAmber )?greenPermissive$`;
+      expect(street.history('W-srl')).toMatch(new RegExp(round));
+    }
+    expect([...street.city.violations, ...street.errors]).toEqual([]);
+  });
 
   test('a shared intersection that loses a node during flash shows amber, then flashes red', async () => {
     const street = start(share(site));
@@ -108,7 +104,7 @@ describe.each([
     expect(street.history('W-srl')).toMatch(new RegExp(`${mainLamp} amber red flashingRed$`));
     expect(new Set(Object.values(street.lamps()))).toEqual(new Set(['flashingRed']));
     expect(street.city.violations).toEqual([]);
-  }, 60_000);
+  });
 });
 
 describe('a shared intersection', () => {
@@ -119,7 +115,7 @@ describe('a shared intersection', () => {
     await street.waitFor('N-srl', 'dark');
     expect(street.history('N-srl')).toMatch(/redAmber green amber red (flashingRed )?dark$/);
     expect(street.city.violations).toEqual([]);
-  }, 60_000);
+  });
 
   test('enters flash without a yellow trap between two cabinets', async () => {
     const street = start(share(junction({}, { main: { minGreenS: 12 } }), /left/));
@@ -131,7 +127,7 @@ describe('a shared intersection', () => {
     );
     expect(Number(oncomingS) - Number(turnS)).toBeLessThan(0.3);
     expect(street.city.violations).toEqual([]);
-  }, 60_000);
+  });
 
   test.each(['W-srl', 'N-srl'])(
     'clears groups that yield to each other around a preemption in the green of %s',
@@ -160,6 +156,5 @@ describe('a shared intersection', () => {
       );
       expect([...tooClose, ...street.city.violations]).toEqual([]);
     },
-    60_000,
   );
 });

@@ -66,7 +66,7 @@ test('a flash override survives a leader failure, a preemption and a partition, 
   await city.run(city.now() + 90_000);
   expect(shows(id)).toMatch(SIGNALS);
   expect(city.violations).toEqual([]);
-}, 60_000);
+});
 
 test('a flash override at a node that restarts in isolation ends late by the downtime, never early', async () => {
   const { city, shows } = startSimulation(createDistrict(5), 81);
@@ -85,7 +85,7 @@ test('a flash override at a node that restarts in isolation ends late by the dow
   await city.run(untilMs + downtimeMs + savingIntervalMs + 30_000);
   expect(shows(id)).toMatch(SIGNALS);
   expect(city.violations).toEqual([]);
-}, 60_000);
+});
 
 test('an override that switches the lamps off survives a power cut, even without a quorum', async () => {
   const { city, shows } = startSimulation(createDistrict(3), 82);
@@ -107,7 +107,7 @@ test('an override that switches the lamps off survives a power cut, even without
   await city.run(city.now() + 20_000);
   expect(shows(id)).toMatch(SIGNALS);
   expect(city.violations).toEqual([]);
-}, 60_000);
+});
 
 test.each([[2], [3], [4]] as [NodesPerIntersection][])(
   'a shared intersection of %i nodes flashes amber only while all its nodes are running',
@@ -139,7 +139,6 @@ test.each([[2], [3], [4]] as [NodesPerIntersection][])(
     expect(shows(id)).toMatch(SIGNALS);
     expect(city.violations).toEqual([]);
   },
-  60_000,
 );
 
 test('a stage override holds its stage at a shared intersection until an operator changes it', async () => {
@@ -171,4 +170,4 @@ test('a stage override holds its stage at a shared intersection until an operato
   await city.run(city.now() + 120_000);
   expect(greens.length).toBeGreaterThan(before + 2);
   expect(city.violations).toEqual([]);
-}, 60_000);
+});

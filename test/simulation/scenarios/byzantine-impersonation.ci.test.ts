@@ -168,4 +168,4 @@ test('forged votes and acknowledgements can corrupt the log, but the lamps stay 
   });
   expect(await convergenceMsAfter(run)).toBeDefined();
   expect(safetyViolations(run)).toEqual([]);
-}, 60_000);
+});

@@ -118,7 +118,7 @@ describe('the cluster configuration of a running district', () => {
     await expectSettled(city);
     expectNoNodeLost(run);
     expect(eventsOfType('election.elected').filter(({ t }) => t > SETTLED_MS)).toEqual([]);
-  }, 60_000);
+  });
 
   test('the cluster configuration changes even if the leader crashes between the two phases and another node is offline', async () => {
     const run = startSimulation({ seed: 72, district: 5 });
@@ -144,7 +144,7 @@ describe('the cluster configuration of a running district', () => {
     await runUntil(city, 20_000, isInForceEverywhere(city));
     await expectSettled(city);
     expectNoNodeLost(run, [away, leader]);
-  }, 60_000);
+  });
 
   test('the cluster configuration survives a simultaneous restart of all nodes, regardless of their district files', async () => {
     const run = startSimulation({ seed: 73, district: 4 });
@@ -163,7 +163,7 @@ describe('the cluster configuration of a running district', () => {
     expect(found.map(({ node }) => node).sort()).toEqual([...city.ids]);
     expect(found[0]?.event.changes).toContain('beatMs 320 → 250');
     expectNoNodeLost(run, city.ids);
-  }, 60_000);
+  });
 
   test('stays unchanged if a change is invalid, is based on a different configuration or is withdrawn', async () => {
     const run = startSimulation({ seed: 74, district: 4 });
@@ -183,7 +183,7 @@ describe('the cluster configuration of a running district', () => {
       true,
     );
     expectNoNodeLost(run);
-  }, 60_000);
+  });
 });
 
 test.each([0, 1])(
@@ -208,7 +208,6 @@ test.each([0, 1])(
     const timingOf = (context: unknown) => (context as { timing: Timing }).timing;
     for (const other of others) expect(timingOf(other)).toEqual(timingOf(one));
   },
-  60_000,
 );
 
 test.each([81, 82, 83])(
@@ -232,12 +231,9 @@ test.each([81, 82, 83])(
     await expectSettled(city);
     expect(eventsOfType('membership.refused')).toEqual([]);
   },
-  120_000,
 );
 
-test('a configuration change interrupts no green at shared intersections, and the next leader uses the new timing limits', {
-  timeout: 120_000,
-}, async () => {
+test('a configuration change interrupts no green at shared intersections, and the next leader uses the new timing limits', async () => {
   const clocks = { offsetMsMax: 100_000_000, driftPpmMax: lan().clockDriftPpmMax };
   const run = startSimulation({ seed: 91, district: createSharedDistrict([4]), clocks }, false);
   const { city } = run;

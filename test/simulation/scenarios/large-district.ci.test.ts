@@ -50,7 +50,7 @@ test('forty nodes agree on the membership within seconds of crashes, a partition
   await city.run(34_000);
   expect(findConvergenceProblem(city)).toBeUndefined();
   expect(city.violations).toEqual([]);
-}, 120_000);
+});
 
 /**
  * Returns the highest network traffic of any non-voter in an idle district, in bytes per second.
@@ -82,4 +82,4 @@ test('the traffic of an idle non-voter does not grow from twenty to forty nodes'
   const [few, many] = [await measureTraffic(20), await measureTraffic(COUNT)];
   expect(many.sent).toBeLessThan(Math.max(500, few.sent * 1.1));
   expect(many.received).toBeLessThan(2_000);
-}, 120_000);
+});

@@ -29,9 +29,7 @@ const recover = async (city: Simulation, id: string): Promise<void> => {
   await city.run(city.now() + 100);
 };
 
-test('after a majority of voters is lost, one survivor is recovered and the other nodes join it', {
-  timeout: 60_000,
-}, async () => {
+test('after a majority of voters is lost, one survivor is recovered and the other nodes join it', async () => {
   const city = createSimulation({ seed: 31, district: 5 });
   city.start();
   proposePlans(city, 1_000);

@@ -105,7 +105,6 @@ test.each([3, 11, 29])(
     expect(Math.max(...deviations)).toBeLessThan(100);
     expect(city.violations).toEqual([]);
   },
-  120_000,
 );
 
 test('an isolated node responds to its cabinet inputs', async () => {
@@ -126,7 +125,7 @@ test('an isolated node responds to its cabinet inputs', async () => {
     else expect(shown.length).toBeGreaterThan(changes);
   }
   expect(city.violations).toEqual([]);
-}, 60_000);
+});
 
 /**
  * Sends a preemption call. Returns the delays until the call is committed and until the green is
@@ -189,4 +188,4 @@ test('a preemption call at any time gets its green within one minimum green and 
   expect(quantile(commits, 0.99)).toBeLessThan(100);
   expect(waits.length).toBeGreaterThan(10);
   expect(city.violations).toEqual([]);
-}, 120_000);
+});

@@ -36,7 +36,7 @@ test('without a pre-vote, an isolated node that rejoins deposes the leader', asy
   };
   expect(await leadersAfterReturn(original)).toBe(1);
   expect(await leadersAfterReturn(copyOf(noPreVote))).toBeGreaterThan(1);
-}, 60_000);
+});
 
 /**
  * Tries seeds until one run violates an invariant, and returns the invariants violated in that run.
@@ -62,7 +62,7 @@ test('seeded runs detect an acknowledgement that is sent before the entry is per
   };
   expect(await violatedBySeeds(original)).toEqual([]);
   expect(await violatedBySeeds(copyOf(tooEarly))).toEqual(['acknowledged is durable']);
-}, 120_000);
+});
 
 test('a voter in a busy loop of election timers is detected quickly', async () => {
   const noStore = {
@@ -90,7 +90,7 @@ test('a voter in a busy loop of election timers is detected quickly', async () =
   const { violations, counts } = await lose(copyOf(noStore));
   expect(violations[0]?.invariant).toBe('nodes come to rest');
   expect(counts.events).toBeLessThan(20_000);
-}, 60_000);
+});
 
 test.each([
   [
@@ -107,11 +107,7 @@ test.each([
       by: 'untilMs - now.wallMs',
     },
   ],
-])(
-  'the simulation violates "%s" if %s',
-  async (invariant, _, sabotage) => {
-    const options = { orders: true, durationMs: 600_000 };
-    expect(await violatedBySeeds(copyOf(sabotage), options)).toContain(invariant);
-  },
-  120_000,
-);
+])('the simulation violates "%s" if %s', async (invariant, _, sabotage) => {
+  const options = { orders: true, durationMs: 600_000 };
+  expect(await violatedBySeeds(copyOf(sabotage), options)).toContain(invariant);
+});

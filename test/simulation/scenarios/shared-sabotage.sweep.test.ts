@@ -39,15 +39,11 @@ test.each([
   ['greens that are lit late', lateGreen],
   ['clock errors within the bound', smallSkew],
   ['clock errors beyond the bound', largeSkew],
-] as const)(
-  'the unchanged machines violate no invariant with %s',
-  async (_, run) => {
-    const { violations, invariants } = await runScenario(original, run);
-    expect(violations).toEqual([]);
-    expect(invariants.streets.counts.greens).toBeGreaterThan(0);
-  },
-  60_000,
-);
+] as const)('the unchanged machines violate no invariant with %s', async (_, run) => {
+  const { violations, invariants } = await runScenario(original, run);
+  expect(violations).toEqual([]);
+  expect(invariants.streets.counts.greens).toBeGreaterThan(0);
+});
 
 test.each<[string, Run, Sabotage, string[]]>([
   [
@@ -122,11 +118,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     },
     ['never two greens'],
   ],
-])(
-  '%s',
-  async (_, run, sabotage, expected) => {
-    const { violations } = await runScenario(copyOf(sabotage), run);
-    expect(expected).toContain(violations[0]?.invariant);
-  },
-  120_000,
-);
+])('%s', async (_, run, sabotage, expected) => {
+  const { violations } = await runScenario(copyOf(sabotage), run);
+  expect(expected).toContain(violations[0]?.invariant);
+});

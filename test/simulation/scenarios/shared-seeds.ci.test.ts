@@ -16,21 +16,8 @@ test.each<[number, number, boolean]>([
   [6, 4, true],
 ])(
   'a simulation of shared intersections violates no invariant (seed %i, %i nodes, bootstrapped separately: %s)',
-  { timeout: 90_000 },
   runSeed,
 );
-
-test('without faults, every shared intersection serves all its signal groups, and preemption calls get their green', {
-  timeout: 90_000,
-}, async () => {
-  const run = { seed: 1, nodes: 8, durationMs: 6 * 60_000, faults: 'none' as const, shared: true };
-  const outcome = await simulate(run);
-  expect(outcome).toMatchObject({ violations: [], leaderChanges: 0, groups: 1, nodes: 8 });
-  // After the first minute, the two intersections show two or three greens about every twenty
-  // seconds.
-  expect(outcome.greens).toBeGreaterThan(40);
-  expect(outcome.releases).toBeGreaterThan(0);
-});
 
 test.each<[number, boolean | 4, number]>([
   [5, 4, 8],
@@ -42,7 +29,6 @@ test.each<[number, boolean | 4, number]>([
     const run = { seed: 1, nodes, durationMs: 3_000, faults: 'none' as const, shared };
     expect(await simulate(run)).toMatchObject({ nodes: made });
   },
-  60_000,
 );
 
 test('a seed determines the number of nodes at each intersection, and every size occurs', () => {

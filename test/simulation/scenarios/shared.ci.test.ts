@@ -44,7 +44,7 @@ test('a leader failure at any time does not interrupt the greens of the survivin
     expect(city.violations).toEqual([]);
     expect(greensOf(city)).toBeGreaterThan(before);
   }
-}, 120_000);
+});
 
 test('new nodes show red until all right-of-way leases of a previous cluster have expired', async () => {
   const city = shared([4], 62);
@@ -53,7 +53,7 @@ test('new nodes show red until all right-of-way leases of a previous cluster hav
   await city.run(LIT_MS);
   expect(greensOf(city)).toBeGreaterThan(0);
   expect(city.violations).toEqual([]);
-}, 60_000);
+});
 
 test('the first stage after flashing is lit for the whole of its right of way', async () => {
   const lit: { group: string; lamp: string; t: number }[] = [];
@@ -87,11 +87,9 @@ test('the first stage after flashing is lit for the whole of its right of way', 
     expect(Math.abs(lastedMs - grantedMs)).toBeLessThan(100);
   }
   expect(first?.grants.length).toBeGreaterThan(0);
-}, 60_000);
+});
 
-test('two clusters never control the same intersection, even if one is unaware of the other', {
-  timeout: 120_000,
-}, async () => {
+test('two clusters never control the same intersection, even if one is unaware of the other', async () => {
   const { city, moved } = await separateClusters({ createSimulation });
   // The rights of way that the old cluster has already granted are used first. After that, the
   // intersection shows no green until the nodes of the new cluster have completed their mandatory

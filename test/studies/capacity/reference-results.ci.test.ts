@@ -70,7 +70,7 @@ const readExpected = (name: string) =>
       return { approach, turns, flow, saturation, degree, delayS };
     });
 
-describe.skipIf(!hasData)('with reference data', { timeout: 120_000 }, () => {
+describe.skipIf(!hasData)('with reference data', () => {
   test.each([
     'tempe/UTDF.csv',
     ...['sedona-optimized', 'bullhead', 'i19-ruby-am-110', 'i19-ruby-am-120'].map(

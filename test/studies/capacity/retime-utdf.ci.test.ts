@@ -98,7 +98,7 @@ test.each([
   expect(() => assertSafeTiming(study, timing)).toThrow(message);
 });
 
-describe('searches', { timeout: 60_000 }, () => {
+describe('searches', () => {
   test('a timing that was just found is kept', () => {
     const cycles = { minS: 30, maxS: 150 };
     const { text } = retime(street(3), cycles);

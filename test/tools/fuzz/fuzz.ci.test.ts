@@ -42,18 +42,14 @@ test('there are at least a million inputs', () => {
   expect(all).toBeGreaterThanOrEqual(1_000_000);
 });
 
-test.each(fuzzTargets)(
-  '$name: every input is either parsed or rejected',
-  (target) => {
-    const corpus = [...target.corpus, ...readSavedCorpus(target.name)];
-    for (const bytes of corpus) target.run(bytes);
-    fc.assert(
-      fc.property(fc.integer(), (seed) => {
-        const random = createRandom(seed);
-        for (let k = 0; k < CASES; k += 1) target.run(mutateInput(random, corpus));
-      }),
-      { seed: SEED, numRuns: RUNS[target.name] ?? 0 },
-    );
-  },
-  120_000,
-);
+test.each(fuzzTargets)('$name: every input is either parsed or rejected', (target) => {
+  const corpus = [...target.corpus, ...readSavedCorpus(target.name)];
+  for (const bytes of corpus) target.run(bytes);
+  fc.assert(
+    fc.property(fc.integer(), (seed) => {
+      const random = createRandom(seed);
+      for (let k = 0; k < CASES; k += 1) target.run(mutateInput(random, corpus));
+    }),
+    { seed: SEED, numRuns: RUNS[target.name] ?? 0 },
+  );
+});

@@ -23,4 +23,4 @@ test('the lamp sequence is the same whether or not the district belongs to a cit
   const inCity = await lampsOf(true);
   expect(inCity.length).toBeGreaterThan(50);
   expect(await lampsOf(false)).toEqual(inCity);
-}, 60_000);
+});

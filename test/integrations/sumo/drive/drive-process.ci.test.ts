@@ -7,74 +7,22 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { splitCity } from '../../../../integrations/nats/split/split-city.ts';
-import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
-import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import {
   buildScenarioDistrict,
   importScenarioDistrict,
   validateScenarioDistrict,
 } from '../../../../integrations/sumo/drive/scenario-district.ts';
-import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
-import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Control } from '../../../../protocol/district/district.ts';
-import type { JournalLine } from '../../../../protocol/journal/journal.ts';
 import { runBaselinePrograms } from '../../../../studies/benchmark/baseline-run.ts';
 import { drawDiagrams, selectCorridor } from '../../../../studies/diagrams/diagrams.ts';
-import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
-import { hasScenarios, scenarioFile, warnIfScenariosMissing } from '../read-fixture.ts';
+import { warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { makeSquare } from '../square-network.ts';
-
-const canRun = isInstalled && hasSumo('netgenerate', process.env);
+import { canRun, runScenario } from './scenario-run.ts';
 
 warnIfSumoMissing('real nodes controlling SUMO traffic');
-warnIfScenariosMissing('real nodes controlling one of the seven scenarios');
-
-interface RunOptions extends Partial<DriveSetup> {
-  readonly control: Control;
-  readonly kill?: readonly string[];
-  readonly cut?: readonly string[];
-}
-
-const runScenario = async (file: string, { control, kill = [], cut = [], ...rest }: RunOptions) => {
-  const scenario = await readScenario(file);
-  const district = buildScenarioDistrict(scenario, {
-    control,
-    amber: 3,
-    redClearance: 0,
-    minGreen: 5,
-    forecasts: true,
-  });
-  return drive({
-    scenario,
-    district,
-    sensing: 'vehicles' as Sensing,
-    seed: 1,
-    endS: scenario.endS,
-    teleportS: 300,
-    faults: parseFaults({ kill, cut }, district),
-    ...rest,
-  });
-};
 
 describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
   const config = canRun ? makeSquare() : '';
-
-  test('a run without faults has fewer heartbeats, and the same delay with encoded forecasts', async () => {
-    const run = async (options: Partial<RunOptions>) => {
-      const settings = { control: 'adaptive', sensing: 'loops', endS: 120 } as const;
-      return (await runScenario(config, { ...settings, ...options })).meanDelayS;
-    };
-    const countSent = (counts: Record<string, number>) => (line: JournalLine) => {
-      if (line.kind === 'said') counts[line.type] = (counts[line.type] ?? 0) + 1;
-    };
-    const [study, faulty]: [Record<string, number>, Record<string, number>] = [{}, {}];
-    // A journal makes the nodes encode their forecasts and send them to every node.
-    expect(await run({ journal: countSent(study) })).toBe(await run({}));
-    await run({ journal: countSent(faulty), cut: ['n1-n2@110..111'] });
-    expect(study['arrivals.forecast']).toBeGreaterThan(50);
-    expect(faulty['detector.beat']).toBeGreaterThan(20 * (study['detector.beat'] ?? Number.NaN));
-  });
 
   test('has less delay under adaptive control than under SUMO’s own programs', async () => {
     const scenario = await readScenario(config);
@@ -202,19 +150,3 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
     expect(await figures()).toEqual(await figures());
   });
 });
-
-test.skipIf(!isInstalled || !hasScenarios)(
-  '15 minutes of traffic in Ingolstadt have less delay than under SUMO’s own programs',
-  async () => {
-    const file = scenarioFile('ingolstadt1').replace('.net.xml', '.sumocfg');
-    const scenario = await readScenario(file);
-    const endS = scenario.beginS + 900;
-    const ours = await runScenario(file, { control: 'adaptive', endS });
-    expect(ours).toMatchObject({ unsafe: 0, findings: [] });
-    const own = await runBaselinePrograms(
-      { ...scenario, endS },
-      { control: 'sumo-actuated', seed: 1, teleportS: 300 },
-    );
-    expect(ours.meanDelayS).toBeLessThan(own.meanDelayS);
-  },
-);

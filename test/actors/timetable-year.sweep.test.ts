@@ -132,4 +132,4 @@ test('the correct plan is active throughout a year', () => {
   }
   expect(wrong).toEqual([]);
   expect([...seen].sort()).toEqual([...names].sort());
-}, 600_000);
+});

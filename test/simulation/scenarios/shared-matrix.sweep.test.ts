@@ -27,5 +27,4 @@ test.each([
     expect(outcome.violations).toEqual([]);
     expect(outcome.greens).toBeGreaterThan(5);
   },
-  120_000,
 );

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { generateUtdfStreet } from '../../tools/bench/utdf-street.ts';
-import { Sandbox } from './processes.ts';
+import { Sandbox } from '../e2e/processes.ts';
 
 const LIMIT_MS = 60_000;
 

@@ -6,9 +6,9 @@ import type { TestContext } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
 import { RELEASES } from '../../tools/releases/releases.ts';
-import { crossroads } from './crossroads.ts';
-import { type EarlierRelease, launchOptionsOf, type Release } from './earlier-releases.ts';
-import { discoveryPort, type Process, Sandbox } from './processes.ts';
+import { crossroads } from '../e2e/crossroads.ts';
+import { type EarlierRelease, launchOptionsOf, type Release } from '../e2e/earlier-releases.ts';
+import { discoveryPort, type Process, Sandbox } from '../e2e/processes.ts';
 
 const HOSTS = [1, 2, 3];
 const COMMAND_MS = 90_000;

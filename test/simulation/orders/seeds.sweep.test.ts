@@ -28,5 +28,4 @@ test.each([true, false])(
     expect([...occurred].sort()).toEqual(['committed', 'expired', 'refused', 'unknown']);
     expect([...shown]).toEqual(expect.arrayContaining(['flashingAmber', 'dark']));
   },
-  240_000,
 );

@@ -32,14 +32,13 @@ const stepsIn = async (options: SimulateOptions): Promise<number> => {
   return comparison.steps - steps;
 };
 
-test('compiled machines match XState in a small simulation', { timeout: 60_000 }, async () => {
+test('compiled machines match XState in a small simulation', async () => {
   const steps = await stepsIn({ seed: 1, nodes: 3, durationMs: 10_000, faults: 'light' });
   expect(steps).toBeGreaterThan(2_000);
 });
 
 test.each([1, 2, 3])(
   'compiled machines match XState with five nodes, heavy faults and shared intersections: seed %i',
-  { timeout: 300_000 },
   async (seed) => {
     const run = { seed, nodes: 5, durationMs: 60_000, faults: 'heavy', shared: true } as const;
     expect(await stepsIn(run)).toBeGreaterThan(20_000);

@@ -1,7 +1,7 @@
 /** Upgrades a running district from the previous release. */
 import { test } from 'vitest';
 import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
-import { hasRelease } from './earlier-releases.ts';
+import { hasRelease } from '../e2e/earlier-releases.ts';
 import { expectRollingUpgrade } from './rolling-upgrade.ts';
 
 test.skipIf(!hasRelease(PREVIOUS_RELEASE))(

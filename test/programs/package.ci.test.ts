@@ -12,7 +12,7 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { libraryExamples } from '../docs/library-examples.ts';
-import { discoveryPort } from './processes.ts';
+import { discoveryPort } from '../e2e/processes.ts';
 
 const ROOT = new URL('../..', import.meta.url).pathname;
 /**

@@ -1,0 +1,92 @@
+# shellcheck shell=bash
+# Shared by .ci/run and .ci/sweep: installs what the tests need, runs stages, and reports on them.
+# A stage is a function named stage_NAME. A failing stage does not stop the later ones.
+
+logs=$(mktemp -d)
+trap 'rm -rf "$logs"' EXIT
+export PATH="$PWD/node_modules/.bin:$PATH:$PWD/.ci/tools/usr/bin"
+if [ -d ../shared/field ]; then
+  export GREENWAVE_TEST_DATA="${GREENWAVE_TEST_DATA:-$PWD/../shared}"
+fi
+
+# Installs the programs that CONTRIBUTING.md lists, so that no test is skipped.
+install_programs() {
+  if ! { command -v ip && command -v nft && command -v python3 && command -v sumo &&
+    command -v nats-server && command -v systemd-analyze && command -v mosquitto &&
+    command -v snmpget && command -v tshark && /usr/bin/python3 -c 'import pymodbus.server'; } >/dev/null; then
+    apt-get update
+    DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
+      iproute2 nftables python3 sumo nats-server systemd libseccomp2 \
+      mosquitto python3-pymodbus python3-serial-asyncio snmp tshark
+  fi
+  if ! { command -v promtool && command -v prometheus; } >/dev/null; then
+    # Extract only the binaries, because installing the Prometheus package would start a server.
+    mkdir -p .ci/tools
+    apt-get update
+    (cd .ci/tools && apt-get download prometheus && dpkg -x prometheus_*.deb .)
+  fi
+}
+
+# Installs and builds this checkout and earlier releases, while Debian's packages are downloaded.
+install_all() {
+  install_programs &
+  local programs=$!
+  npm ci
+  node dist/tools/releases/build-releases.js "$@"
+  wait "$programs"
+}
+
+# Runs a stage until its first failing command, and records its result and time.
+run() {
+  local started=$SECONDS result=passed
+  echo "=== $1"
+  (
+    set -e
+    "stage_$1"
+  ) 2>&1 | tee "$logs/$1.log"
+  if [ "${PIPESTATUS[0]}" -ne 0 ]; then
+    result=FAILED
+    {
+      echo "=== Failures of $1"
+      grep -E -m 1 -A 80 'Failed (Tests|Suites)|Unhandled Errors' "$logs/$1.log" ||
+        tail -n 30 "$logs/$1.log"
+    } >>"$logs/failures"
+  fi
+  printf '%-10s %s %5d s\n' "$1" "$result" $((SECONDS - started)) | tee -a "$logs/results"
+}
+
+# Runs a stage in the background. `await_started` waits for such stages and prints their output.
+start() { run "$1" >"$logs/$1.background" & }
+await_started() {
+  wait
+  cat "$logs"/*.background
+  rm "$logs"/*.background
+}
+
+# Runs the stages that the user named, on the installed checkout.
+run_selected() {
+  for stage in "$@"; do
+    if ! declare -F "stage_$stage" >/dev/null; then
+      echo "Unknown stage $stage. The stages are: $(compgen -A function stage_ | cut -c7- | xargs)" >&2
+      exit 2
+    fi
+  done
+  if [ "$1" != install ]; then npm run prestart || exit; fi
+  for stage in "$@"; do run "$stage"; done
+}
+
+has_failed() { [ -e "$logs/failures" ]; }
+
+# Repeats the failures, prints the time of each stage, and exits.
+finish() {
+  if has_failed; then
+    cat "$logs/failures"
+    echo '=== Failed tests'
+    grep -h ' FAIL ' "$logs"/*.log | sort -u
+  fi
+  echo '=== Stages, some of which may have run side by side'
+  cat "$logs/results"
+  printf '%-17s %5d s\n' total "$SECONDS"
+  if has_failed; then exit 1; fi
+  exit 0
+}

@@ -1,0 +1,57 @@
+/** Shows that `greenwave check timing` detects each sequence fault. */
+import { expect, test } from 'vitest';
+import type * as timing from '../../../simulation/timing-check/timing-model.ts';
+import { copyOf, type Sabotage } from '../model-checker/sabotaged-copy.ts';
+import { checkPart, type SiteName, TIMEOUT_MS } from './partial-check.ts';
+
+const edit = (file: string, replace: string, by: string): Sabotage => ({ file, replace, by });
+
+test.each<[string, Sabotage, SiteName, RegExp]>([
+  [
+    'an order turns red-amber back to red',
+    edit('cabinet/green-cut.ts', 'if (!isSteadyGreen(lamp)) return', 'return'),
+    'crossing',
+    /from redAmber to red/,
+  ],
+  [
+    'both ends of a shuttle flash amber',
+    edit('cabinet/flash-patterns.ts', 'flash !== undefined', 'false'),
+    'shuttle',
+    /conflicting flash|latched.*flashingAmber/,
+  ],
+  [
+    'flashing amber changes straight to red',
+    edit('cabinet/flasher.ts', ": lamp === 'flashingAmber';", ': false;'),
+    'crossroads',
+    /from flashingAmber to/,
+  ],
+  [
+    'a turn is trapped on the way into flash',
+    edit('cabinet/green-cut.ts', 'vehicles.some(isPermissive)', 'false'),
+    'tJunction',
+    /^yellow trap/,
+  ],
+  [
+    'a turn is trapped in left-hand traffic',
+    edit('protocol/district/signal-rules.ts', 'turnsRightAcross(turn, oncoming)', 'false'),
+    'tJunction',
+    /^yellow trap/,
+  ],
+  [
+    'groups that yield to each other get no clearance',
+    {
+      ...edit('protocol/district/queries.ts', ' && isExempt', ''),
+      also: edit('machines/intersection-model/transition.ts', ' && !losesPriority', ''),
+    },
+    'crossroads',
+    /^no clearance: north to south/,
+  ],
+])(
+  'the check fails if %s',
+  async (_, sabotage, site, violation) => {
+    const copy = copyOf(sabotage);
+    const faulty = (await copy.load('simulation/timing-check/timing-model.ts')) as typeof timing;
+    expect(checkPart(faulty, site, 'fixed').wrong).toMatch(violation);
+  },
+  TIMEOUT_MS,
+);

@@ -1,0 +1,28 @@
+/** Retimes a street of Tempe, and audits the result. */
+import { existsSync, readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
+import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';
+import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
+import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { externalData } from '../external-data.ts';
+
+const tempe = externalData('field/tempe/UTDF.csv');
+
+test.runIf(existsSync(tempe))(
+  'a retimed street of Tempe passes the audit, imports again, and its lamps show the new timing',
+  () => {
+    const input = parseSynchroInput(readFileSync(tempe, 'utf8'), { street: ['Broadway'] });
+    const { text } = retimeUtdf(input, { name: 'tempe', cycles: { minS: 90, maxS: 110 } });
+    const { retimed, problems } = auditRetiming(input.text, text);
+    expect(retimed).toBeGreaterThan(10);
+    expect(problems).toEqual([]);
+    const { district } = importUtdf(text, { name: 'tempe', only: input.ids });
+    const deviations = readFiledControllers(text)
+      .filter(({ id }) => input.ids.includes(id))
+      .flatMap((controller) => judgeController(district, controller, 'fixed').excessive);
+    expect(deviations).toEqual([]);
+  },
+);
