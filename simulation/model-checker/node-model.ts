@@ -10,7 +10,7 @@
  * routing table determines the receivers of an event, and `createQueue` creates one queue for the
  * bus and one mailbox per machine, as XState does. When a machine's own timer fires, the events
  * that it emits enter an idle bus one at a time, so all reactions to the first event are processed
- * before the second event. `test/simulation/model-checker/event-order.ci.test.ts` compares this order
+ * before the second event. `event-order.ci.test.ts` compares this order
  * with that of real actors.
  */
 import type { AnyStateMachine, EventObject } from 'xstate';

@@ -18,7 +18,7 @@ import { discoveryPort, Sandbox } from './processes.ts';
 const WAIT_MS = 120_000;
 /**
  * Commands that need special setup: `conform` must start before the node, and `acknowledge` needs
- * an active alarm. They are covered by `conform.test.ts` and `metrics/metrics.test.ts`.
+ * an active alarm. They are covered by `conform.ci.test.ts` and `metrics/metrics.ci.test.ts`.
  */
 const TESTED_ELSEWHERE = ['conform', 'acknowledge'];
 /**

@@ -1,7 +1,7 @@
 /**
  * The promise about times: every change lies between the announced bounds, the bounds only narrow,
  * and all times are known in a clearance and under fixed control. All runs cross the change of the
- * hour. `hours-promise.test.ts` runs more seeds.
+ * hour. `promise.sweep.test.ts` runs more seeds.
  */
 import { expect, it } from 'vitest';
 import type { Control } from '../../../protocol/district/district.ts';

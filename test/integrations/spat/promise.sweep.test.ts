@@ -1,4 +1,4 @@
-/** The promise about times (`promise.test.ts`), on many random intersections and whole districts. */
+/** The promise about times (`promise.ci.test.ts`), on many random intersections and whole districts. */
 import { describe, expect, it, vi } from 'vitest';
 import { CONTROLS } from '../../../protocol/district/district.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';

@@ -1,5 +1,6 @@
 /**
- * Reference implementation for `bandwidth.test.ts` that shares no code with the machines. Finds the
+ * Reference implementation for `bandwidth.ci.test.ts` that shares no code with the machines. Finds
+ * the
  * widest green bands of a street by trying all offsets in one-second steps, and measures bands by
  * simulating vehicle departures.
  */

@@ -1,4 +1,4 @@
-/** Small fixtures for the faults that `rules-properties.test.ts` has found. */
+/** Small fixtures for the faults that `rules-properties.ci.test.ts` has found. */
 import { describe, expect, test } from 'vitest';
 import {
   cancelChangesAfter,

@@ -356,7 +356,7 @@ const shipped =
     return model;
   };
 
-/** Models of `greenwave check`, which `rights.test.ts` searches with the unchanged machines. */
+/** Models of `greenwave check`, which other tests search with the unchanged machines. */
 export const shippedChecks = {
   'an override to flashing amber and back': shipped('rights-ordered'),
   'normal operation after flashing amber': shipped('rights-resumed'),

@@ -1,6 +1,6 @@
 /**
  * Deliberate faults that the simulation must detect. The machines are modified as in
- * `test/simulation/model-checker/sabotage.sweep.test.ts`, but run in complete nodes on a virtual clock.
+ * `model-checker/sabotage.sweep.test.ts`, but run in complete nodes on a virtual clock.
  * These faults need more time or more terms than a model covers.
  */
 import { expect, test } from 'vitest';

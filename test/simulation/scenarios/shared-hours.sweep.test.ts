@@ -1,6 +1,6 @@
 /**
  * About five intersection-hours of heavy faults, covering every size of shared intersection and
- * every kind of fault. `npm run test:seeds` runs fifty hours of the same scenarios.
+ * every kind of fault. `shared-pairs` and `shared-mixed` run fifty more hours.
  */
 import { test } from 'vitest';
 import { HALF_HOUR_MS_MAX, HalfHours } from './half-hours.ts';

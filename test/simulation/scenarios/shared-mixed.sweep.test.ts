@@ -1,6 +1,6 @@
 /**
- * Simulates 20 of the 50 intersection-hours (intersections × simulated hours) of `npm run
- * test:seeds`. A district has either shared intersections with two and three nodes, or one shared
+ * Simulates 20 of the 50 intersection-hours (intersections × simulated hours) of the
+ * sweep. A district has either shared intersections with two and three nodes, or one shared
  * intersection with four nodes. Some districts bootstrap as separate clusters.
  */
 import { test } from 'vitest';

@@ -1,6 +1,6 @@
 /**
- * Simulates 30 of the 50 intersection-hours (intersections × simulated hours) of `npm run
- * test:seeds`. Each district has two shared intersections with two nodes each, which yields the
+ * Simulates 30 of the 50 intersection-hours (intersections × simulated hours) of the
+ * sweep. Each district has two shared intersections with two nodes each, which yields the
  * most intersection-hours per unit of CPU time.
  */
 import { test } from 'vitest';
