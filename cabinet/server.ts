@@ -26,6 +26,7 @@ import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
 import { CabinetError } from './address.ts';
+import { buildRefusal } from './blocked-driver.ts';
 import {
   authoriseClear,
   authoriseCommand,
@@ -71,6 +72,8 @@ export interface CabinetOptions {
    * operator key is configured, any client other than a node may clear latched faults.
    */
   readonly operators?: OperatorAuthenticator | undefined;
+  /** A reason to refuse everything that could lead to a green, and to refuse clearing a latch. */
+  readonly blocked?: string | undefined;
   /**
    * Loads the persisted fault latch of an intersection. Called only after the previous driver
    * process has stopped controlling the lamps.
@@ -326,6 +329,7 @@ class CabinetServer implements Cabinet {
     const driver = this.drivers.get(line.intersection);
     if (!driver)
       this.#reject(client, `this driver does not serve intersection ${line.intersection}`);
+    else if (this.#refuseIfBlocked(client, line)) return;
     else if (line.type === 'lamps.features')
       this.#send(client, { ...line, features: this.#listFeatures(line.intersection) });
     else if (line.type === 'lamps.load') void this.#handleLoad(client, line, driver);
@@ -344,6 +348,12 @@ class CabinetServer implements Cabinet {
       if (registration) driver.leave(registration.node, line.incarnation);
       client.registrations.delete(line.intersection);
     }
+  }
+
+  #refuseIfBlocked(client: ConnectedClient, line: LineFromNode): boolean {
+    const refusal = buildRefusal(line, this.#options.blocked);
+    if (refusal) this.#send(client, refusal);
+    return refusal !== undefined;
   }
 
   #listFeatures(intersection: string): string[] {

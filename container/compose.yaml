@@ -1,5 +1,8 @@
 # Runs the lamp driver and the node of intersection x1. /etc/greenwave must contain town.json and
 # town.key. The key file must be owned by user 1000, which the containers run as.
+#
+# This file cannot drive pins: the containers get no writable /sys/class/gpio and no real-time
+# priority, so the bulbs are plain files in a volume. Use the systemd units for real signals.
 services:
   lamps:
     build: .

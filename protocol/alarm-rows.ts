@@ -7,6 +7,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<AlarmKind, string>> = {
   lampsMismatched: 'has a lamp driver with a different district file',
   descriptionUnchecked: 'shows no green until its file has been compared with the district',
   descriptionDiffers: 'has a district file that differs from the district’s description',
+  keyFileUnusable: 'cannot restart with its key file',
   driverTooOld: 'has a lamp driver that is too old for the override',
   storeFailed: 'cannot use its store',
   storeSlow: 'has a slow disk',

@@ -25,6 +25,8 @@ export const alarmTable = {
   entriesLost: 'urgent',
   /** The node's district file differs from the description that the district has agreed on. */
   descriptionDiffers: 'urgent',
+  /** The node's key file cannot be used, so the node could not start again. */
+  keyFileUnusable: 'urgent',
   /** The lamp driver is too old to carry out the active flash or dark override. */
   driverTooOld: 'urgent',
   /** A starting node shows no green, because it cannot compare its file with the district. */

@@ -34,12 +34,14 @@ export const watchDistrictFile = (
     if (isStopped) return;
     timer = setTimeout(poll, POLL_INTERVAL_MS).unref();
     // A pipe, such as a shell's process substitution, can be read only once.
-    if (!stats?.isFile()) return;
+    if (stats && !stats.isFile() && !stats.isDirectory()) return;
     const previous = version;
-    version = `${stats.ino} ${stats.size} ${stats.ctimeMs}`;
+    version = stats?.isFile() ? `${stats.ino} ${stats.size} ${stats.ctimeMs}` : 'no file';
     // The first poll reads the file only if it may have changed while the node was starting.
     const hasChanged =
-      previous === undefined ? stats.ctimeMs >= performance.timeOrigin : version !== previous;
+      previous === undefined
+        ? !stats || stats.ctimeMs >= performance.timeOrigin
+        : version !== previous;
     if (hasChanged) reload(file, options);
   };
   void poll();

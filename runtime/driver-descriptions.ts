@@ -3,8 +3,8 @@
  * showed green. The copy is replaced atomically, so after a power cut it is either the old or the new
  * description.
  */
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import type { DescriptionSource } from '../cabinet/description-loader.ts';
 import { digestOf } from '../protocol/digest.ts';
 import { type Intersection, intersectionSchema } from '../protocol/district/district.ts';
@@ -22,14 +22,21 @@ interface DescriptionOptions {
 
 const intersectionValidator = schemaCheck(intersectionSchema);
 
-/** Prefers a directory beside the latches, so that their directory stays empty without a fault. */
-const selectFolder = (latchFolder: string): string => {
+/**
+ * Prefers a directory beside the latches, so that their directory stays empty without a fault. Beside
+ * a mount point is another file system, which may not be persistent, so none is created there.
+ */
+export const locateDescriptions = (latchFolder: string): string => {
   const beside = `${resolve(latchFolder)}.descriptions`;
-  return checkWritableFolder(beside) === undefined ? beside : latchFolder;
+  const isUsable = existsSync(beside) || !isOnOtherDeviceThanParent(resolve(latchFolder));
+  return isUsable && checkWritableFolder(beside) === undefined ? beside : latchFolder;
 };
 
-export const locateDescription = (latchFolder: string, id: string): string =>
-  join(selectFolder(latchFolder), `${encodeURIComponent(id)}.description`);
+const isOnOtherDeviceThanParent = (folder: string): boolean =>
+  existsSync(folder) && statSync(folder).dev !== statSync(dirname(folder)).dev;
+
+export const locateDescription = (latchFolder: string, id: string, extension = '.description') =>
+  join(locateDescriptions(latchFolder), encodeURIComponent(id) + extension);
 
 /** True if a driver has stored exactly this description. Blocks, so call it only at start-up. */
 export const isStoredByDriver = (current: Intersection, latchFolder: string): boolean => {

@@ -3,7 +3,7 @@
  */
 
 import { hostClock } from '../cabinet/host-clock.ts';
-import { onStopSignal } from './io/process-io.ts';
+import { onLampStopSignal } from './io/process-io.ts';
 import type { RunningLamps } from './run-lamp-driver.ts';
 
 /**
@@ -13,7 +13,10 @@ import type { RunningLamps } from './run-lamp-driver.ts';
 const LINGER_POLL_INTERVAL_MS = 250;
 
 /** Resolves on a stop signal, or when the lamp driver has been idle for `lingerS` seconds. */
-export const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): Promise<void> =>
+export const untilStopped = (
+  lamps: Pick<RunningLamps, 'isNeeded'>,
+  lingerS: number | undefined,
+): Promise<void> =>
   new Promise((resolve) => {
     let lastNeededMs = hostClock.now();
     const end = () => {
@@ -26,5 +29,5 @@ export const untilStopped = (lamps: RunningLamps, lingerS: number | undefined): 
     };
     const pollTimer =
       lingerS === undefined ? undefined : setInterval(poll, LINGER_POLL_INTERVAL_MS);
-    onStopSignal(end);
+    onLampStopSignal(end);
   });

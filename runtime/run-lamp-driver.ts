@@ -23,6 +23,7 @@ import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';
 import { openDiskLatch, waitForDiskIdle } from './io/disk.ts';
 import { openIo } from './io/io-process.ts';
+import { disableSignalDefaults } from './io/stop-signals.ts';
 import { loadOptionalKeyring, watchKeyFile } from './keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
@@ -61,6 +62,11 @@ export interface LampsOptions {
    * operator key.
    */
   readonly keyFile?: string;
+  /**
+   * A reason why the drivers must not show green, such as an unreadable key file. They then show
+   * the fault display, and refuse lamp sequences and `clear` with this reason.
+   */
+  readonly blocked?: string;
   /** Called when a driver has changed over to another description of its intersection. */
   readonly loaded?: (intersection: Intersection) => void;
   /** Called whenever the lamps of an intersection change. */
@@ -86,7 +92,8 @@ export interface RunningLamps {
   fail(reason: string): void;
   /**
    * Stops the drivers gracefully: ends every green with amber and red clearance, then closes the
-   * sockets. The lamps are left at red.
+   * sockets. The lamps are left at red. Until then, a further signal such as a second Ctrl-C does
+   * not end the process.
    */
   end(): Promise<void>;
 }
@@ -106,7 +113,7 @@ export interface RunningLamps {
  *   hardwareOf: (intersection) => memoryHardware(intersection),
  *   report: ({ kind, message }) => printLine(`${kind}: ${message}`),
  * });
- * process.once('SIGTERM', () => void lamps.end());
+ * process.on('SIGTERM', () => void lamps.end());
  * ```
  */
 export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => {
@@ -143,6 +150,14 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
     await close();
     throw error instanceof CabinetError ? new OperatorError(error.message) : error;
   }
+  const end = async () => {
+    const restoreSignals = disableSignalDefaults();
+    await stopDrivers();
+    await close();
+    restoreSignals();
+    await waitForDiskIdle();
+  };
+  let ended: Promise<void> | undefined;
   return {
     isNeeded: () =>
       cabinets.some((cabinet) => cabinet.countRegisteredNodes() > 0) ||
@@ -156,10 +171,9 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
       // immediately.
       process.off('exit', close).prependOnceListener('exit', close);
     },
-    end: async () => {
-      await stopDrivers();
-      await close();
-      await waitForDiskIdle();
+    end: () => {
+      ended ??= end();
+      return ended;
     },
   };
 };
@@ -227,6 +241,7 @@ const openAll = async (
         intersections: [target],
         clock,
         operators,
+        blocked: options.blocked,
         lateness,
         timestamp: hostTimestamp,
         latchOf: (id) => openDiskLatch(latchFile(latch, id)),

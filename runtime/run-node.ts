@@ -218,7 +218,24 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     options.data === undefined || isSupervised() ? undefined : checkStoreLocation(options.data);
   if (locationWarning !== undefined) report(locationWarning);
   if (isInsecure(address, options)) report(INSECURE_WARNING);
-  const unwatchKeys = watchKeys(keyring, options, report);
+  /** The problems of files, which outlast an incarnation and its alarms. */
+  const fileAlarms = new Map<AlarmKind, string>();
+  const setFileAlarm = (alarm: AlarmKind, reason: string | undefined) => {
+    if (reason === undefined) {
+      fileAlarms.delete(alarm);
+      current?.alarms.end(alarm);
+    } else {
+      fileAlarms.set(alarm, reason);
+      report(reason, alarm);
+    }
+  };
+  if (options.fileProblem !== undefined) fileAlarms.set('descriptionDiffers', options.fileProblem);
+  const unwatchKeys = watchKeys(keyring, options, report, (problem) =>
+    setFileAlarm(
+      'keyFileUnusable',
+      problem && `correct the key file, or ${id} cannot restart: ${problem}`,
+    ),
+  );
   const { clock = realClock, through = (transport) => transport, inspect: url, began } = options;
   const name = `${district.name}/${id}`;
   const stream = url === undefined ? undefined : new InspectorStream({ url, name, report });
@@ -279,8 +296,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     });
     began?.(node, openedStore);
     current = node;
-    if (options.fileProblem !== undefined && latest === district)
-      report(options.fileProblem, 'descriptionDiffers');
+    for (const [alarm, reason] of fileAlarms) report(reason, alarm);
     if (options.data !== undefined && openedStore.isVolatile) {
       node.alarms.raise('storeFailed', `cannot persist its state in ${options.data}`);
     }
@@ -301,10 +317,10 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     district,
     onChange: (changed) => {
       latest = changed;
-      now().alarms.end('descriptionDiffers');
+      setFileAlarm('descriptionDiffers', undefined);
       now().description?.updateFile(changed);
     },
-    onError: (message) => report(message, 'descriptionDiffers'),
+    onError: (message) => setFileAlarm('descriptionDiffers', message),
   });
   const status = serveStatus({
     path: statusSocket(district, id),
@@ -360,8 +376,9 @@ const watchKeys = (
   keyring: Keyring | undefined,
   { keyFile }: KeyOptions,
   report: (message: string) => void,
+  onChecked: (problem: string | undefined) => void,
 ): (() => void) =>
-  keyring && keyFile !== undefined ? watchKeyFile(keyring, keyFile, report) : () => {};
+  keyring && keyFile !== undefined ? watchKeyFile(keyring, keyFile, report, onChecked) : () => {};
 
 const createTransport = (options: RunNodeOptions, keys: Keyring | undefined) =>
   udpTcp({

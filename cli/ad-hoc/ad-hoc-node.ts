@@ -16,9 +16,6 @@ import { createQuietFilter } from '../output/quiet-filter.ts';
 import { formatCluster } from './cluster-text.ts';
 import { createNodeDisplay } from './node-display.ts';
 
-/** One Ctrl-C can arrive twice: from the terminal, and forwarded by npm. */
-const SIGNAL_ECHO_MS = 500;
-
 /** Events whose result the panel shows. */
 const HIDDEN_EVENTS = new Set(['phases.changed', 'genesis.formed', 'detector.suspected']);
 
@@ -56,7 +53,7 @@ export const runAdHocCommand = async (
 ): Promise<ExitReason | undefined> => {
   const district = createAdHocDistrict();
   const stop = new AbortController();
-  onStopSignal(() => stop.abort(), { echoMs: SIGNAL_ECHO_MS });
+  onStopSignal(() => stop.abort());
   const display = json ? undefined : await createNodeDisplay();
   let id = 'node';
   stop.signal.addEventListener('abort', () => {

@@ -4,9 +4,9 @@
 
 import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { setCabinetInput } from '../../runtime/operator/cabinet-input.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { districtArgument } from '../options/options.ts';
 
 /** Maximum time to wait for the pedestrian green. */

@@ -5,6 +5,7 @@
 
 import { describeUnreviewed, isUnreviewed } from '../../protocol/district/review-mark.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { changeIntersection, proposeChange } from '../../runtime/operator/intersection-change.ts';
@@ -12,7 +13,6 @@ import type { JoinOptions } from '../../runtime/operator/observer.ts';
 import { OrderReports } from '../../runtime/operator/order-reports.ts';
 import { withDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { insecureOption, keyFileOption, networkOptions } from '../options/options.ts';
 import { formatChangeProposal, formatChangeResult } from '../output/change-text.ts';
 

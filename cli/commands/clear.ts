@@ -5,9 +5,9 @@
  */
 
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { clearLatch } from '../../runtime/operator/clear-latch.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { districtArgument, keyFileOption, parseSocketPath } from '../options/options.ts';
 import { formatClearResult } from '../output/clear-text.ts';
 import { printResult } from '../output/result.ts';

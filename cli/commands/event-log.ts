@@ -17,11 +17,11 @@ import { parseTimestamp } from '../../integrations/event-log/formats/timestamp-t
 import { CSV_HEADER, formatEventsCsv } from '../../integrations/event-log/writing/csv-text.ts';
 import { formatDetectorsCsv } from '../../integrations/event-log/writing/detectors-text.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { districtArgument, eventLogOption, integerInRange } from '../options/options.ts';
 
 interface Options {

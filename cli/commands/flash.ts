@@ -1,9 +1,9 @@
 /** `greenwave flash`: lets a technician at the cabinet switch the signals to flash, without a node. */
 import { cabinetSocket } from '../../cabinet/address.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/operator/cabinet-flash.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { districtArgument, parseSocketPath } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
 

@@ -3,14 +3,14 @@ import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import type { LampStep } from '../../cabinet/lamp-test.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printLine } from '../../runtime/io/live-output.ts';
-import { onStopSignal } from '../../runtime/io/process-io.ts';
+import { onLampStopSignal } from '../../runtime/io/process-io.ts';
 import type { LampsKind } from '../../runtime/lamp-hardware.ts';
 import { runLampTest } from '../../runtime/run-lamp-test.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { positiveDurationUpTo } from '../options/durations.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { parseLampsKind } from '../options/options.ts';
 
 const HOLD_S_MAX = 60;
@@ -97,7 +97,7 @@ export const lampTestCommand: DocumentedCommand = new DocumentedCommand('lamp-te
       confirm: async () => {
         if (!roadClosed) await confirmRoadClosed(intersection.id);
         const stop = new AbortController();
-        onStopSignal(() => stop.abort());
+        onLampStopSignal(() => stop.abort());
         return stop.signal;
       },
       onStep: (step) => json || printLine(formatStep(step)),

@@ -13,10 +13,13 @@ import {
   recordLamps,
 } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
-import { isStoredByDriver } from '../../runtime/driver-descriptions.ts';
+import {
+  type DriverFiles,
+  type DriverStartUp,
+  prepareDriver,
+  rememberStart,
+} from '../../runtime/driver-start-up.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
-import { latchFolder } from '../../runtime/files/state-folder.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
   closeLog,
@@ -26,11 +29,10 @@ import {
   printError,
 } from '../../runtime/io/live-output.ts';
 import { untilStopped } from '../../runtime/lamp-driver-lifetime.ts';
-import { createHardware, type LampsKind } from '../../runtime/lamp-hardware.ts';
+import { assertCanDrivePins, createHardware, type LampsKind } from '../../runtime/lamp-hardware.ts';
 import { raisePriority } from '../../runtime/process-priority.ts';
 import { type RunningLamps, runLamps } from '../../runtime/run-lamp-driver.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import {
   crashesOption,
   eventLogOption,
@@ -64,10 +66,7 @@ interface Options extends TimingWarningOptions {
   readonly eventLog?: string;
 }
 
-/**
- * The `lamps` command. After SIGTERM or SIGINT, it exits once all lamps are red. A second signal
- * makes it exit immediately.
- */
+/** The `lamps` command. After a stop signal, it exits once all lamps are red. */
 export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
   .argument('<district>', 'district file')
   .argument('[intersection...]', 'intersections to control (default: all)')
@@ -109,12 +108,15 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         'hardware watchdog. The pulse stops, and the intersection is latched, after a failed ' +
         'write, a gap of more than 200 ms, or a green or amber that stays lit.',
       'On SIGTERM or SIGINT, the driver ends each green after its minimum time, shows amber, ' +
-        'and then exits. A second signal makes it exit immediately. The process manager must ' +
+        'and then exits. Further signals have no effect, except SIGKILL. The process manager must ' +
         'wait for this sequence, or greens stay lit. At startup, the driver prints the maximum ' +
         'shutdown time: the largest sum of minimum green, amber and red clearance of any ' +
         'signal group. Set the timeout with `TimeoutStopSec` in systemd, `stop_grace_period` ' +
         'or `docker stop --time` in Docker (10 seconds by default), or ' +
         '`terminationGracePeriodSeconds` in Kubernetes (30 seconds by default).',
+      'If the district file or the key file cannot be used, a driver that has driven these pins ' +
+        'before shows the fault display and reports the cause. It refuses greens and `clear`, and ' +
+        'resumes by itself once the file is corrected.',
       'Output never blocks or stops the driver, even if the terminal is ' +
         'paused, the reading process exits or the disk is full. Lines that ' +
         'cannot be written in time are dropped and counted.',
@@ -137,29 +139,26 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     },
   })
   .action(async (file: string, ids: string[], options: Options) => {
-    const isSelected = ({ id }: { id: string }) => ids.length === 0 || ids.includes(id);
-    const { district, list, fileProblem } = await readStartUpDistrict(file, async (read) =>
-      selectIntersections(file, read, ids).every((one) =>
-        isStoredByDriver(one, options.latch ?? latchFolder(read)),
-      ),
-    );
-    const warnings = formatTimingWarnings(district, {
-      detail: options.timingWarnings,
-      isSelected,
-      list,
-    });
-    const intersections = selectIntersections(file, district, ids);
-    const { json, driver, socket, latch, keyFile } = options;
-    if (socket !== undefined && intersections.length !== 1) {
+    const { json, driver, latch, keyFile } = options;
+    if (driver.kind === 'files') assertCanDrivePins();
+    const files: DriverFiles = {
+      file,
+      ids,
+      ...(latch !== undefined && { latch }),
+      ...(keyFile !== undefined && { keyFile }),
+      ...(driver.kind === 'files' && { pins: driver.folder }),
+    };
+    const startUp = await prepareDriver(files);
+    const count = startUp.intersections.length;
+    if (options.socket !== undefined && count !== 1) {
       throw new OperatorError(
-        `--socket requires exactly one intersection, but ${intersections.length} are selected`,
+        `--socket requires exactly one intersection, but ${count} are selected`,
       );
     }
     if (driver.kind === 'files') makeFolder(driver.folder);
     // Switch to non-blocking output before any lamp is lit, so that printing cannot stall this
     // process.
     openLog();
-    for (const warning of warnings) printError(warning);
     const print = createLivePrinter();
     const outputWriter = json
       ? createJsonWriter(liveJsonPrinter())
@@ -167,7 +166,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     let running: RunningLamps | undefined;
     const recordLine = handleCrashes({
       name: 'lamps',
-      folder: options.crashes ?? crashFolder(district),
+      folder: options.crashes ?? crashFolder(startUp.district),
       // The lamp driver is the final safety layer. After a driver crash, the intersection keeps
       // flashing until an operator inspects it and clears the fault.
       enterSafeState: (reason) => running?.fail(reason),
@@ -178,53 +177,83 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       createJsonWriter(recordLine),
       options.quiet ? quietly(outputWriter) : outputWriter,
     );
-    const ownerOf = (id = '') =>
-      intersections.find((intersection) => intersection.id === id)?.node ?? id;
-    const eventLog = recordLamps(intersections, {
-      district,
-      folder: eventLogFolder(district, options),
-      isInFallback: (id) => running?.isInFallback(id) === true,
-      report: (message, id) =>
-        journal.report({ kind: 'error', intersection: id, message }, ownerOf(id)),
-    });
-    const lamps = await runLamps({
-      district,
-      file,
-      intersections,
-      hardwareOf: (intersection) => {
-        const hardware = createHardware(driver, intersection, (text) =>
-          printError(`warning: ${text}`),
-        );
-        if (hardware?.setWatchdog) raisePriority(() => printError(NO_PRIORITY_WARNING));
-        return hardware;
-      },
-      ...(socket !== undefined && { socket }),
-      ...(latch !== undefined && { latch }),
-      ...(keyFile !== undefined && { keyFile }),
-      loaded: eventLog.redescribe,
-      shown: (shown) => {
-        journal.lamps(shown, ownerOf(shown.intersection));
-        eventLog.record(shown.intersection, shown.lamps);
-      },
-      report: (report) => journal.report(report, ownerOf(report.intersection)),
-    });
-    running = lamps;
-    if (fileProblem !== undefined) {
-      for (const { id } of intersections)
-        journal.report({ kind: 'error', intersection: id, message: fileProblem }, ownerOf(id));
+    const stop = new AbortController();
+    let stopped: Promise<void> | undefined;
+    for (let current = startUp; ; current = await prepareDriver(files)) {
+      running = await startDrivers(current, { files, options, journal });
+      const isNeeded = () => running?.isNeeded() === true;
+      stopped ??= untilStopped({ isNeeded }, options.linger).then(() => stop.abort());
+      if (!json) print(pc.dim(describeStart(current)));
+      await (current.waitForChange?.(stop.signal) ?? stopped);
+      await running.end();
+      if (stop.signal.aborted) break;
     }
-    const stopped = untilStopped(lamps, options.linger);
-    if (!json) {
-      const names = intersections.map(({ id }) => id).join(', ');
-      const stopS = Math.ceil(Math.max(...intersections.map(computeMaxShutdownMs)) / 1000);
-      print(
-        pc.dim(
-          `controlling the lamps of ${names}; shutdown may take up to ${stopS} s to end greens safely`,
-        ),
-      );
-    }
-    await stopped;
-    await lamps.end();
-    await eventLog.end();
     await flushOutput();
   });
+
+const describeStart = ({ intersections }: DriverStartUp): string => {
+  const names = intersections.map(({ id }) => id).join(', ');
+  const stopS = Math.ceil(Math.max(...intersections.map(computeMaxShutdownMs)) / 1000);
+  return `controlling the lamps of ${names}; shutdown may take up to ${stopS} s to end greens safely`;
+};
+
+interface StartOptions {
+  readonly files: DriverFiles;
+  readonly options: Options;
+  readonly journal: ReturnType<typeof writeToBoth>;
+}
+
+/** Starts the lamp drivers with their event logs. */
+const startDrivers = async (
+  { district, intersections, list, fileProblem, blocked }: DriverStartUp,
+  { files, options, journal }: StartOptions,
+): Promise<RunningLamps> => {
+  const { driver, socket, latch, keyFile, timingWarnings: detail } = options;
+  const isSelected = ({ id }: { id: string }) => intersections.some((one) => one.id === id);
+  const warnings = list ? formatTimingWarnings(district, { detail, isSelected, list }) : [];
+  for (const warning of warnings) printError(warning);
+  if (blocked !== undefined) printError(`greenwave: ${blocked}`);
+  const ownerOf = (id = '') =>
+    intersections.find((intersection) => intersection.id === id)?.node ?? id;
+  const reportError = (message: string, id: string) =>
+    journal.report({ kind: 'error', intersection: id, message }, ownerOf(id));
+  let running: RunningLamps | undefined;
+  // Without the district file, the phase numbers of an event log are unknown.
+  const eventLog = recordLamps(blocked === undefined ? intersections : [], {
+    district,
+    folder: eventLogFolder(district, options),
+    isInFallback: (id) => running?.isInFallback(id) === true,
+    report: reportError,
+  });
+  const lamps = await runLamps({
+    district,
+    file: files.file,
+    intersections,
+    hardwareOf: (intersection) => {
+      const hardware = createHardware(driver, intersection, (text) =>
+        printError(`warning: ${text}`),
+      );
+      if (hardware?.setWatchdog) raisePriority(() => printError(NO_PRIORITY_WARNING));
+      return hardware;
+    },
+    ...(socket !== undefined && { socket }),
+    ...(latch !== undefined && { latch }),
+    ...(blocked === undefined ? keyFile !== undefined && { keyFile } : { blocked }),
+    loaded: (intersection) => {
+      eventLog.redescribe(intersection);
+      void rememberStart(files, district, intersection);
+    },
+    shown: (shown) => {
+      journal.lamps(shown, ownerOf(shown.intersection));
+      eventLog.record(shown.intersection, shown.lamps);
+    },
+    report: (report) => journal.report(report, ownerOf(report.intersection)),
+  });
+  running = lamps;
+  const problem = blocked ?? fileProblem;
+  for (const intersection of intersections) {
+    if (problem !== undefined) reportError(problem, intersection.id);
+    if (blocked === undefined) void rememberStart(files, district, intersection);
+  }
+  return { ...lamps, end: () => lamps.end().then(eventLog.end) };
+};

@@ -21,6 +21,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import { type District, withDefaults } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { relativeSchemaPath, writeDistrict } from '../../runtime/files/district-writer.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
@@ -28,7 +29,6 @@ import { onStopSignal } from '../../runtime/io/process-io.ts';
 import type { RunNodeOptions } from '../../runtime/run-node.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import {
   eventLogOption,
   insecureOption,

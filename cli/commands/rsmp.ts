@@ -17,12 +17,12 @@ import {
   type SiteOptions,
 } from '../../integrations/rsmp/gateway/site-settings.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { createLivePrinter, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
-import { selectIntersections } from '../options/intersection-selection.ts';
 import { commaSeparatedList } from '../options/list-option.ts';
 import { districtArgument, keyFileOption, networkOptions } from '../options/options.ts';
 import { collectAlarmInput, collectSupervisor } from '../options/rsmp-options.ts';

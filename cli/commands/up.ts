@@ -154,8 +154,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     notes: [
       'Each node runs in its own process, and a separate lamp driver process controls all ' +
         'lamps. Press Ctrl-C to shut down gracefully; the processes may keep running until the ' +
-        'current greens and ambers have ended. Press Ctrl-C again to stop all processes ' +
-        'immediately.',
+        'current greens and ambers have ended. Press Ctrl-C again to kill the nodes; the lamp ' +
+        'driver still ends its greens. A run that ends with a green or an amber counts as unsafe.',
       'With `--city`, every district has its own gateway and NATS server, and the web UI is ' +
         'that of the control centre. Everything listens on 127.0.0.1 only, and all files are ' +
         'temporary. This needs `nats-server` 2.9 or later. With `--json`, the command prints ' +
@@ -186,7 +186,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     ],
     exits: {
       0: 'the district ran without a safety violation',
-      1: 'a safety violation occurred, or no lamp was lit',
+      1: 'a safety violation occurred, no lamp was lit, or Ctrl-C was pressed again',
     },
   })
   .action(async (file: string | undefined, options: Options) => {

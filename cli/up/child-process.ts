@@ -134,7 +134,7 @@ export const stopChild = (child: ChildProcess | undefined, timeoutMs: number): P
     requestStop(child);
   });
 
-/** Asks all children to stop when this process exits, including after a second Ctrl-C. */
+/** Asks all children to stop when this process exits, including after an error. */
 export const stopWithParent = (children: ReadonlyMap<string, ChildProcess>): void => {
   // Prepend this listener, because the `exit` listener in `program.ts` terminates the process
   // immediately.

@@ -13,7 +13,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { HAS_SIGNALS } from '../../runtime/io/child-processes.ts';
+import { HAS_SIGNALS, WITHOUT_CTRL_C } from '../../runtime/io/child-processes.ts';
 import { createLivePrinter, journalNotice } from '../../runtime/io/live-output.ts';
 import { onStopSignal, startGreenwave } from '../../runtime/io/process-io.ts';
 import { releaseChild } from '../../runtime/io/supervision.ts';
@@ -90,6 +90,7 @@ export class Supervisor {
   readonly #lit = new Set<string>();
   #hasLamps = false;
   #isStopping = false;
+  #isForced = false;
   #failure: string | undefined;
   #stop: () => void = () => {};
 
@@ -143,7 +144,7 @@ export class Supervisor {
     const stopped = new Promise<void>((resolve) => {
       this.#stop = resolve;
     });
-    onStopSignal(this.#stop);
+    onStopSignal(this.#stop, { onRepeat: () => this.#killNodes() });
     stopWithParent(this.#children);
     const nodes = this.#district.intersections.flatMap(nodesOf);
     const beside = createMetricsHandler(this.#district, nodes);
@@ -190,6 +191,8 @@ export class Supervisor {
     const child = startGreenwave(args, {
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: childEnvironment(this.#options),
+      // The lamp driver stops after the nodes, so the terminal's signals must not reach it.
+      ...(name === 'lamps' && WITHOUT_CTRL_C),
     });
     this.#children.set(name, child);
     if (name !== 'lamps') {
@@ -287,12 +290,21 @@ export class Supervisor {
     await stopChild(this.#children.get('lamps'), greensMs + LAMPS_STOP_GRACE_MS);
   }
 
+  /** Shortens the shutdown. The lamp driver is still awaited, so that its last lamps are checked. */
+  #killNodes(): void {
+    this.#isForced = true;
+    for (const [name, child] of this.#children) if (name !== 'lamps') child.kill('SIGKILL');
+  }
+
   #report(): number {
-    if (this.#failure !== undefined) throw new OperatorError(this.#failure);
+    this.#state.checkLastLamps();
     const traffic = this.#traffic?.summary();
     const summary = { ...this.#state.summary(), ...(traffic && { traffic }) };
-    this.#print(this.#options.json ? formatSummaryLine(summary) : this.#screen.summary(summary));
-    return summary.unsafe.length === 0 && summary.lampLines > 0 ? 0 : 1;
+    const isSafe = summary.unsafe.length === 0;
+    if (this.#failure === undefined || !isSafe)
+      this.#print(this.#options.json ? formatSummaryLine(summary) : this.#screen.summary(summary));
+    if (this.#failure !== undefined) throw new OperatorError(this.#failure);
+    return isSafe && summary.lampLines > 0 && !this.#isForced ? 0 : 1;
   }
 }
 

@@ -5,6 +5,7 @@
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import { admitsTraffic } from '../../protocol/cabinet/lamp-history.ts';
 import {
   createSafetyChecker,
   type SafetyViolation,
@@ -66,6 +67,7 @@ export class TerminalState {
   readonly #safetyChecker;
   readonly #waitChecker;
   readonly #longWaits: SafetyViolation[] = [];
+  #unendedGreens: SafetyViolation[] = [];
   readonly #startedMs = performance.now();
   readonly #elections = new Set<string>();
   #lastElection: { readonly leader: string; readonly term: number } | undefined;
@@ -127,6 +129,20 @@ export class TerminalState {
     this.#isStopping = true;
   }
 
+  /** Records the signals that still let traffic proceed. Call it when the lamp driver has exited. */
+  checkLastLamps(): void {
+    this.#unendedGreens = [...this.#view.intersections].flatMap(
+      ([intersection, { lamps = {} }]) => {
+        // Flashing amber is a display in which a driver may stop.
+        const lit = Object.entries(lamps)
+          .filter(([, lamp]) => admitsTraffic(lamp) && lamp !== 'flashingAmber')
+          .map(([group, lamp]) => `${group} ${lamp}`);
+        const message = `the lamp driver ended before its signals were red: ${lit.join(', ')}`;
+        return lit.length > 0 ? [{ t: Date.now(), intersection, message }] : [];
+      },
+    );
+  }
+
   /** True if all running nodes list each other as members and follow the same leader. */
   isConverged(): boolean {
     const running = this.nodes.filter(isRunning);
@@ -153,7 +169,7 @@ export class TerminalState {
       lampLines: this.#lampLines,
       refused: this.#refused,
       errors: this.#errors,
-      unsafe: [...this.#safetyChecker.verdict().unsafe, ...this.#longWaits],
+      unsafe: [...this.#safetyChecker.verdict().unsafe, ...this.#longWaits, ...this.#unendedGreens],
     };
   }
 

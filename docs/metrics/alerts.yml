@@ -22,6 +22,12 @@ groups:
         annotations:
           summary: "The district file of node {{ $labels.node }} differs from the district's description of {{ $labels.intersection }}"
           action: "Restore the file, or approve it: greenwave change {{ $labels.intersection }} FILE"
+      - alert: GreenwaveKeyFileUnusable
+        expr: greenwave_alarm{alarm="keyFileUnusable"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} could not start again with its key file"
+          action: "Install the correct key file, with mode 600, before the next power cut"
       - alert: GreenwaveMergeIncomplete
         expr: greenwave_alarm{alarm="mergeBlocked"} == 1 or greenwave_alarm{alarm="mergeConflict"} == 1
         labels: { severity: critical }

@@ -9,8 +9,11 @@ import { join } from 'node:path';
 import { digestOf } from '../../protocol/digest.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 
-export const latchFolder = ({ name, discovery }: District): string => {
+export const stateFolder = (): string => {
   const { XDG_STATE_HOME: state } = process.env;
   const home = state !== undefined && state !== '' ? state : join(homedir(), '.local', 'state');
-  return join(home, 'greenwave', digestOf([name, discovery.address, discovery.port]));
+  return join(home, 'greenwave');
 };
+
+export const latchFolder = ({ name, discovery }: District): string =>
+  join(stateFolder(), digestOf([name, discovery.address, discovery.port]));

@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../files/installation.ts';
 import { HAS_SIGNALS, onStopMessage } from './child-processes.ts';
-import { STOP_SIGNALS } from './stop-signals.ts';
-import { onSupervisorLost } from './supervision.ts';
+import { disableSignalDefaults, STOP_SIGNALS } from './stop-signals.ts';
+import { isSupervised, onSupervisorLost } from './supervision.ts';
 
 /**
  * Creates a function that prints lines to standard output. After the reader closes the stream,
@@ -28,23 +28,43 @@ export const createJsonPrinter = (): ((line: JournalLine) => void) => {
   return (line) => print(JSON.stringify(line));
 };
 
+/** One Ctrl-C can arrive twice: from the terminal, and forwarded by npm. */
+const SIGNAL_ECHO_MS = 500;
+
 /**
  * Calls `stop` on the first stop signal, or when the `greenwave up` process that started this
- * process exits. A second signal exits immediately, unless it arrives within `echoMs`.
+ * process exits. A later signal calls `onRepeat`, which by default exits immediately.
+ *
+ * Copies of the first request are not repeats. A closing terminal sends SIGHUP twice, and a
+ * supervised process gets Ctrl-C as well as its supervisor's request.
  */
-export const onStopSignal = (stop: () => void, { echoMs = 0 } = {}): void => {
-  let isStopping = false;
-  let echoUntilMs = 0;
-  const onSignal = () => {
-    if (performance.now() < echoUntilMs) return;
-    if (isStopping) process.exit(1);
-    isStopping = true;
-    echoUntilMs = performance.now() + echoMs;
+export const onStopSignal = (
+  stop: () => void,
+  { onRepeat = (): void => process.exit(1) } = {},
+): void => {
+  let echoUntilMs: number | undefined;
+  const onRequest = () => {
+    if (echoUntilMs !== undefined) return;
+    echoUntilMs = performance.now() + SIGNAL_ECHO_MS;
     stop();
   };
+  const onSignal = (signal: NodeJS.Signals) => {
+    if (echoUntilMs === undefined) onRequest();
+    else if (performance.now() >= echoUntilMs && signal !== 'SIGHUP' && !isSupervised()) onRepeat();
+  };
   for (const name of STOP_SIGNALS) process.on(name, onSignal);
-  onStopMessage(() => isStopping || onSignal());
-  onSupervisorLost(() => isStopping || onSignal());
+  onStopMessage(onRequest);
+  onSupervisorLost(onRequest);
+};
+
+/**
+ * Like `onStopSignal`, for a process that switches lamps. SIGQUIT also calls `stop`, and no signal
+ * that can be caught ends or pauses the process. `stop` may be called more than once.
+ */
+export const onLampStopSignal = (stop: () => void): void => {
+  disableSignalDefaults();
+  onStopSignal(stop, { onRepeat: () => {} });
+  process.on('SIGQUIT', stop);
 };
 
 /**

@@ -19,3 +19,39 @@ export const STOP_SIGNALS: readonly NodeJS.Signals[] = hasTerminal
 export const ignoreHangUpWithoutTerminal = (): void => {
   if (!hasTerminal) process.on('SIGHUP', () => {});
 };
+
+/**
+ * The signals that would end or pause a process and that Node.js can catch. Those that report a
+ * fault of the program, such as SIGSEGV, are left out. A system ignores the names that it lacks.
+ */
+const DISRUPTIVE_SIGNALS: readonly NodeJS.Signals[] = [
+  'SIGINT',
+  'SIGTERM',
+  'SIGHUP',
+  'SIGQUIT',
+  'SIGBREAK',
+  'SIGABRT',
+  'SIGUSR2',
+  'SIGALRM',
+  'SIGVTALRM',
+  'SIGPROF',
+  'SIGXCPU',
+  'SIGIO',
+  'SIGPWR',
+  'SIGSTKFLT',
+  'SIGTSTP',
+  'SIGTTIN',
+  'SIGTTOU',
+];
+
+/**
+ * Disables the default action of every such signal, for a process that would leave a green lit.
+ * Other listeners still run. Returns a function that restores the default actions.
+ */
+export const disableSignalDefaults = (): (() => void) => {
+  const ignore = () => {};
+  for (const name of DISRUPTIVE_SIGNALS) process.on(name, ignore);
+  return () => {
+    for (const name of DISRUPTIVE_SIGNALS) process.off(name, ignore);
+  };
+};

@@ -6,7 +6,13 @@
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { Keyring } from './authentication/keyring.ts';
-import { KEY_FILE_BYTES_MAX, parseKeyFileSnapshot, readKeyFile, toKeySet } from './key-file.ts';
+import {
+  KEY_FILE_BYTES_MAX,
+  type KeyFile,
+  parseKeyFileSnapshot,
+  readKeyFile,
+  toKeySet,
+} from './key-file.ts';
 
 /** Options for authenticating messages. */
 export interface KeyOptions {
@@ -100,27 +106,33 @@ export const assertUnlimited = (keyring: Keyring | undefined, keys: KeyOptions):
 
 /**
  * Watches the key file from which `keyring` was loaded, reloads it on every change and passes the
- * result to `report`. An invalid file leaves the keyring unchanged. Returns a function that stops
- * watching.
+ * result to `report`. An invalid file leaves the keyring unchanged. After each change, `onChecked`
+ * gets the reason why a process could not start with the file, or undefined. Returns a function that
+ * stops watching.
  */
 export const watchKeyFile = (
   keyring: Keyring,
   file: string,
   report: (message: string) => void,
+  onChecked: (problem: string | undefined) => void = () => {},
 ): (() => void) => {
   if (file === '-') return () => {};
   let loaded = JSON.stringify(readKeyFile(file));
   return watchFile(file, KEY_FILE_BYTES_MAX, (found) => {
+    let content: KeyFile | undefined;
     try {
-      const content = parseKeyFileSnapshot(file, found);
+      content = parseKeyFileSnapshot(file, found);
+      onChecked(undefined);
       if (JSON.stringify(content) === loaded) return;
       keyring.replace(toKeySet(content));
       loaded = JSON.stringify(content);
       const keys = content.district.map(({ id, use }) => `${id} (${use})`).join(', ');
       report(`reloaded the keys from ${file}: ${keys}`);
     } catch (error) {
+      const { message } = error as Error;
       loaded = '';
-      report(`key reload failed, keeping the current keys: ${(error as Error).message}`);
+      report(`key reload failed, keeping the current keys: ${message}`);
+      if (!content) onChecked(message);
     }
   });
 };

@@ -12,7 +12,7 @@
  * which is slower because both wait for the same disk.
  */
 import { randomBytes } from 'node:crypto';
-import { existsSync, renameSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { type Batch, emptyStoredState, type Store, volatileStore } from '../../actors/storage.ts';
@@ -24,6 +24,7 @@ import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { describeCause, makeFolder } from '../files/system-errors.ts';
 import { decodeRecord, encodeRecord, type StoredRecord } from './checksummed-record.ts';
+import { moveCorruptStore } from './corrupt-store.ts';
 import { LastConfirmed } from './last-confirmed.ts';
 import { assertKnownFormat, assertKnownLog, NewerStoreError } from './newer-release.ts';
 import { OpeningAttempt } from './opening-attempt.ts';
@@ -86,16 +87,18 @@ export const openLevelStore = async (directory: string, report: StoreReporter, k
     return await open(directory, report, known);
   } catch (error) {
     if (error instanceof NewerStoreError) throw error;
-    const reason = describeStoreError(error);
+    let reason = describeStoreError(error);
     if (isLocked(error)) throw new StoreInUseError(`${directory} cannot be used: ${reason}`);
     if (error instanceof CorruptError || isCorruption(error)) {
-      const backupPath = `${directory}.corrupt-${Date.now()}`;
-      renameSync(directory, backupPath);
-      report(
-        `the store ${directory} is corrupt (${reason}) and was moved to ${backupPath}; ` +
-          'this node starts with an empty store, as a new voter',
-      );
-      return open(directory, report, known);
+      try {
+        report(
+          `the store ${directory} is corrupt (${reason}) and was moved to ${moveCorruptStore(directory)}; ` +
+            'this node starts with an empty store, as a new voter',
+        );
+        return await open(directory, report, known);
+      } catch (cause) {
+        reason = `${reason}, and it cannot be replaced: ${describeStoreError(cause)}`;
+      }
     }
     report(
       `${directory} cannot be used as a store: ${reason}; this node runs its lamps but persists ` +

@@ -136,7 +136,7 @@ test('SIGTERM during a green shows amber, then red, before the process exits', {
   expect(existsSync(socket)).toBe(false);
 });
 
-test('a second signal makes the process exit immediately', { tags: 'posix' }, async () => {
+test('no number of signals cuts the exit sequence short', { tags: 'posix' }, async () => {
   const home = temporaryFolder();
   const socket = join(home, 's');
   const { child, lines, shows, exit } = start([
@@ -148,11 +148,15 @@ test('a second signal makes the process exit immediately', { tags: 'posix' }, as
   ]);
   requestGreen(socket);
   await shows('green');
-  child.kill('SIGTERM');
-  await shows('amber');
-  child.kill('SIGINT');
-  expect(await exit).toBe(1);
-  expect(northOf(lines().at(-1))).toBe('amber');
+  const signals = ['SIGQUIT', 'SIGINT', 'SIGTERM', 'SIGHUP', 'SIGTSTP', 'SIGUSR2'] as const;
+  // Node.js restores the default actions while it exits, so stop once the lamps are red.
+  const storm = setInterval(() => {
+    if (northOf(lines().at(-1)) !== 'red') for (const name of signals) child.kill(name);
+  }, 50);
+  await exit;
+  clearInterval(storm);
+  await shows('red');
+  expect(lines().map(northOf).slice(-3)).toEqual(['green', 'amber', 'red']);
 });
 
 test('the driver keeps running when the reader of its output closes the pipe', {

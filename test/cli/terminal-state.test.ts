@@ -25,3 +25,20 @@ test.each([
     expect(state.summary()).toMatchObject({ leaderChanges });
   },
 );
+
+test.each([
+  ['green', 1],
+  ['amber', 1],
+  ['red', 0],
+  ['flashingRed', 0],
+] as const)('a run that ends with %s has %i findings', (lamp, count) => {
+  const district = createDistrict(1);
+  const state = new TerminalState(district);
+  for (const { id, groups } of district.intersections) {
+    const lamps = Object.fromEntries(groups.map((group, k) => [group.id, k === 0 ? lamp : 'red']));
+    state.applyLine({ t: 0, node: 'n1', kind: 'lamps', intersection: id, lamps });
+  }
+  expect(state.summary().unsafe).toEqual([]);
+  state.checkLastLamps();
+  expect(state.summary().unsafe).toHaveLength(count);
+});

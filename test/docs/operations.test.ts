@@ -176,6 +176,10 @@ describe('docs/operate/installation.md', () => {
     expect(operationsPage).toContain(`supports only protocol version ${PROTOCOL_VERSION}.`);
   });
 
+  test('no unit starts another Greenwave service that a technician has stopped', () => {
+    expect(units.join('\n')).not.toMatch(/^(Wants|Requires|BindsTo|Upholds)=.*greenwave/m);
+  });
+
   test('explains the systemd unit settings whose purpose is not obvious', () => {
     for (const setting of [
       'TMPDIR',

@@ -63,7 +63,4 @@ test('a seventh node joins six running nodes, and all seven appear in one member
   expect(await seventh.ended()).toBe(0);
   const departure = await running.fact('membership.left', ({ peer }) => peer === 'n7');
   expect(departure.how).toBe('goodbye');
-  // Other tests cover the clean shutdown of six nodes, so force a quick exit with a second signal.
-  running.signal('SIGINT');
-  running.signal('SIGTERM');
 }, 120_000);

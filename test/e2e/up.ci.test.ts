@@ -19,7 +19,7 @@ const scenarios = externalData('scenarios/');
 const hasScenarios = existsSync(scenarios);
 if (!hasScenarios) console.log('skipping imported districts: GREENWAVE_TEST_DATA is not set');
 
-test('a second Ctrl-C exits immediately and leaves no processes behind', {
+test('a second Ctrl-C still ends the greens, and leaves no processes behind', {
   tags: 'linux',
   timeout: 120_000,
 }, async () => {
@@ -28,9 +28,10 @@ test('a second Ctrl-C exits immediately and leaves no processes behind', {
   await waitUntilRunning(up, 2);
   expect(processesWith(file)).toHaveLength(4);
   up.signal('SIGINT');
-  await up.until('a node to leave', () => up.findFact('membership.left'));
-  up.signal('SIGINT');
-  expect(await up.ended()).toBe(1);
+  const repeats = setInterval(() => up.signal('SIGINT'), 200);
+  expect(await up.ended().finally(() => clearInterval(repeats))).toBe(1);
+  await up.until('the summary', () => up.lines.at(-1)?.kind === 'summary');
+  expect(up.lines.at(-1)).toMatchObject({ unsafe: 0 });
   await expect.poll(() => processesWith(file), { timeout: 30_000 }).toEqual([]);
 });
 

@@ -6,8 +6,8 @@
  * - Another shell removes the directory when this process and all children have closed a pipe.
  * - Windows ends the children itself, but the directory of a killed process remains there.
  *
- * Each child has its own process group. Otherwise it would receive Ctrl-C from the terminal as well
- * as SIGTERM from this process, and would take that as the request to exit immediately.
+ * Each child has its own process group. Otherwise Ctrl-C in the terminal would stop them all at
+ * once, instead of in order.
  */
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -42,7 +42,7 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'controller',
     title: 'Less serious configuration error',
     priority: 3,
-    how: 'The district file of a node differs from the description in the district (`descriptionDiffers`), or the lamp driver is too old for overrides (`driverTooOld`).',
+    how: 'The district file of a node differs from the description in the district (`descriptionDiffers`), its key file cannot be used (`keyFileUnusable`), or the lamp driver is too old for overrides (`driverTooOld`).',
   },
   A0005: {
     componentKind: 'controller',

@@ -25,6 +25,7 @@ const CONTROLLER_ALARM_CODES: ReadonlyMap<string, string> = new Map([
   ['sensorsSilent', 'A0002'],
   ['lampsMismatched', 'A0003'],
   ['descriptionDiffers', 'A0004'],
+  ['keyFileUnusable', 'A0004'],
   ['driverTooOld', 'A0004'],
   ['leaderless', 'A0005'],
   ['lampsLatched', 'A0006'],

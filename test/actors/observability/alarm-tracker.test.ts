@@ -249,6 +249,7 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'clockJumped',
     'orderExpiryInDoubt',
     'descriptionDiffers',
+    'keyFileUnusable',
     'descriptionUnchecked',
     'fallbackActive',
     'fallbackUnavailable',

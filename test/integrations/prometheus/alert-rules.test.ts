@@ -52,6 +52,7 @@ const lamps = 'district="d", intersection="x1"';
 const faultSeries: Readonly<Record<string, readonly string[]>> = {
   LampsLatched: [`greenwave_lamps_latched{${lamps}}`],
   LampsMismatched: [`greenwave_alarm{${node}, alarm="lampsMismatched"}`],
+  KeyFileUnusable: [`greenwave_alarm{${node}, alarm="keyFileUnusable"}`],
   DescriptionDiffers: [`greenwave_alarm{${node}, alarm="descriptionDiffers"}`],
   DriverTooOld: [`greenwave_alarm{${node}, alarm="driverTooOld"}`],
   StoreFailed: [`greenwave_alarm{${node}, alarm="storeFailed"}`],

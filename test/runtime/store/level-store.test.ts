@@ -222,6 +222,33 @@ test.each([
   },
 );
 
+test.each([
+  ['a trailing slash', () => `${directory()}/`],
+  ['a final dot', () => `${directory()}/.`],
+])('a corrupt store whose path has %s is replaced, and other files stay', async (_, path) => {
+  await (await open()).close();
+  await tamper((db) => db.put('vote', 'damaged'));
+  writeFileSync(join(directory(), 'x1.latch'), 'a fault');
+  const replacement = await openLevelStore(path(), (message) => reports.push(message));
+  await replacement.close();
+  expect(replacement.isVolatile).toBeFalsy();
+  expect(reports).toEqual([expect.stringContaining(`moved to ${directory()}.corrupt-`)]);
+  expect(readFileSync(join(directory(), 'x1.latch'), 'utf8')).toBe('a fault');
+});
+
+test('a corrupt store with no room beside it is moved into its own directory', {
+  tags: 'posix',
+}, async () => {
+  // No name is longer, so no sibling can be named after this directory.
+  const path = join(folder, 'x'.repeat(255));
+  await (await openLevelStore(path, () => {})).close();
+  rmSync(join(path, 'CONFIRMED'));
+  const replacement = await openLevelStore(path, (message) => reports.push(message));
+  await replacement.close();
+  expect(replacement.isVolatile).toBeFalsy();
+  expect(reports).toEqual([expect.stringContaining(`moved to ${join(path, 'corrupt-')}`)]);
+});
+
 test('a reset atomically gives the store a new id and leaves only the new cluster in it', async () => {
   const store = await open();
   await write(store, put([logKey(1), entry(1)], ['vote', { term: 3, votedFor: 'n2' }]));

@@ -1,6 +1,6 @@
 /** Resolves the intersection ids given on the command line. */
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { OperatorError } from './operator-error.ts';
 
 /**
  * Returns the intersections with the given ids, or all intersections if `ids` is empty. For an
