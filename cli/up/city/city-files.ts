@@ -10,11 +10,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { CENTRE, listMembers, OPERATOR } from '../../../integrations/nats/setup/city-members.ts';
 import { buildHubConfig, buildLeafConfig } from '../../../integrations/nats/setup/server-config.ts';
-import { splitCity } from '../../../integrations/nats/split/split-city.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 
 export const LOOPBACK = '127.0.0.1';
-const DISTRICT_COUNT = 3;
 const PASSWORD_BYTES = 24;
 
 export interface ServerFiles {
@@ -48,10 +46,9 @@ const findFreePorts = async (count: number): Promise<number[]> => {
 
 /** `folder` must be private, because it receives passwords. All districts join `corridor`. */
 export const writeCityFiles = async (
-  city: DistrictFile,
+  districts: readonly DistrictFile[],
   { folder, corridor }: { folder: string; corridor: string | undefined },
 ): Promise<CityFiles> => {
-  const { districts } = splitCity(city, Math.ceil(city.intersections.length / DISTRICT_COUNT));
   const names = districts.map(({ name }) => name);
   const members = listMembers(
     districts.map((district) => ({ file: district.name, district })),

@@ -16,6 +16,7 @@ import { formatCentreLine } from '../../output/centre-text.ts';
 import { formatLogTime } from '../../output/journal-text.ts';
 import { readDistrictWithWarnings } from '../../output/timing-warning-text.ts';
 import type { UpOptions } from '../supervisor.ts';
+import { chooseDistricts, survivesLeaderFailure } from './city-districts.ts';
 import { type CityDistrict, type CityFiles, LOOPBACK, writeCityFiles } from './city-files.ts';
 import { CityProcesses, requireNatsServer } from './city-processes.ts';
 
@@ -55,7 +56,10 @@ export const runCity = async (file: string, options: CityOptions): Promise<numbe
   });
   try {
     const corridor = file === shippedDistrict ? EXAMPLE_CORRIDOR : undefined;
-    const files = await writeCityFiles(readCity(file), { folder: processes.folder, corridor });
+    const parts = chooseDistricts(readCity(file));
+    for (const { name } of parts.filter((part) => !survivesLeaderFailure(part)))
+      printMessage(`${name} has fewer than three nodes, so it cannot replace a failed leader`);
+    const files = await writeCityFiles(parts, { folder: processes.folder, corridor });
     const hub = processes.startServer('the hub', files.hub.config);
     inform(`hub: ${files.hub.url} (process ${hub.pid}); files: ${processes.folder}`);
     centre = processes.startCommand('the control centre', centreArguments(files, options), (text) =>
