@@ -1,6 +1,6 @@
 /** The public types of a node: its options and its interface. */
 
-import type { AnyActorLogic, InspectionEvent } from 'xstate';
+import type { AnyActorLogic, AnyActorRef, InspectionEvent, SnapshotFrom } from 'xstate';
 import type {
   AgreedDescription,
   DescriptionChoice,
@@ -79,6 +79,11 @@ export interface NodeOptions {
   readonly hasContents?: boolean;
   /** Receives the XState inspection events of all the node's actors. */
   readonly inspect?: (event: InspectionEvent) => void;
+  /**
+   * Receives the node's root actor before it starts. Unlike `inspect`, this lets a tool call
+   * `system.inspect` only while it needs the events. Never send events to the node's actors.
+   */
+  readonly onSupervisorCreated?: (supervisor: AnyActorRef) => void;
   /** Hooks for measuring the processing time of each bus event. */
   readonly stopwatch?: Stopwatch | undefined;
   /**
@@ -204,11 +209,14 @@ export interface GreenwaveNode {
   /**
    * Returns the snapshot of one of the node's machines, or undefined if the machine is not running.
    *
-   * @param machine The name of the machine, such as `election`.
+   * @param machine The name of the machine, such as `election`. With `signalControl`, the
+   * snapshot of `phases` is that of the replacement, whatever its type says.
    */
-  getSnapshot(machine: keyof typeof concerns): { value: unknown; context: unknown } | undefined;
+  getSnapshot<Name extends keyof typeof concerns>(
+    machine: Name,
+  ): SnapshotFrom<(typeof concerns)[Name]> | undefined;
   /** @deprecated Use {@link getSnapshot}. */
-  stateOf(machine: keyof typeof concerns): { value: unknown; context: unknown } | undefined;
+  stateOf: GreenwaveNode['getSnapshot'];
   /**
    * Proposes a command for the replicated log. An appended command is not yet committed: watch for
    * `replica.committed` events to observe commits.

@@ -47,7 +47,8 @@ const validate = ({ id, district, isObserver }: NodeOptions): Problem[] => {
   if (id === ALL || id.length === 0 || id.length > 64) {
     problems.push({ path: ['id'], message: `${JSON.stringify(id)} is not a valid node id` });
   }
-  if (!isObserver && !intersectionOf(district, id)) {
+  // An application's own cluster has no intersections.
+  if (!isObserver && district.intersections.length > 0 && !intersectionOf(district, id)) {
     const message = `no intersection of ${district.name} is assigned to node ${id}`;
     problems.push({ path: ['id'], message });
   }
@@ -78,6 +79,7 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
   wiring.watch(submitter.onEvent);
   wiring.onStop(() => submitter.close());
   watchCabinetAlarms(wiring, options, alarms);
+  options.onSupervisorCreated?.(wiring.supervisor);
   return {
     id: options.id,
     ...lifecycle,

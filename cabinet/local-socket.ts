@@ -7,7 +7,7 @@
  * anyone may create a pipe under the name of a stopped driver, and would receive the old one.
  */
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto';
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { homedir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
@@ -38,11 +38,16 @@ export const toEndpoint = (path: string): string =>
 export const toNetAddress = (address: SocketAddress): SocketAddress =>
   'path' in address ? { path: toEndpoint(address.path) } : address;
 
+const secretFolder = (): string => join(homedir(), 'AppData', 'Local', 'greenwave', 'secrets');
+
+/** Lists the named pipes for which this user has a secret. Throws if there has never been one. */
+export const listSecretPipes = (): string[] =>
+  readdirSync(secretFolder()).map((file) => `\\\\.\\pipe\\${decodeURIComponent(file)}`);
+
 const secretFileOf = (address: SocketAddress): string => {
   const name =
     'path' in address ? toEndpoint(address.path).replace(PIPE_NAME, '') : `port-${address.port}`;
-  const file = encodeURIComponent(name);
-  return join(homedir(), 'AppData', 'Local', 'greenwave', 'secrets', file);
+  return join(secretFolder(), encodeURIComponent(name));
 };
 
 /** Connects to a process on this host, and presents its secret if it has one. */

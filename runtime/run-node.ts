@@ -8,6 +8,7 @@ import { type Clock, realClock } from '../actors/bus/clock.ts';
 import type { OpenLamps } from '../actors/lamps.ts';
 import type { GreenwaveNode, NodeOptions } from '../actors/node.ts';
 import { InspectorFeed } from '../actors/observability/inspector-feed.ts';
+import { LiveFeed } from '../actors/observability/live-feed.ts';
 import type { OpenSensors } from '../actors/sensors.ts';
 import type { Store } from '../actors/storage.ts';
 import { cabinetSocket, sensorSocket, statusSocket } from '../cabinet/address.ts';
@@ -41,6 +42,8 @@ import {
   watchKeyFile,
 } from './keys/keyring.ts';
 import { lampsAt } from './lamp-driver-client.ts';
+import { feedSocket } from './live-feed/feed-address.ts';
+import { serveFeed } from './live-feed/feed-server.ts';
 import { MissingNodes } from './missing-nodes.ts';
 import { assertSeeds } from './network-options.ts';
 import { NodeStatusCollector } from './node-status.ts';
@@ -239,6 +242,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const { clock = realClock, through = (transport) => transport, inspect: url, began } = options;
   const name = `${district.name}/${id}`;
   const stream = url === undefined ? undefined : new InspectorStream({ url, name, report });
+  const identity = { district: district.name, node: id };
+  const feed = new LiveFeed({ ...identity, intersection: intersection.id, clock, wall: Date.now });
   const missing = new MissingNodes({ id, district, interface: address, peers, clock, report });
   const statusCollector = new NodeStatusCollector();
   let latest = district;
@@ -255,8 +260,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     },
   );
   const create: NodeFactory = (openedStore, next) => {
-    const inspector =
-      stream && new InspectorFeed({ district: district.name, node: id, output: stream });
+    const inspector = stream && new InspectorFeed({ ...identity, output: stream });
     const node = createNode({
       id,
       district: latest,
@@ -273,7 +277,11 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       signalControl: options.signalControl,
       lacks: options.lacks ?? [],
       waitForDistrict: options.waitForDistrict === true,
-      journal,
+      journal: (line) => {
+        journal(line);
+        feed.record(line);
+      },
+      onSupervisorCreated: feed.attach,
       hasContents: options.hasContents === true,
       suspension: (onSuspended) =>
         watchSuspension(realClock, hostUptimeMs, onSuspended, statusCollector.lateness),
@@ -285,6 +293,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       node.watch(inspector.observe);
       stream?.attach(inspector);
     }
+    node.watch(feed.observe);
     missing.reset();
     node.watch((event) => {
       missing.record(event);
@@ -333,6 +342,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   });
   const stateOf: GreenwaveNode['getSnapshot'] = (concern) => now().getSnapshot(concern);
   const forecast = serveForecast({ district, node: id, stateOf, now: clock.now, report });
+  const feedServer = serveFeed({ ...identity, path: feedSocket(district, id), feed, report });
   return {
     get currentNode() {
       return now();
@@ -345,6 +355,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       unwatchFile();
       missing.close();
       await stop();
+      feedServer.close();
       await knownPeers?.flush();
       await stream?.close();
     },

@@ -7,15 +7,12 @@
  * read in time is disconnected.
  */
 import { createServer, type Socket } from 'node:net';
-import { createSocketDirectory, isListening } from '../cabinet/address.ts';
-import { MonitoredSocket } from '../cabinet/monitored-socket.ts';
+import { listenLocally } from './local-server.ts';
 
 /** Maximum number of concurrent clients. Each can hold one status line in memory. */
 const READERS_MAX = 8;
 /** Timeout for a client to read the status. */
 const READ_TIMEOUT_MS = 2_000;
-/** Interval at which the node checks that its socket file still exists. */
-const POLL_INTERVAL_MS = 60_000;
 
 export interface StatusSocketOptions {
   readonly path: string;
@@ -44,39 +41,11 @@ export const serveStatus = (options: StatusSocketOptions): { close(): void } => 
     socket.end(`${JSON.stringify(status())}\n`);
   });
   server.maxConnections = READERS_MAX;
-  const served = `the ${subject} of ${node}`;
-  let socket: MonitoredSocket | undefined;
-  let isClosed = false;
-  let hasReported = false;
-  let timer: NodeJS.Timeout | undefined;
-  const open = async () => {
-    try {
-      createSocketDirectory(path);
-      const isInUse = await isListening(path);
-      if (isInUse) throw new Error(`another process is listening at ${path}`);
-      socket = await MonitoredSocket.open({
-        server,
-        address: { path },
-        served,
-        report,
-        pollIntervalMs: POLL_INTERVAL_MS,
-      });
-      if (isClosed) void socket.close();
-    } catch (error) {
-      if (isClosed) return;
-      // Retry, because the node's previous process may still be shutting down.
-      timer = setTimeout(() => void open(), POLL_INTERVAL_MS).unref();
-      if (!hasReported) report(`cannot serve ${served}: ${(error as Error).message}`);
-      hasReported = true;
-    }
-  };
-  void open();
+  const listener = listenLocally(server, { path, served: `the ${subject} of ${node}`, report });
   return {
     close: () => {
-      isClosed = true;
-      clearTimeout(timer);
       for (const reader of readers) reader.destroy();
-      void socket?.close();
+      listener.close();
     },
   };
 };

@@ -13,7 +13,7 @@
  * Rejected alternative: streaming the journal, which contains neither contexts nor machine
  * definitions.
  */
-import type { AnyActorRef, InspectionEvent } from 'xstate';
+import type { AnyActor, AnyActorRef, InspectionEvent } from 'xstate';
 import { messages } from '../../protocol/cluster/event.ts';
 import { type Clock, realClock } from '../bus/clock.ts';
 import {
@@ -28,7 +28,7 @@ import {
 } from './inspector-format.ts';
 
 /** How long records are buffered before they are sent. */
-const BATCH_INTERVAL_MS = 100;
+export const BATCH_INTERVAL_MS = 100;
 /**
  * Maximum number of buffered inspection records. It exceeds the number that a busy node produces
  * while one batch is being serialised.
@@ -38,7 +38,7 @@ const RECORDS_MAX = 2000;
  * After sending a batch, the inspector feed pauses for at least the batch's serialisation time
  * multiplied by this factor.
  */
-const PAUSE_FACTOR = 5;
+export const PAUSE_FACTOR = 5;
 
 /** The destination of inspection messages. */
 export interface InspectorOutput {
@@ -80,14 +80,14 @@ export class InspectorFeed {
   readonly inspect = (inspected: InspectionEvent): void => {
     const actor = inspected.actorRef as AnyActorRef;
     if (inspected.type === '@xstate.event') {
-      const target = this.#register(actor);
+      const target = this.#register(actor, inspected.rootId);
       if (!this.#hasRoom()) return;
       const { event, sourceRef } = inspected;
       const sender = sourceRef && this.#actors.get(sourceRef as AnyActorRef)?.id;
       const source = sender ?? this.#sources.get(event);
       this.#addRecord({ kind: 'event', target, t: this.#options.wall(), event, source });
     } else if (inspected.type === '@xstate.snapshot') {
-      const target = this.#register(actor);
+      const target = this.#register(actor, inspected.rootId);
       const { event, snapshot } = inspected;
       // XState reuses the snapshot object when an event changes nothing.
       if (target.isSent && snapshot === target.snapshot) return;
@@ -117,7 +117,7 @@ export class InspectorFeed {
   describeAll(): string[] {
     this.#records = [];
     this.#droppedCount = 0;
-    return describeActors([...this.#actors.values()], this.#options.wall());
+    return serialiseRecords(listCurrentRecords([...this.#actors.values()], this.#options.wall()));
   }
 
   /** Sends all buffered records immediately. Call it one last time after the node has stopped. */
@@ -188,16 +188,19 @@ export class InspectorFeed {
    * Returns the data that the inspector feed tracks for an actor, and creates it on the first call.
    * The first call happens when the actor starts, so the actor already has a name and a snapshot.
    */
-  #register(actor: AnyActorRef): ObservedActor {
+  #register(actor: AnyActorRef, rootId: string): ObservedActor {
     const existing = this.#actors.get(actor);
     if (existing) return existing;
-    const name = nameOf(actor) ?? actor.id;
+    const { systemId } = actor as Partial<Pick<AnyActor, 'systemId'>>;
+    // Inspection events carry the session id of the root actor, which is the supervisor.
+    const isRoot = actor.sessionId === rootId;
+    const name = systemId ?? (isRoot ? 'node' : actor.id);
     const snapshot = actor.getSnapshot() as SnapshotLike;
     const target: ObservedActor = {
       id: this.#idOf(name),
       name: `${this.#options.node} ${name}`,
       root: this.#idOf('node'),
-      parent: actor._parent && this.#idOf('node'),
+      parent: isRoot ? undefined : this.#idOf('node'),
       actor,
       snapshot,
       isSent: false,
@@ -272,12 +275,13 @@ export const serialiseRecords = (records: readonly InspectionRecord[]): string[]
   });
 };
 
-/**
- * Serialises the definitions of all actors, followed by their current snapshots, for a new viewer.
- */
-export const describeActors = (actors: readonly ObservedActor[], t: number): string[] => {
+/** Lists the definitions of all actors, followed by their current snapshots, for a new viewer. */
+export const listCurrentRecords = (
+  actors: readonly ObservedActor[],
+  t: number,
+): InspectionRecord[] => {
   const event = unknownEvent;
-  return serialiseRecords([
+  return [
     ...actors.map(
       (target): InspectionRecord => ({ kind: 'actor', target, t, snapshot: target.snapshot }),
     ),
@@ -290,13 +294,15 @@ export const describeActors = (actors: readonly ObservedActor[], t: number): str
         snapshot: target.snapshot,
       }),
     ),
-  ]);
+  ];
 };
 
 /**
  * Removes each snapshot that is followed by another snapshot of the same actor in the same state.
  */
-const dropSupersededSnapshots = (records: readonly InspectionRecord[]): InspectionRecord[] => {
+export const dropSupersededSnapshots = (
+  records: readonly InspectionRecord[],
+): InspectionRecord[] => {
   const next = new Map<ObservedActor, SnapshotLike>();
   const retained = records.toReversed().filter((record) => {
     if (record.kind !== 'snapshot') return true;
@@ -308,15 +314,6 @@ const dropSupersededSnapshots = (records: readonly InspectionRecord[]): Inspecti
   return retained.reverse();
 };
 
-const isSameState = (a: SnapshotLike, b: SnapshotLike): boolean =>
+export const isSameState = (a: SnapshotLike, b: SnapshotLike): boolean =>
   a.status === b.status &&
   (a.value === b.value || JSON.stringify(a.value) === JSON.stringify(b.value));
-
-/**
- * Returns the system id under which the supervisor invoked an actor, or `node` for the supervisor
- * itself.
- */
-const nameOf = (actor: AnyActorRef): string | undefined =>
-  (actor as { systemId?: string }).systemId ??
-  (actor as { _systemId?: string })._systemId ??
-  (actor._parent === undefined ? 'node' : undefined);

@@ -1,28 +1,27 @@
 /**
- * `greenwave inspect`: runs a local inspector server that receives events from nodes started with
- * `--inspect`.
+ * `greenwave inspect`: runs a local inspector server that shows the nodes on this host, and nodes
+ * that were started with `--inspect`.
  */
 
 import { Option } from 'commander';
 import { HOSTED_INSPECTOR } from '../../integrations/inspector/hosted-inspector.ts';
-import {
-  DEFAULT_HISTORY_MB,
-  type InspectorEvent,
-  InspectorServer,
-} from '../../integrations/inspector/server.ts';
+import { inspectLocalNodes, type Selection } from '../../integrations/inspector/local-nodes.ts';
+import { type InspectorEvent, InspectorServer } from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
+import { listFeedSockets } from '../../runtime/live-feed/feed-address.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { machinesOption, nodesOption } from '../options/inspector-selection.ts';
 import { integerInRange, parseHttpUrl } from '../options/options.ts';
 import { formatInspectorAddresses, formatInspectorEvent } from '../output/inspector-text.ts';
 
 const MEGABYTE = 2 ** 20;
 
-interface Options {
+interface Options extends Selection {
   readonly port: number;
-  readonly keep: number;
+  readonly keep?: number;
   readonly frame: URL;
   readonly acceptActors?: true;
   readonly json?: true;
@@ -35,11 +34,12 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     integerInRange(0, 65_535),
     INSPECTOR_PORT,
   )
+  .addOption(nodesOption())
+  .addOption(machinesOption())
   .option(
     '--keep <megabytes>',
-    'size of the history buffer for viewers that connect later',
+    'replay this much history to viewers that connect later (default: only the current state)',
     integerInRange(1, 4096),
-    DEFAULT_HISTORY_MB,
   )
   .addOption(
     new Option('--frame <url>', 'URL of the inspector to embed in the web page')
@@ -52,22 +52,28 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
   )
   .option('--json', 'print events as JSON lines')
   .document({
-    notes: ['To start a district and this server together, run `greenwave up --with-inspector`.'],
+    notes: [
+      'The inspector finds the nodes that you run on this host, and shows their state changes and ' +
+        'main events. A node that was started with `--inspect` sends every event instead, whatever ' +
+        '`--nodes` and `--machines` select.',
+      'To start a district and this server together, run `greenwave up --with-inspector`.',
+    ],
     examples: [
       {
-        does: 'Start the server on a free port and print the command that connects the nodes',
+        does: 'Inspect the nodes on this host, on a free port',
         run: 'greenwave inspect --port 0',
         isEndless: true,
       },
     ],
     exits: { 0: 'stopped by a signal' },
   })
-  .action(async ({ port: requestedPort, keep, frame, acceptActors, json }: Options) => {
+  .action(async (options: Options) => {
+    const { port: requestedPort, keep, frame, acceptActors, json } = options;
     const print = createLivePrinter();
     const log = (event: InspectorEvent) =>
       print(json ? JSON.stringify({ t: Date.now(), ...event }) : formatInspectorEvent(event));
     const server = new InspectorServer({
-      bytesMax: keep * MEGABYTE,
+      bytesMax: keep === undefined ? undefined : keep * MEGABYTE,
       frame,
       acceptsApplications: acceptActors === true,
       onEvent: log,
@@ -83,6 +89,8 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const stream = `ws://127.0.0.1:${port}`;
     if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', page, stream, frame }));
     else print(formatInspectorAddresses(page, stream, frame));
+    const feeds = inspectLocalNodes(server, listFeedSockets, options);
     await stopped;
+    feeds.close();
     server.close();
   });

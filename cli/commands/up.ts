@@ -5,6 +5,7 @@
  */
 
 import { Option } from 'commander';
+import type { Selection } from '../../integrations/inspector/local-nodes.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -14,6 +15,7 @@ import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { checkStoreLocation } from '../../runtime/store/store-location.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { machinesOption, nodesOption } from '../options/inspector-selection.ts';
 import {
   contentsOption,
   crashesOption,
@@ -37,7 +39,7 @@ import { restartOptions } from '../up/restart-policy.ts';
 import { isStoredByAll, resumeDistrict } from '../up/stored-district.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from '../up/supervisor.ts';
 
-interface Options extends UpOptions, TimingWarningOptions {
+interface Options extends UpOptions, TimingWarningOptions, Selection {
   readonly city?: true;
   readonly demand?: number;
   readonly traffic: boolean;
@@ -70,6 +72,8 @@ const NOT_WITH_CITY = [
   'inspect',
   'withInspector',
   'frame',
+  'nodes',
+  'machines',
   'contents',
 ];
 
@@ -81,7 +85,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .addOption(
     new Option(
       '--city',
-      'split the district in three, and run them as a city with NATS servers and a control centre',
+      'split the district in two or three, and run them as a city with NATS servers and a control centre',
     ).conflicts(NOT_WITH_CITY),
   )
   .option('--for <seconds>', 'stop after this time and print a summary', parseSeconds)
@@ -147,6 +151,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     "with --with-inspector: URL of an inspector to embed instead of Stately's",
     parseHttpUrl,
   )
+  .addOption(nodesOption('with --with-inspector: '))
+  .addOption(machinesOption('with --with-inspector: '))
   .option('--json', 'print the journal as JSON lines')
   .addOption(contentsOption())
   .addOption(timingWarningsOption())
@@ -172,7 +178,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
         run: 'greenwave up --for 60 --json > journal.ndjson',
       },
       {
-        does: 'Run a city of three districts and its control centre',
+        does: 'Run a city of two districts and its control centre',
         run: 'greenwave up --city',
         needs: 'nats-server',
         isEndless: true,
@@ -195,8 +201,9 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
       process.exitCode = await runCity(file ?? shippedDistrict, options);
       return;
     }
-    if (options.frame && !options.withInspector)
-      throw new OperatorError('--frame can only be used with --with-inspector');
+    const inspectorOption = (['frame', 'nodes', 'machines'] as const).find((key) => options[key]);
+    if (inspectorOption !== undefined && !options.withInspector)
+      throw new OperatorError(`--${inspectorOption} can only be used with --with-inspector`);
     const setup = await setUp(file, options);
     // Validate the keys and the network interface once here. Otherwise every node process would
     // fail with the same error.

@@ -1,7 +1,7 @@
 /**
  * `greenwave watch`: shows a running district in the web UI. The command is a read-only observer
- * that streams the messages it receives to the browser. It does not vote or become a cluster
- * member.
+ * that streams the messages it receives to the browser, together with the journals of the nodes on
+ * this host. It does not vote or become a cluster member.
  */
 
 import pc from 'picocolors';
@@ -12,6 +12,7 @@ import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
 import { watchDistrict } from '../../runtime/operator/watch-district.ts';
+import { followLocalJournals } from '../../visualizer/server/local-journals.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
@@ -43,8 +44,9 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     notes: [
       'The web UI is served on localhost only. It shows the information ' +
         'available to an observer: members, roles, terms, the replicated log, ' +
-        'and the stages and alarms that nodes report. Lamp states and node ' +
-        'journals are shown only in the web UI of `greenwave up`.',
+        'and the stages and alarms that nodes report. For the nodes that you run on this ' +
+        'host, it also shows the live machines, lamps and messages. `--json` prints only what ' +
+        'the observer receives.',
     ],
     examples: [
       {
@@ -59,11 +61,12 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     const district = await selectDistrict(file, options);
     const stream = new PageStream(district, 'greenwave watch is read-only');
     const print = createLivePrinter(options.json && journalNotice(() => 'watch'));
+    const server = await servePage(stream, { port: options.pagePort });
+    const journals = followLocalJournals(district, stream);
     const write = (line: JournalLine) => {
       if (options.json) print(JSON.stringify(line));
-      stream.append(line);
+      journals.appendObserved(line);
     };
-    const server = await servePage(stream, { port: options.pagePort });
     const stopped = waitForStopSignal();
     try {
       const log = options.json ? printError : print;
@@ -71,6 +74,7 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
       const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
       await watchDistrict(district, { ...options, keyring, write, stopped });
     } finally {
+      journals.close();
       server.close();
     }
     // Exit explicitly, because the timers of the network transport would keep the process alive.

@@ -6,10 +6,9 @@ import { formatLogTime } from './journal-text.ts';
 export const formatInspectorAddresses = (page: string, stream: string, frame: URL): string =>
   [
     `${pc.bold(page)}  embeds ${frame.href}`,
-    `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect, and for nodes:`,
-    pc.dim(`  greenwave up --inspect ${stream}`),
-    'To start a district and the inspector in one step, run this instead:',
-    pc.dim('  greenwave up --with-inspector    (in a clone: npm run start:inspect)'),
+    `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect`,
+    'The nodes that you run on this host appear by themselves. For every event of a node, add:',
+    pc.dim(`  --inspect ${stream}`),
   ].join('\n');
 
 interface InspectorLinks {

@@ -82,6 +82,7 @@ const parseMessage = (bytes: Buffer): Message | string => {
 
 export class History {
   readonly #bytesMax: number;
+  readonly #messageBytesMax: number;
   readonly #actors = new Map<string, Actor>();
   #actorBytes = 0;
   /** Disconnected nodes, in order of disconnection. */
@@ -97,8 +98,10 @@ export class History {
   #dropped = 0;
   #start = 0;
 
-  constructor(bytesMax: number) {
+  /** `messageBytesMax` limits the recent messages further, but not the actor records. */
+  constructor(bytesMax: number, messageBytesMax = bytesMax) {
     this.#bytesMax = bytesMax;
+    this.#messageBytesMax = messageBytesMax;
   }
 
   /**
@@ -121,6 +124,13 @@ export class History {
     return [...this.#actors.values()]
       .flatMap(({ definition, baseline }) => (baseline ? [definition, baseline] : [definition]))
       .filter(({ position }) => position < this.first)
+      .sort((a, b) => a.position - b.position);
+  }
+
+  /** Returns the definition and the newest snapshot of each actor, oldest first. */
+  listCurrent(): Entry[] {
+    return [...this.#actors.values()]
+      .flatMap(({ definition, latest }) => [...new Set([definition, latest])])
       .sort((a, b) => a.position - b.position);
   }
 
@@ -228,7 +238,9 @@ export class History {
   #append(entry: Entry): void {
     this.#messages.push(entry);
     this.#messageBytes += bytesOf(entry) + OVERHEAD_BYTES;
-    while (this.#messageBytes + this.#actorBytes > this.#bytesMax) {
+    while (
+      this.#messageBytes > Math.min(this.#messageBytesMax, this.#bytesMax - this.#actorBytes)
+    ) {
       const oldest = this.#messages[this.#dropped];
       if (!oldest) break;
       this.#messageBytes -= bytesOf(oldest) + OVERHEAD_BYTES;

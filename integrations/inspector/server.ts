@@ -1,8 +1,9 @@
 /**
- * The local inspector server. Nodes stream messages to it and may reconnect at any time. Viewers
- * receive the whole retained history. A node identifies itself with a header that browsers cannot
- * set, and may send messages only about its own actors. Applications that use `@statelyai/inspect`
- * connect as viewers do. If they are accepted, a viewer becomes one with its first message.
+ * The local inspector server. It gets messages from the live feeds of the nodes on this host, and
+ * from nodes that connect with `--inspect`, whose full stream replaces their feed. Such a node
+ * identifies itself with a header that browsers cannot set, and may send messages only about its own
+ * actors. Applications that use `@statelyai/inspect` connect as viewers do. If they are accepted, a
+ * viewer becomes one with its first message.
  *
  * `createInspectorServer` from `@statelyai/inspect` is not used because it listens on all
  * interfaces, forwards any client's messages to all other clients, and retains only 200 messages,
@@ -20,7 +21,9 @@ import { History } from './history.ts';
 import { buildInspectorPage, type InspectorPage } from './page.ts';
 import { Viewer } from './viewer.ts';
 
-export const DEFAULT_HISTORY_MB = 64;
+/** The memory limit if no history is kept, and how far a viewer may then fall behind. */
+const CURRENT_STATE_BYTES_MAX = 256 * 2 ** 20;
+const BACKLOG_BYTES_MAX = 4 * 2 ** 20;
 /** Maximum numbers of concurrently connected nodes and viewers. */
 const NODES_MAX = 512;
 const VIEWERS_MAX = 16;
@@ -42,8 +45,8 @@ export type InspectorEvent =
   | { readonly kind: 'refused'; readonly reason: string };
 
 export interface ServerOptions {
-  /** The memory limit of the history. */
-  readonly bytesMax: number;
+  /** The memory limit of the history. Without it, a late viewer gets only the current state. */
+  readonly bytesMax?: number | undefined;
   /** The URL of the inspector to embed in the iframe. */
   readonly frame: URL;
   /** If true, applications on this host may send their own actors. */
@@ -68,6 +71,9 @@ export class InspectorServer {
   readonly #acceptsApplications: boolean;
   /** The connected nodes and applications, by name. */
   readonly #nodes = new Map<string, WebSocket>();
+  /** The nodes whose live feeds are open. */
+  readonly #feeds = new Set<string>();
+  readonly #replaysHistory: boolean;
   readonly #viewers = new Map<WebSocket, Viewer>();
   /** Clients that have not responded to the last ping. */
   readonly #awaitingPong = new WeakSet<WebSocket>();
@@ -83,7 +89,12 @@ export class InspectorServer {
   constructor(options: ServerOptions) {
     this.#onEvent = options.onEvent;
     this.#acceptsApplications = options.acceptsApplications ?? false;
-    this.#history = new History(options.bytesMax);
+    const { bytesMax } = options;
+    this.#replaysHistory = bytesMax !== undefined;
+    this.#history =
+      bytesMax === undefined
+        ? new History(CURRENT_STATE_BYTES_MAX, BACKLOG_BYTES_MAX)
+        : new History(bytesMax);
     this.#frame = options.frame;
     this.#page = buildInspectorPage(options.frame);
     this.#server = createServer(requestTimeouts, (request, response) => {
@@ -111,6 +122,21 @@ export class InspectorServer {
   /** Sets the address that the page offers for as long as the hosted inspector has not loaded. */
   setFallback(statecharts: URL): void {
     this.#page = buildInspectorPage(this.#frame, statecharts);
+  }
+
+  /** Registers the live feed of a node, given as `DISTRICT/NODE`. */
+  openFeed(node: string): { add(bytes: Buffer): void; close(): void } {
+    if (!this.#isConnected(node)) this.#onEvent({ kind: 'nodeCame', node });
+    this.#feeds.add(node);
+    const store = this.#createStore(node);
+    return {
+      add: (bytes) => {
+        if (!this.#nodes.has(node)) store(bytes);
+      },
+      close: () => {
+        if (this.#feeds.delete(node)) this.#handleDisconnection(node);
+      },
+    };
   }
 
   close(): void {
@@ -149,27 +175,41 @@ export class InspectorServer {
     // A restarted node may reconnect before its previous connection is detected as dead.
     this.#nodes.get(node)?.terminate();
     this.#nodes.set(node, socket);
-    this.#onEvent({ kind: 'nodeCame', node });
-    let lastReason = '';
+    if (!this.#feeds.has(node)) this.#onEvent({ kind: 'nodeCame', node });
+    const store = this.#createStore(node);
     const receive: Listener = (data, isBinary) => {
-      if (this.#nodes.get(node) !== socket) return;
-      const reason = isBinary
-        ? 'binary messages are not supported'
-        : this.#history.add(node, adapt(data as Buffer));
-      if (reason === undefined) for (const viewer of this.#viewers.values()) viewer.pump();
-      else if (reason !== lastReason)
-        this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
-      lastReason = reason ?? lastReason;
+      if (this.#nodes.get(node) === socket) store(isBinary ? undefined : adapt(data as Buffer));
     };
     socket.on('message', receive);
     socket.on('close', () => {
       if (this.#nodes.get(node) !== socket) return;
       this.#nodes.delete(node);
-      this.#history.markDisconnected(node, Date.now());
-      for (const viewer of this.#viewers.values()) viewer.pump();
-      this.#onEvent({ kind: 'nodeWent', node });
+      this.#handleDisconnection(node);
     });
     return receive;
+  }
+
+  /** Returns a function that stores and forwards a text message. Undefined is a binary message. */
+  #createStore(node: string): (bytes: Buffer | undefined) => void {
+    let lastReason = '';
+    return (bytes) => {
+      const reason = bytes ? this.#history.add(node, bytes) : 'binary messages are not supported';
+      if (reason === undefined) for (const viewer of this.#viewers.values()) viewer.pump();
+      else if (reason !== lastReason)
+        this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
+      lastReason = reason ?? lastReason;
+    };
+  }
+
+  #isConnected(node: string): boolean {
+    return this.#nodes.has(node) || this.#feeds.has(node);
+  }
+
+  #handleDisconnection(node: string): void {
+    if (this.#isConnected(node)) return;
+    this.#history.markDisconnected(node, Date.now());
+    for (const viewer of this.#viewers.values()) viewer.pump();
+    this.#onEvent({ kind: 'nodeWent', node });
   }
 
   #acceptApplication(socket: WebSocket): Listener {
@@ -208,7 +248,10 @@ export class InspectorServer {
       remove();
     });
     const onDropped = (count: number) => this.#onEvent({ kind: 'dropped', viewer, count });
-    this.#viewers.set(socket, new Viewer(socket, this.#history, onDropped));
+    this.#viewers.set(
+      socket,
+      new Viewer(socket, this.#history, { replaysHistory: this.#replaysHistory, onDropped }),
+    );
   }
 
   #monitor(socket: WebSocket): void {

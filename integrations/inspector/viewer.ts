@@ -4,7 +4,8 @@
  *
  * For each viewer, the server holds a position in the history and a bounded send buffer. If the
  * message at that position has been evicted, the viewer skips to the oldest retained message, after
- * receiving the definitions and the last snapshots from the gap.
+ * receiving the definitions and the last snapshots from the gap. Unless the history is replayed, a
+ * new viewer and one that has fallen behind get the current state instead.
  */
 import WebSocket from 'ws';
 import type { Entry, History, Registration } from './history.ts';
@@ -12,10 +13,15 @@ import type { Entry, History, Registration } from './history.ts';
 /** Maximum number of bytes buffered for a viewer before backpressure pauses sending. */
 const BUFFERED_BYTES_MAX = 2 ** 20;
 
+export interface ViewerOptions {
+  readonly replaysHistory: boolean;
+  readonly onDropped: (count: number) => void;
+}
+
 export class Viewer {
   readonly #socket: WebSocket;
   readonly #history: History;
-  readonly #onDropped: (count: number) => void;
+  readonly #options: ViewerOptions;
   /** The end of the history when the viewer connected. Earlier gaps are not the viewer's fault. */
   readonly #connectedAt: number;
   readonly #registered = new WeakSet<Registration>();
@@ -25,11 +31,12 @@ export class Viewer {
   #isWaiting = false;
   #isStopped = false;
 
-  constructor(socket: WebSocket, history: History, onDropped: (count: number) => void) {
+  constructor(socket: WebSocket, history: History, options: ViewerOptions) {
     this.#socket = socket;
     this.#history = history;
-    this.#onDropped = onDropped;
+    this.#options = options;
     this.#connectedAt = history.end;
+    if (!options.replaysHistory) this.#skipGap();
     this.pump();
   }
 
@@ -77,13 +84,14 @@ export class Viewer {
   }
 
   #skipGap(): void {
-    const { first } = this.#history;
-    const missed = first - Math.max(this.#position, this.#connectedAt);
-    if (missed > 0) this.#onDropped(missed);
-    this.#baseline = this.#history
-      .listBaseline()
+    const { replaysHistory, onDropped } = this.#options;
+    const history = this.#history;
+    const next = replaysHistory ? history.first : history.end;
+    const missed = next - Math.max(this.#position, this.#connectedAt);
+    if (missed > 0) onDropped(missed);
+    this.#baseline = (replaysHistory ? history.listBaseline() : history.listCurrent())
       .filter(({ position }) => position >= this.#position)
       .reverse();
-    this.#position = first;
+    this.#position = next;
   }
 }

@@ -34,7 +34,7 @@ export interface MonitoredPeer {
 
 export const intervalStatsOf = (
   timing: Timing,
-  { intervalsMs, expectedIntervalMs }: MonitoredPeer,
+  { intervalsMs, expectedIntervalMs }: Pick<MonitoredPeer, 'intervalsMs' | 'expectedIntervalMs'>,
 ): IntervalStats => {
   const limits = { expectedMs: expectedIntervalMs, floorMs: timing.deviationFloorMs };
   const { meanMs, deviationMs } = computeIntervalStats(intervalsMs, limits);

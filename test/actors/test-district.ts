@@ -6,6 +6,7 @@
 import type { OpenLamps } from '../../actors/lamps.ts';
 import type { GreenwaveNode } from '../../actors/node.ts';
 import type { InspectorFeed } from '../../actors/observability/inspector-feed.ts';
+import type { LiveFeed } from '../../actors/observability/live-feed.ts';
 import { type Store, volatileStore } from '../../actors/storage.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
@@ -67,6 +68,7 @@ export interface TestNodeOptions {
   readonly isObserver?: boolean;
   readonly transport?: Transport;
   readonly inspector?: InspectorFeed;
+  readonly feed?: LiveFeed;
   readonly hasContents?: boolean;
 }
 
@@ -86,7 +88,7 @@ export class TestDistrict {
 
   /** Creates and starts the node `id` on the district's virtual clock. */
   async open(id: string, options: TestNodeOptions = {}): Promise<TestNode> {
-    const { incarnation = 1, isObserver = false, hasContents = false, inspector } = options;
+    const { incarnation = 1, isObserver = false, hasContents = false, inspector, feed } = options;
     const lines: JournalLine[] = [];
     const failures: string[] = [];
     const node = createNode({
@@ -97,12 +99,17 @@ export class TestDistrict {
       lamps: options.lamps ?? this.#lampsAt(id),
       clock: this.clock,
       wall: this.clock.now,
-      journal: (line) => lines.push(line),
+      journal: (line) => {
+        lines.push(line);
+        feed?.record(line);
+      },
       failed: (reason) => failures.push(reason),
       isObserver,
       hasContents,
       ...(inspector && { inspect: inspector.inspect }),
+      ...(feed && { onSupervisorCreated: feed.attach }),
     });
+    if (feed) node.watch(feed.observe);
     if (inspector) node.watch(inspector.observe);
     node.start();
     await settle();

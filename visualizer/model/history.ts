@@ -7,6 +7,7 @@
  * timestamp or at that of the previous line, whichever is later. A state that has been displayed
  * therefore never changes retroactively.
  */
+import { lan, type Timing } from '../../protocol/district/timing.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from './apply-line.ts';
 import { copyView, type DistrictView } from './district-view.ts';
@@ -58,6 +59,8 @@ export interface TimedLine {
 }
 
 export class History {
+  /** The district's timing parameters, or the defaults if the journal does not have them. */
+  readonly timing: Timing;
   readonly #linesMax: number;
   readonly #linesMin: number;
   readonly #segmentLines: number;
@@ -78,6 +81,7 @@ export class History {
       retentionMs = Number.POSITIVE_INFINITY,
     }: HistoryOptions = {},
   ) {
+    this.timing = snapshot.timing ?? lan();
     this.#linesMax = linesMax;
     this.#linesMin = linesMin;
     this.#retentionMs = retentionMs;
@@ -212,7 +216,7 @@ export class History {
   toSnapshot(): JournalSnapshot {
     const first = this.#segments[0];
     const lines = this.#segments.flatMap((segment) => segment.lines);
-    return { ...createSnapshot(first?.keyframe ?? this.#latest), lines };
+    return { ...createSnapshot(first?.keyframe ?? this.#latest), timing: this.timing, lines };
   }
 
   #hasExcessSegment(): boolean {

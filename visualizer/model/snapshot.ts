@@ -3,6 +3,7 @@
  * them, as JSON. The server sends a snapshot to clients that connect late, and a saved journal
  * starts with one. The field names are therefore part of a file format.
  */
+import type { Timing } from '../../protocol/district/timing.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import {
   createEmptyView,
@@ -29,6 +30,8 @@ export type SerialisedView = Omit<DistrictView, 'nodes' | 'intersections' | 'ala
 export interface JournalSnapshot {
   readonly name: string;
   readonly streets: Streets;
+  /** The district's timing parameters, if they are known. */
+  readonly timing?: Timing;
   /**
    * The district state before the first line. Set only if the journal does not go back to the
    * district's startup.

@@ -64,7 +64,8 @@ export class PageStream {
    * read-only.
    */
   constructor(district: District, control: ActionControl | string) {
-    const opening = { name: district.name, streets: extractStreets(district) };
+    const { name, timing } = district;
+    const opening = { name, streets: extractStreets(district), timing };
     this.#history = new History(opening, { linesMax: LINES_MAX });
     this.#control = control;
   }
@@ -72,6 +73,11 @@ export class PageStream {
   /** Number of connected clients. */
   get pages(): number {
     return this.#pages.size;
+  }
+
+  /** Returns the ids of the nodes that the web UI shows. */
+  listNodes(): string[] {
+    return [...this.#history.at(this.#history.lastMs).nodes.keys()];
   }
 
   append(line: JournalLine): void {

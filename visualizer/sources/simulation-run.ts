@@ -89,7 +89,7 @@ export class SimulationRun {
 
   get snapshot(): JournalSnapshot {
     const { district } = this.#simulation;
-    return { name: district.name, streets: extractStreets(district) };
+    return { name: district.name, streets: extractStreets(district), timing: district.timing };
   }
 
   get nowMs(): number {

@@ -22,14 +22,14 @@ let url: string;
 let notices: InspectorEvent[];
 let onNotice: () => void;
 
-const startServer = async ({ acceptsApplications = false } = {}) => {
+const startServer = async ({ acceptsApplications = false, keepsHistory = true } = {}) => {
   // Use a new list for each test, because servers from earlier tests may still report
   // disconnections.
   const own: InspectorEvent[] = [];
   notices = own;
   onNotice = () => {};
   server = new InspectorServer({
-    bytesMax: 8 * MEGABYTE,
+    bytesMax: keepsHistory ? 8 * MEGABYTE : undefined,
     frame: new URL('http://127.0.0.1:9/inspect?a="b"'),
     acceptsApplications,
     onEvent: (one) => {
@@ -109,6 +109,51 @@ test('a late viewer receives each actor once and its states in order, after evic
   expect(values.at(-1)).toBe(count);
   expect(values).toEqual(values.toSorted((a, b) => a - b));
   expect(notices.some(({ kind }) => kind === 'dropped')).toBe(false);
+});
+
+describe('without a history', () => {
+  beforeEach(async () => {
+    server.close();
+    await startServer({ keepsHistory: false });
+  });
+  const valuesOf = (receiver: Receiver) =>
+    receiver.messagesOf('@xstate.snapshot').map(({ snapshot }) => Object(snapshot).value);
+  const openFeed = () => {
+    const feed = server.openFeed('d/n');
+    const add = (type: string, more: object) => feed.add(Buffer.from(message(type, 'd/n/a', more)));
+    add('actor', { definition: '{}', ...active });
+    return (value: number, context = '') =>
+      add('snapshot', { snapshot: { status: 'active', value, context } });
+  };
+
+  test('a late viewer receives the current state, and then every change', async () => {
+    const change = openFeed();
+    for (const value of [1, 2, 3]) change(value);
+    const late = new Receiver(url);
+    await late.until('@xstate.snapshot', () => true);
+    for (const value of [4, 5]) change(value);
+    await expect.poll(() => valuesOf(late)).toEqual([3, 4, 5]);
+  });
+
+  test('a viewer that falls behind skips to the current state', async () => {
+    const change = openFeed();
+    const slow = new Receiver(url);
+    await slow.until('@xstate.actor', () => true);
+    for (let value = 1; value <= 300; value += 1) change(value, 'x'.repeat(100_000));
+    await slow.until('@xstate.snapshot', ({ snapshot }) => Object(snapshot).value === 300);
+    expect(valuesOf(slow).at(-2)).toBeLessThan(200);
+  });
+
+  test('the full stream of a node replaces its feed', async () => {
+    const change = openFeed();
+    const node = await connectNode('d/n');
+    const viewer = new Receiver(url);
+    await viewer.until('@xstate.actor', () => true);
+    change(1);
+    node.send(message('snapshot', 'd/n/a', { snapshot: { status: 'active', value: 2 } }));
+    await expect.poll(() => valuesOf(viewer)).toEqual([2]);
+    expect(notices.filter(({ kind }) => kind === 'nodeCame')).toHaveLength(1);
+  });
 });
 
 describe('an application that uses @statelyai/inspect', () => {

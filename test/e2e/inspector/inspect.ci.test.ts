@@ -31,9 +31,13 @@ interface Listening {
   readonly page: string;
 }
 
+/** With its own temporary directory, the inspector finds no live feeds, such as those of other tests. */
+const launchInspector = (...args: string[]) =>
+  sandbox.launch(['inspect', ...args], { env: { TMPDIR: sandbox.folder } });
+
 /** Starts `greenwave inspect`, and returns the process and its stream URL. */
 const startInspector = async () => {
-  const inspect = sandbox.start('inspect', '--port', '0', '--json');
+  const inspect = launchInspector('--port', '0', '--json');
   const lines = () => inspect.lines as unknown as { kind: string }[];
   const listening = await inspect.until('the inspector to listen', () =>
     lines().find(({ kind }) => kind === 'listening'),
@@ -119,7 +123,7 @@ test('greenwave up forwards --inspect to its nodes, and each node reports a miss
   await up.until('five seconds to pass', () => (up.lines.at(-1)?.t ?? 0) > t + 5000);
   expect(reportingNodes().toSorted()).toEqual(['n1', 'n2']);
   const { port } = new URL(stream);
-  const second = sandbox.start('inspect', '--port', port, '--json');
+  const second = launchInspector('--port', port, '--json');
   await second.until(
     'both nodes to reconnect',
     () => second.lines.filter(({ kind }) => (kind as string) === 'nodeCame').length === 2,
@@ -130,7 +134,7 @@ test('greenwave up forwards --inspect to its nodes, and each node reports a miss
 
 test('a port in use and an invalid URL are reported as user errors, with a remedy', async () => {
   const { stream } = await startInspector();
-  const second = sandbox.start('inspect', '--port', new URL(stream).port);
+  const second = launchInspector('--port', new URL(stream).port);
   expect(await second.ended()).toBe(2);
   expect(second.stderr).toMatch(/already in use.*--port/);
   const file = sandbox.file('one.json', crossroads(1, discoveryPort(15)));

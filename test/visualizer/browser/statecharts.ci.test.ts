@@ -81,7 +81,7 @@ test('the keyboard selects a machine and zooms its statechart, and the context i
   expect(errors).toEqual([]);
 }, 120_000);
 
-test('a statechart opens fitted to the pane, and a key zooms to its active state', async () => {
+test('a statechart opens at its active state, and keys fit it to the pane and zoom to that state', async () => {
   const { page, errors } = await openPaused(
     fixture.browser,
     `${fixture.url}?district=shared&t=3000#view=charts`,
@@ -94,11 +94,13 @@ test('a statechart opens fitted to the pane, and a key zooms to its active state
       const fitsWidth = box.left >= pane.left && box.right <= pane.right;
       return fitsWidth && box.top >= pane.top && box.bottom <= pane.bottom;
     });
-  await expect.poll(() => isInPane(''), { timeout: WAIT_MS }).toBe(true);
+  await expect.poll(() => isInPane('leader'), { timeout: WAIT_MS }).toBe(true);
+  await page.locator('.chart-pane').press('0');
+  expect(await isInPane('')).toBe(true);
   await page.locator('.chart-pane').press('a');
   expect([await isInPane(''), await isInPane('leader')]).toEqual([false, true]);
   await page.setViewportSize({ width: 390, height: 844 });
-  await expect.poll(() => isInPane(''), { timeout: WAIT_MS }).toBe(true);
+  await expect.poll(() => isInPane('leader'), { timeout: WAIT_MS }).toBe(true);
   expect(errors).toEqual([]);
 }, 60_000);
 
@@ -110,6 +112,7 @@ test('the active states are described, and so is any state or transition that is
   const descriptions = page.getByRole('region', { name: 'Descriptions' });
   await descriptions.getByText('Raft leader of the current term').waitFor();
   expect(await descriptions.innerText()).toContain('canVoteForPeer = isFromPeer and canGrantVote');
+  await page.getByRole('button', { name: 'Fit to view' }).click();
   await page.locator('.chart [data-state=prospective]').click();
   await descriptions.getByText('PreVote response: counts the grant').waitFor();
   const label = page.locator('.edge-label', { hasText: 'after place' });

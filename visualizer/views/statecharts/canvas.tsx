@@ -1,6 +1,6 @@
 /**
- * The statechart pane. A chart opens fitted to the pane, and the user can pan and zoom it by wheel,
- * touch, buttons and keyboard.
+ * The statechart pane. A chart opens at a readable size, and follows its active state until the
+ * user pans or zooms it by wheel, touch, buttons or keyboard.
  */
 import { select } from 'd3-selection';
 import { type D3ZoomEvent, zoom, zoomIdentity, zoomTransform } from 'd3-zoom';
@@ -10,8 +10,8 @@ import type { ChartTransition } from './chart.ts';
 import type { ChartCoverage } from './coverage.ts';
 import { Drawing } from './drawing.tsx';
 import type { Layout } from './layout.ts';
-import type { Box } from './text-size.ts';
-import { fitViewport } from './viewport.ts';
+import type { Box, Extent } from './text-size.ts';
+import { fitViewport, readableViewport, type Viewport } from './viewport.ts';
 
 interface Props {
   readonly title: string;
@@ -34,12 +34,15 @@ export const Canvas = ({ title, state, layout, active, taken, coverage, onSelect
   const drawing = useRef<SVGGElement>(null);
   const behaviour = useMemo(() => zoom<HTMLDivElement, unknown>().scaleExtent(SCALE_EXTENT), []);
 
-  const show = (box: Box) => {
+  const hasUserMoved = useRef(false);
+
+  const moveTo = (computeViewport: (size: Extent) => Viewport) => {
     if (!pane.current) return;
     const { clientWidth: width, clientHeight: height } = pane.current;
-    const { x, y, scale } = fitViewport(box, { width, height });
+    const { x, y, scale } = computeViewport({ width, height });
     behaviour.transform(select(pane.current), zoomIdentity.translate(x, y).scale(scale));
   };
+  const show = (box: Box) => moveTo((size) => fitViewport(box, size));
   const fit = () => show({ x: 0, y: 0, width: layout.width, height: layout.height });
   const zoomBy = (factor: number) => () => {
     if (pane.current) behaviour.scaleBy(select(pane.current), factor);
@@ -51,21 +54,31 @@ export const Canvas = ({ title, state, layout, active, taken, coverage, onSelect
   };
   const activeBox = findInnermostActiveBox(layout, active);
   const showActive = () => activeBox && show(activeBox);
+  const reset = useRef(() => {});
+  reset.current = () => {
+    moveTo((size) => readableViewport(layout, activeBox, size));
+    hasUserMoved.current = false;
+  };
 
   useLayoutEffect(() => {
     const { current: element } = pane;
     if (!element) return undefined;
     // The chart handles keyboard input, so it must be focusable.
     element.tabIndex = 0;
-    behaviour.on('zoom', ({ transform }: D3ZoomEvent<HTMLDivElement, unknown>) =>
-      drawing.current?.setAttribute('transform', transform.toString()),
-    );
+    behaviour.on('zoom', ({ transform }: D3ZoomEvent<HTMLDivElement, unknown>) => {
+      drawing.current?.setAttribute('transform', transform.toString());
+      hasUserMoved.current = true;
+    });
     select(element).call(behaviour);
-    // The observer also calls `fit` once at the start, before the first paint.
-    const resizeObserver = new ResizeObserver(fit);
+    // The observer also fires once at the start, before the first paint.
+    const resizeObserver = new ResizeObserver(() => reset.current());
     resizeObserver.observe(element);
     return () => resizeObserver.disconnect();
   }, [layout]);
+
+  useLayoutEffect(() => {
+    if (!hasUserMoved.current) reset.current();
+  }, [activeBox]);
 
   const keys: Record<string, () => void> = {
     '+': zoomBy(ZOOM_STEP),

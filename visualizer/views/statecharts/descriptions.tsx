@@ -9,6 +9,9 @@ interface Props {
   readonly onSelect: (path: string | undefined) => void;
 }
 
+/** On a low screen, the chart needs the space until the user asks for a description. */
+const hasRoom = innerHeight >= 800;
+
 /** A list that scrolls must be reachable by keyboard. */
 const makeFocusable = (element: HTMLElement | null) => {
   if (element) element.tabIndex = 0;
@@ -23,7 +26,7 @@ export const Descriptions = ({ chart, active, selectedPath, onSelect }: Props) =
     state,
   ];
   return (
-    <details class="chart-descriptions" open>
+    <details class="chart-descriptions" open={hasRoom || selected !== undefined}>
       <summary>Descriptions</summary>
       <select
         aria-label="Described state"

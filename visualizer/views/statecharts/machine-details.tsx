@@ -50,7 +50,7 @@ export const MachineDetails = ({ model, playback, chart, node, value, step }: Pr
             {step.taken.length === 1 && <p>{step.taken[0]?.description}</p>}
           </>
         ) : (
-          <p class="faint">{value === undefined ? 'The machine is not running.' : 'None yet.'}</p>
+          <p class="faint">{value === undefined ? 'The machine reports no state.' : 'None yet.'}</p>
         )}
       </section>
       <section aria-label="Events">

@@ -1,5 +1,6 @@
 /** Controls for selecting a node and a machine. Lists all machines with their current states. */
 import type { Signal } from '@preact/signals';
+import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { Chart } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
@@ -51,7 +52,7 @@ export const MachinePicker = (props: Props) => {
             key={name}
             type="button"
             role="option"
-            class="plain"
+            class={PRINCIPAL_MACHINES.includes(name) ? 'plain principal' : 'plain'}
             data-machine={name}
             aria-selected={name === machine}
             tabIndex={name === machine ? 0 : -1}

@@ -6,6 +6,7 @@
 import { signal } from '@preact/signals';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { compareMachines } from '../../../actors/observability/principal-machines.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf } from '../../model/district-view.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
@@ -21,9 +22,12 @@ import { findLastStep } from './last-step.ts';
 import { getLayout, type Layout } from './layout.ts';
 import { MachineDetails } from './machine-details.tsx';
 import { MachinePicker } from './machine-picker.tsx';
+import { PeerTable } from './peer-table.tsx';
+import { RemoteNodeNotice } from './remote-node-notice.tsx';
 import './statecharts.css';
 
 const DEFAULT_MACHINE = 'election';
+const listedCharts = charts.toSorted((a, b) => compareMachines(a.name, b.name));
 
 /** This state is at module level so that it persists when the user switches views. */
 const selectedMachine = signal(DEFAULT_MACHINE);
@@ -48,7 +52,10 @@ export const StatechartsPane = ({ model }: PaneProps) => {
     );
   }
   const node = pickNode(playback, model.selection.value.node);
-  const value = playback.district.nodes.get(node)?.machines[chart.name];
+  const { machines = {}, phi } = playback.district.nodes.get(node) ?? {};
+  const value = machines[chart.name];
+  // Only an observer measures `phi`, and only while it receives the node's heartbeats.
+  const isRemote = phi !== undefined && Object.keys(machines).length === 0;
   const step = findLastStep(chart, node, playback);
   const coverage = showsCoverage.value ? computeChartCoverage(chart, machineCoverage) : undefined;
   const title = `${chart.name} of ${node}`;
@@ -56,7 +63,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
     <div class="charts">
       <aside class="chart-side">
         <MachinePicker
-          charts={charts}
+          charts={listedCharts}
           district={playback.district}
           node={node}
           machine={chart.name}
@@ -88,19 +95,25 @@ export const StatechartsPane = ({ model }: PaneProps) => {
           step={step}
         />
       </aside>
-      <LayoutLoader chart={chart} showsDetails={showsDetails.value}>
-        {(layout) => (
-          <Canvas
-            title={title}
-            state={formatStateValue(value) || 'not running'}
-            layout={layout}
-            active={listActiveStates(value)}
-            taken={step?.taken ?? []}
-            coverage={coverage}
-            onSelect={selectPath}
-          />
+      <div class="chart-main">
+        {isRemote && <RemoteNodeNotice node={node} />}
+        {chart.name === 'detector' && value !== undefined && (
+          <PeerTable node={node} playback={playback} />
         )}
-      </LayoutLoader>
+        <LayoutLoader chart={chart} showsDetails={showsDetails.value}>
+          {(layout) => (
+            <Canvas
+              title={title}
+              state={formatStateValue(value) || 'not running'}
+              layout={layout}
+              active={listActiveStates(value)}
+              taken={step?.taken ?? []}
+              coverage={coverage}
+              onSelect={selectPath}
+            />
+          )}
+        </LayoutLoader>
+      </div>
       <Descriptions
         chart={chart}
         active={listActiveStates(value)}
@@ -111,9 +124,12 @@ export const StatechartsPane = ({ model }: PaneProps) => {
   );
 };
 
-/** Returns the selected node, falling back to the leader and then to the first node. */
-const pickNode = ({ district }: PlaybackFrame, selected: string | undefined): string =>
-  selected ?? leaderOf(district)?.node ?? [...district.nodes.keys()][0] ?? '';
+/** Returns the selected node, or else the leader. Nodes with known machines are preferred. */
+const pickNode = ({ district }: PlaybackFrame, selected: string | undefined): string => {
+  const candidates = [leaderOf(district) ?? [], ...district.nodes.values()].flat();
+  const known = candidates.find(({ machines }) => Object.keys(machines).length > 0);
+  return selected ?? (known ?? candidates[0])?.node ?? '';
+};
 
 interface LayoutLoaderProps {
   readonly chart: Chart;

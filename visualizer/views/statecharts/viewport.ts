@@ -10,6 +10,8 @@ export interface Viewport {
 
 /** Maximum scale when a small chart is fitted to the pane. */
 const MAX_FIT_SCALE = 1.25;
+/** Minimum scale at which a chart opens. Its labels are then 11 pixels high. */
+const MIN_READABLE_SCALE = 0.7;
 /** Margin around the chart, in screen pixels. */
 const MARGIN_PX = 10;
 
@@ -25,4 +27,21 @@ export const fitViewport = (box: Box, pane: Extent): Viewport => {
     y: pane.height / 2 - (box.y + box.height / 2) * scale,
     scale,
   };
+};
+
+/**
+ * Returns the viewport in which a chart opens. If the whole chart would be too small to read, it
+ * shows the part around `focus`, without empty space beyond the edges of the chart.
+ */
+export const readableViewport = (chart: Extent, focus: Box | undefined, pane: Extent): Viewport => {
+  const fitted = fitViewport({ x: 0, y: 0, width: chart.width, height: chart.height }, pane);
+  if (fitted.scale >= MIN_READABLE_SCALE) return fitted;
+  const scale = MIN_READABLE_SCALE;
+  const place = (size: keyof Extent, start: 'x' | 'y'): number => {
+    const slack = pane[size] - chart[size] * scale;
+    if (slack >= 0) return slack / 2;
+    const centre = focus ? focus[start] + focus[size] / 2 : 0;
+    return Math.min(MARGIN_PX, Math.max(slack - MARGIN_PX, pane[size] / 2 - centre * scale));
+  };
+  return { x: place('width', 'x'), y: place('height', 'y'), scale };
 };

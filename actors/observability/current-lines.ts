@@ -1,0 +1,54 @@
+/** Describes a node's current state as journal lines, for a reader that missed the earlier ones. */
+import type { Context as Detector } from '../../machines/membership/detector.ts';
+import type { Context as Membership } from '../../machines/membership/membership.ts';
+import { phiAfter } from '../../machines/membership/phi-accrual.ts';
+import { intervalStatsOf } from '../../machines/membership/suspicion.ts';
+import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import type { Fact } from '../../protocol/cluster/event.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+
+interface Moment {
+  readonly t: number;
+  /** The same time as `t`, on the node's monotonic clock. */
+  readonly nowMs: number;
+  readonly node: string;
+  readonly intersection: string;
+  readonly lamps: Lamps | undefined;
+}
+
+type Snapshots = ReadonlyMap<string, { readonly value?: unknown; readonly context?: unknown }>;
+
+const listPeers = (membership: Membership | undefined): Fact[] =>
+  (membership?.view ?? []).map(([peer, { incarnation, store, host, port }]) => ({
+    type: 'membership.joined',
+    peer,
+    peerIncarnation: incarnation,
+    store,
+    host,
+    port,
+  }));
+
+const listSuspicions = (detector: Detector | undefined, nowMs: number): Fact[] =>
+  Object.entries(detector?.peers ?? {}).flatMap(([peer, record]) => {
+    if (!detector || record.status !== 'suspected') return [];
+    const phi = phiAfter(nowMs - record.lastAt, intervalStatsOf(detector.timing, record));
+    return [{ type: 'detector.suspected', peer, phi, reason: 'its heartbeats are overdue' }];
+  });
+
+/** Lists the state of each machine, the peers, the suspicions and the lamps. */
+export const listCurrentLines = (
+  snapshots: Snapshots,
+  { t, nowMs, node, intersection, lamps }: Moment,
+): JournalLine[] => {
+  const events = [
+    ...listPeers(snapshots.get('membership')?.context as Membership | undefined),
+    ...listSuspicions(snapshots.get('detector')?.context as Detector | undefined, nowMs),
+  ];
+  return [
+    ...[...snapshots].map(
+      ([machine, { value }]): JournalLine => ({ t, node, kind: 'state', machine, value }),
+    ),
+    ...events.map((event): JournalLine => ({ t, node, kind: 'fact', event })),
+    ...(lamps ? [{ t, node, kind: 'lamps' as const, intersection, lamps }] : []),
+  ];
+};

@@ -1,0 +1,80 @@
+/** Follows the live feeds of the nodes on this host, as they start and stop. */
+import type { Socket } from 'node:net';
+import type { FeedRecord } from '../../actors/observability/live-feed.ts';
+import { createSocketDirectory } from '../../cabinet/address.ts';
+import { readSocketLines } from '../../cabinet/lines.ts';
+import { connectLocal } from '../../cabinet/local-socket.ts';
+import type { FeedGreeting } from './feed-server.ts';
+
+/** Short enough to attach to a new node before its first election. */
+const POLL_INTERVAL_MS = 250;
+const LINE_BYTES_MAX = 16 * 2 ** 20;
+
+export interface FeedListener {
+  onRecord(record: FeedRecord): void;
+  onClose(): void;
+}
+
+export interface FeedClientOptions {
+  /** Returns the sockets at which feeds may be served now. */
+  readonly listPaths: () => readonly string[];
+  /** Returns undefined for a node that is of no interest. */
+  readonly onOpen: (greeting: FeedGreeting) => FeedListener | undefined;
+}
+
+/** Another user could serve a false feed from a directory that is not private. */
+const isPrivate = (path: string): boolean => {
+  try {
+    createSocketDirectory(path);
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+const parseLine = (text: string): FeedGreeting | FeedRecord | undefined => {
+  try {
+    return JSON.parse(text) ?? undefined;
+  } catch {
+    return undefined;
+  }
+};
+
+export const followFeeds = ({ listPaths, onOpen }: FeedClientOptions): { close(): void } => {
+  const sockets = new Map<string, Socket>();
+  /** The path of a socket depends only on its district and its node. */
+  const ignored = new Set<string>();
+  const connect = (path: string) => {
+    const socket = connectLocal({ path });
+    sockets.set(path, socket);
+    let listener: FeedListener | undefined;
+    const onLine = (text: string) => {
+      const record = parseLine(text);
+      if (record?.kind === 'journal' || record?.kind === 'inspection') listener?.onRecord(record);
+      if (record?.kind !== 'greeting') return;
+      listener = onOpen(record);
+      if (listener) return;
+      ignored.add(path);
+      socket.destroy();
+    };
+    readSocketLines(socket, onLine, LINE_BYTES_MAX);
+    // The node is not running. A `close` event follows.
+    socket.on('error', () => {});
+    socket.on('close', () => {
+      sockets.delete(path);
+      listener?.onClose();
+    });
+  };
+  const poll = () => {
+    for (const path of listPaths())
+      if (!sockets.has(path) && !ignored.has(path) && isPrivate(path)) connect(path);
+  };
+  poll();
+  const timer = setInterval(poll, POLL_INTERVAL_MS);
+  return {
+    close: () => {
+      clearInterval(timer);
+      for (const socket of sockets.values()) socket.destroy();
+    },
+  };
+};

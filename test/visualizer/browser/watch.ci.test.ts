@@ -1,0 +1,68 @@
+/** Tests the steps of the README in a real browser: three bare nodes, and `greenwave watch`. */
+import type { Page } from 'playwright-core';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
+import { discoveryPort, type Process, Sandbox } from '../../e2e/processes.ts';
+import { BrowserFixture, open, WAIT_MS, waitForLeader } from './chromium.ts';
+
+const fixture = new BrowserFixture();
+let sandbox: Sandbox;
+beforeEach(() => {
+  sandbox = new Sandbox();
+});
+afterEach(() => sandbox.clear());
+
+/** Commands with different temporary directories share no sockets, as if on different hosts. */
+const start = (args: readonly string[], tmp = sandbox.folder) =>
+  sandbox.launch(args, { env: { TMPDIR: tmp, GREENWAVE_AD_HOC_PORT: `${discoveryPort(11)}` } });
+
+const watch = async (tmp?: string) => {
+  const command = start(['watch', '--page-port', '0'], tmp);
+  const url = await command.until('the URL', () => /Web UI: (\S+)/.exec(command.stdout)?.[1]);
+  const opened = await open(fixture.browser, `${url}#view=charts`);
+  await opened.page.setViewportSize({ width: 1366, height: 768 });
+  return opened;
+};
+
+const waitForChart = (page: Page, name: string | RegExp) =>
+  page.getByRole('img', { name }).waitFor();
+
+test('watch shows the machines of three bare nodes, and a new leader after the old one is killed', async () => {
+  const nodes = new Map<string, Process>();
+  for (const id of ['n1', 'n2', 'n3']) {
+    nodes.set(id, start(['node', '--json']));
+    await nodes.get(id)?.fact('election.elected');
+  }
+  await nodes
+    .get('n3')
+    ?.fact('replica.configured', (one) => one.voters.length === 3 && !one.former);
+  const { page, errors } = await watch();
+  const former = await waitForLeader(page);
+  await waitForChart(page, `election of ${former}: leader`);
+
+  for (const [k, machine] of PRINCIPAL_MACHINES.entries()) {
+    await page.locator('[data-machine]').nth(k).click();
+    await waitForChart(page, new RegExp(`^${machine} of ${former}: (?!not running)`));
+    const readLabelPx = () =>
+      page
+        .locator('.edge-label text')
+        .first()
+        .evaluate(
+          (text: SVGTextElement) =>
+            Number.parseFloat(getComputedStyle(text).fontSize) * (text.getScreenCTM()?.a ?? 0),
+        );
+    await expect.poll(readLabelPx).toBeGreaterThan(11);
+  }
+  await page.locator('[data-machine=detector]').click();
+  await expect
+    .poll(() => page.locator('[data-peer]').allInnerTexts(), { timeout: WAIT_MS })
+    .toEqual(Array(2).fill(expect.stringMatching(/^n\d\s+\d+\.\d\s+trusted$/)));
+
+  await page.locator('[data-machine=election]').click();
+  nodes.get(former)?.signal('SIGKILL');
+  await waitForChart(page, new RegExp(`^election of (?!${former})n\\d: leader$`));
+  expect(errors).toEqual([]);
+
+  const remote = await watch(sandbox.path('another-host'));
+  await remote.page.getByRole('status').getByText('ssh -L').waitFor();
+}, 180_000);

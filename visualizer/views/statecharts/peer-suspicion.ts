@@ -1,0 +1,59 @@
+/**
+ * Repeats a node's failure detection from the heartbeats in its journal. Whether a peer is suspected
+ * is the node's own verdict.
+ */
+import { phiAfter } from '../../../machines/membership/phi-accrual.ts';
+import { intervalStatsOf } from '../../../machines/membership/suspicion.ts';
+import type { DistrictView } from '../../model/district-view.ts';
+import type { History } from '../../model/history.ts';
+
+/** Limits on how far back the journal is scanned for heartbeats, in time and in lines. */
+const WINDOW_MS = 12_000;
+const LINES_MAX = 20_000;
+const HEARTBEATS = new Set(['detector.beat', 'detector.pulse']);
+
+export interface PeerSuspicion {
+  readonly peer: string;
+  /** Undefined if the node receives no heartbeats from the peer, as in a large district. */
+  readonly phi: number | undefined;
+  /** The reason for the suspicion. Undefined if the peer is trusted. */
+  readonly suspicion: string | undefined;
+}
+
+interface JournalPosition {
+  readonly t: number;
+  readonly district: DistrictView;
+  readonly history: History;
+}
+
+export const listPeerSuspicions = (
+  node: string,
+  { t, district, history }: JournalPosition,
+): PeerSuspicion[] => {
+  const { timing, lastMs } = history;
+  // Heartbeats after the end of the journal have not been reported yet; they are not missing.
+  const nowMs = Math.min(t, lastMs);
+  const heartbeats = history
+    .between(nowMs - WINDOW_MS, nowMs, LINES_MAX)
+    .flatMap((line) =>
+      line.kind === 'heard' && line.node === node && HEARTBEATS.has(line.type) ? [line] : [],
+    );
+  const computePhi = (peer: string): number | undefined => {
+    const times = heartbeats.filter((line) => line.peer === peer).map((line) => line.t);
+    const lastAt = times.at(-1);
+    if (lastAt === undefined) return undefined;
+    const intervalsMs = times
+      .slice(1)
+      .map((at, k) => at - (times[k] ?? at))
+      .filter((ms) => ms < timing.heartbeatTimeoutMs);
+    const stats = intervalStatsOf(timing, { intervalsMs, expectedIntervalMs: timing.beatMs });
+    return Math.max(0, phiAfter(nowMs - lastAt, stats));
+  };
+  return [...(district.nodes.get(node)?.view.values() ?? [])]
+    .map(({ peer, suspected }) => ({
+      peer,
+      phi: computePhi(peer) ?? suspected?.phi,
+      suspicion: suspected?.reason,
+    }))
+    .sort((a, b) => a.peer.localeCompare(b.peer, 'en', { numeric: true }));
+};
