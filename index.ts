@@ -26,6 +26,8 @@ export { volatileStore } from './actors/storage.ts';
 export { createNode } from './runtime/create-node.ts';
 export { readDistrict } from './runtime/files/district-file.ts';
 export { OperatorError } from './runtime/files/operator-error.ts';
+export type { JoinClusterOptions } from './runtime/join-cluster.ts';
+export { joinCluster } from './runtime/join-cluster.ts';
 export type { ExitReason, RunNodeOptions, RunningNode } from './runtime/run-node.ts';
 export { runNode } from './runtime/run-node.ts';
 export { newIncarnation, newStoreId, openLevelStore } from './runtime/store/level-store.ts';

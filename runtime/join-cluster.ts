@@ -1,0 +1,114 @@
+/**
+ * Runs a node without an intersection for an application: as a member of the application's own
+ * cluster, or as an observer of a district. It has no lamps, sensors or local sockets.
+ */
+import type { OpenLamps } from '../actors/lamps.ts';
+import type { GreenwaveNode } from '../actors/node.ts';
+import { type Fact, facts } from '../protocol/cluster/event.ts';
+import type { District } from '../protocol/district/resolved-district.ts';
+import { type Discovery, discoveryDefault, lan } from '../protocol/district/timing.ts';
+import { UNJOURNALED_FACTS } from '../protocol/journal/journal.ts';
+import { validateUnicastAddress } from '../transport/host-addresses.ts';
+import { udpTcp } from '../transport/sockets/udp-tcp.ts';
+import { createNode } from './create-node.ts';
+import { OperatorError } from './files/operator-error.ts';
+import { createStoreOpener, type NodeFactory, runIncarnations } from './incarnations.ts';
+import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from './keys/keyring.ts';
+import { assertSeeds } from './network-options.ts';
+import type { RunNodeOptions, RunningNode } from './run-node.ts';
+
+/** Keeps an application from becoming a voter of a district that has the same name. */
+const NAME_PREFIX = 'application-';
+
+/** Options for {@link joinCluster}. */
+export interface JoinClusterOptions
+  extends KeyOptions,
+    Pick<RunNodeOptions, 'interface' | 'peers' | 'data'> {
+  /** The name of the application's own cluster, or a district to observe without voting. */
+  readonly cluster: string | District;
+  /** An id that is unique in the cluster. */
+  readonly id: string;
+  /** The multicast address and the ports of the application's own cluster. */
+  readonly discovery?: Partial<Discovery>;
+  /** Receives the node's local events, such as `membership.joined` and `election.elected`. */
+  readonly onEvent?: (event: Fact) => void;
+  /** Receives warnings, and the reason if the node fails. Defaults to `console.error`. */
+  readonly onError?: (message: string) => void;
+}
+
+const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () => {} });
+
+const toDistrict = ({ cluster, discovery }: JoinClusterOptions): District => {
+  const empty = { intersections: [], links: [], plans: [] };
+  if (typeof cluster !== 'string') return { ...cluster, ...empty };
+  const name = `${NAME_PREFIX}${cluster}`;
+  return { name, ...empty, timing: lan(), discovery: { ...discoveryDefault, ...discovery } };
+};
+
+const isReported = (event: { readonly type: string }): event is Fact =>
+  Object.hasOwn(facts, event.type) && !UNJOURNALED_FACTS.has(event.type);
+
+/**
+ * Joins a cluster for its membership, failure detection and leader election. The log holds only
+ * Greenwave's own commands: an application's events are not replicated.
+ *
+ * @param options The cluster, this process's id in it, and the listener for its events.
+ * @returns A handle for reading the node's machines and for leaving the cluster.
+ * @throws `OperatorError` if the interface, the seed peers, the store or the keys cannot be used.
+ * @example
+ * ```ts
+ * const member = await joinCluster({ cluster: 'workers', id: 'w1', onEvent: actor.send });
+ * const isLeader = member.currentNode.getSnapshot('election')?.matches('leader');
+ * ```
+ */
+export const joinCluster = async (
+  options: JoinClusterOptions,
+): Promise<Pick<RunningNode, 'currentNode' | 'stop'>> => {
+  const { id, interface: address = '127.0.0.1', peers } = options;
+  const { onEvent = () => {}, onError = console.error } = options;
+  const district = toDistrict(options);
+  const fault = validateUnicastAddress(address);
+  if (fault !== undefined) throw new OperatorError(`interface ${address}: ${fault}`);
+  assertSeeds(peers);
+  const keys = loadKeyring(district.name, address, options);
+  if (isInsecure(address, options)) onError(INSECURE_WARNING);
+  const open = createStoreOpener(options.data, (message) => onError(message));
+  let current: GreenwaveNode | undefined;
+  const known = new Set<string>();
+  const create: NodeFactory = (store, next) => {
+    // A new incarnation reports the members that it finds, but not those that it has lost.
+    for (const peer of known)
+      onEvent({ type: 'membership.left', peer, how: 'restarted', reason: `${id} has restarted` });
+    known.clear();
+    current = createNode({
+      id,
+      district,
+      store,
+      transport: udpTcp({ discovery: district.discovery, interface: address, peers, keys }),
+      seal: keys,
+      lamps: noLamps,
+      isObserver: typeof options.cluster !== 'string',
+      failed: onError,
+      ...next,
+    });
+    current.watch((event) => {
+      if (event.type === 'membership.joined') known.add(event.peer);
+      if (event.type === 'membership.left') known.delete(event.peer);
+      if (event.type === 'membership.duplicate') onError(event.reason);
+      if (isReported(event)) onEvent(event);
+    });
+    return current;
+  };
+  const stop = runIncarnations(await open(), {
+    create,
+    open,
+    onError: (error) => onError(`${id} cannot restart: ${String(error)}`),
+  });
+  return {
+    get currentNode() {
+      // `runIncarnations` has created the first incarnation.
+      return current as GreenwaveNode;
+    },
+    stop,
+  };
+};

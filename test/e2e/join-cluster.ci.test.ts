@@ -1,0 +1,48 @@
+/** Tests `joinCluster` over real sockets: three members without a district or lamps. */
+import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
+import { type Fact, joinCluster } from '../../index.ts';
+import { discoveryPort } from './processes.ts';
+
+const WAIT = { timeout: 40_000 };
+
+const join = async (id: string) => {
+  const events: Fact[] = [];
+  const errors: string[] = [];
+  const member = await joinCluster({
+    cluster: 'workers',
+    id,
+    discovery: { port: discoveryPort(0) },
+    onEvent: (event) => events.push(event),
+    onError: (message) => errors.push(message),
+  });
+  onTestFinished(() => member.stop());
+  const election = () => member.currentNode.getSnapshot('election');
+  const countVoters = () => member.currentNode.getSnapshot('replica')?.context.state.voters.length;
+  return { id, member, events, errors, election, countVoters };
+};
+
+test('members find each other, commit their roster, and replace a leader that is killed', async () => {
+  const all = await Promise.all(['a', 'b', 'c'].map(join));
+  await expect.poll(() => all.map(({ countVoters }) => countVoters()), WAIT).toEqual([3, 3, 3]);
+  const findLeader = () => all.find(({ election }) => election()?.matches('leader'));
+  await expect.poll(findLeader, WAIT).toBeDefined();
+  const former = findLeader();
+  former?.member.currentNode.kill();
+  const survivors = all.filter((one) => one !== former);
+  await expect
+    .poll(() => survivors.some(({ election }) => election()?.matches('leader')), WAIT)
+    .toBe(true);
+  for (const { events, errors } of survivors) {
+    const left = expect.objectContaining({ type: 'membership.left', peer: former?.id });
+    await expect.poll(() => events, WAIT).toContainEqual(left);
+    await expect.poll(() => events.map(({ type }) => type), WAIT).toContain('replica.committed');
+    expect(errors).toEqual([]);
+  }
+}, 120_000);
+
+test('the snapshot of a machine has the types of its states and its context', () => {
+  type Election = NonNullable<ReturnType<Awaited<ReturnType<typeof join>>['election']>>;
+  expectTypeOf<'leader'>().toExtend<Parameters<Election['matches']>[0]>();
+  expectTypeOf<'primary'>().not.toExtend<Parameters<Election['matches']>[0]>();
+  expectTypeOf<Election['context']['term']>().toEqualTypeOf<number>();
+});
