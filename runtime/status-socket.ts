@@ -7,7 +7,7 @@
  * read in time is disconnected.
  */
 import { createServer, type Socket } from 'node:net';
-import { listenLocally } from './local-server.ts';
+import { listenLocally } from './io/local-server.ts';
 
 /** Maximum number of concurrent clients. Each can hold one status line in memory. */
 const READERS_MAX = 8;

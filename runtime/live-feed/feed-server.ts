@@ -10,7 +10,7 @@ import { createServer, type Socket } from 'node:net';
 import type { LiveFeed } from '../../actors/observability/live-feed.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
 import { issueSecret, type SocketSecret } from '../../cabinet/local-socket.ts';
-import { listenLocally } from '../local-server.ts';
+import { listenLocally } from '../io/local-server.ts';
 
 /** Each client costs the node one serialisation of the feed. */
 const CLIENTS_MAX = 8;
