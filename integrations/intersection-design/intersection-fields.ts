@@ -1,4 +1,6 @@
 /** Builds the fields of an intersection in a district file, each derived value with its reason. */
+
+import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { Commented } from './commented-json.ts';
@@ -18,7 +20,6 @@ import {
 type Times = ReadonlyMap<string, GroupTimes>;
 
 const toField = ({ seconds, formula }: Derived) => new Commented(seconds, formula);
-const roundToCm = (value: number): number => Math.round(value * 100) / 100;
 
 export const buildIntersectionFields = (inputs: Inputs) => {
   const { site, layout, method } = inputs;
@@ -73,7 +74,7 @@ const describeVehicleGroup = (
   number: layout.groups.indexOf(group) + 1,
   ...describeTimes(times),
   redAmberS: method.redAmber && toField(method.redAmber),
-  speedMps: roundToCm(Math.max(...group.movements.map(({ arm }) => arm.speedMps))),
+  speedMps: roundToHundredths(Math.max(...group.movements.map(({ arm }) => arm.speedMps))),
   recall: group.isMain ? new Commented('minimum', 'Green returns to the main road.') : undefined,
   ...chooseVehicleDisplays(group, { layout, method }),
   movements: group.movements.map((movement) => {
@@ -92,7 +93,7 @@ const describeCrossing = (crossing: Crossing, times: GroupTimes, { layout, metho
     kind: 'pedestrian',
     number: layout.groups.length + index + 1,
     head: method.pedestrianHead,
-    crossingLengthM: roundToCm(crossing.arm.widthM),
+    crossingLengthM: roundToHundredths(crossing.arm.widthM),
     ...describeTimes(times),
     leadingIntervalS: isYieldedTo && leadingInterval ? toField(leadingInterval) : undefined,
     onCall: new Commented(true, 'Served when its push button is pressed.'),
@@ -121,7 +122,7 @@ const describeLanes = ({ site }: Inputs) =>
       .flatMap((arm) => arm.lanes.map((_, lane) => ({ arm, id: formatApproachLane(arm, lane) })))
       .map(({ arm, id }, k) => ({
         id,
-        speedMps: roundToCm(arm.speedMps),
+        speedMps: roundToHundredths(arm.speedMps),
         approach: arm.id,
         number: 2 * k + 1,
         advanceNumber: 2 * k + 2,

@@ -6,7 +6,10 @@
  * Rejected alternative: a context subscription to all vehicles around a junction. It uses
  * straight-line distance and so includes unrelated edges.
  */
+
+import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import type { ApproachLane, ApproachSegment } from './approach.ts';
+import { escapeXml } from './program-file.ts';
 
 /** One induction loop (E1) in SUMO. */
 export interface LoopPart {
@@ -152,11 +155,11 @@ const placeStopLineLoop = (approach: ApproachLane): LoopSite | undefined => {
     ({ lane, endM }, k): LoopPart => {
       const positionAt = (distanceM: number) =>
         Math.min(lane.lengthM, Math.max(LANE_START_MARGIN_M, endM + lane.lengthM - distanceM));
-      const lengthM = roundToCm(positionAt(nearM) - positionAt(farM));
+      const lengthM = roundToHundredths(positionAt(nearM) - positionAt(farM));
       return {
         id: k === 0 ? id : `${id}~${k}`,
         lane: lane.id,
-        positionM: roundToCm(positionAt(farM)),
+        positionM: roundToHundredths(positionAt(farM)),
         ...(lengthM > 0 && { lengthM }),
       };
     },
@@ -181,9 +184,9 @@ const placeAdvanceLoop = (approach: ApproachLane, setbackM: number): LoopSite | 
   if (!segment) return undefined;
   const { lane, endM } = segment;
   const aheadM = Math.max(0, setbackM - endM);
-  const positionM = roundToCm(Math.max(LANE_START_MARGIN_M, lane.lengthM - aheadM));
+  const positionM = roundToHundredths(Math.max(LANE_START_MARGIN_M, lane.lengthM - aheadM));
   const offsetM = stopOffsetOf(approach);
-  const distanceM = roundToCm(endM + lane.lengthM - positionM - offsetM);
+  const distanceM = roundToHundredths(endM + lane.lengthM - positionM - offsetM);
   if (offsetM > 0 && distanceM < FIRST_VEHICLE_M.rear) return undefined;
   return {
     id: `greenwave~advance~${intersection}~${lane.id}`,
@@ -231,10 +234,14 @@ export const computeAreaSites = (lanes: readonly ApproachLane[]): AreaSite[] => 
     for (const { lane: part, endM } of stretches) {
       const id = `greenwave~lane~${intersection}~${part.id}`;
       const existing = sites.get(id);
-      const lengthM = roundToCm(Math.min(part.lengthM, reachM - endM));
+      const lengthM = roundToHundredths(Math.min(part.lengthM, reachM - endM));
       if (existing) addServedLane(existing, lane, groups);
       else if (lengthM > LANE_END_MARGIN_M) {
-        const extent = { lengthM, nearM: roundToCm(endM), farM: roundToCm(endM + lengthM) };
+        const extent = {
+          lengthM,
+          nearM: roundToHundredths(endM),
+          farM: roundToHundredths(endM + lengthM),
+        };
         const serves = { lanes: [lane], groups: [...groups] };
         sites.set(id, { id, intersection, lane: part.id, ...extent, ...serves });
       }
@@ -272,13 +279,8 @@ export const formatDetectorsFile = (
       ),
     ...areas.map(
       ({ id, lane, lengthM }) =>
-        `<laneAreaDetector id="${escapeXml(id)}" lane="${escapeXml(lane)}" endPos="-${LANE_END_MARGIN_M}" length="${roundToCm(lengthM - LANE_END_MARGIN_M)}" friendlyPos="true" ${OUTPUT_ATTRIBUTES}/>`,
+        `<laneAreaDetector id="${escapeXml(id)}" lane="${escapeXml(lane)}" endPos="-${LANE_END_MARGIN_M}" length="${roundToHundredths(lengthM - LANE_END_MARGIN_M)}" friendlyPos="true" ${OUTPUT_ATTRIBUTES}/>`,
     ),
   ];
   return `<additional>\n${lines.map((line) => `  ${line}\n`).join('')}</additional>\n`;
 };
-
-const escapeXml = (text: string): string =>
-  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;');
-
-const roundToCm = (metres: number): number => Math.round(metres * 100) / 100;

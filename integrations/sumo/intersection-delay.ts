@@ -4,6 +4,7 @@
  * the signals. It excludes planned stops from both time loss and waiting time.
  */
 
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { ApproachZone } from './approach-zones.ts';
 import type { EntryWait } from './entry-waits.ts';
 import { SumoError } from './error.ts';
@@ -43,11 +44,11 @@ export const readIntersectionDelays = async (
 ): Promise<IntersectionDelay[]> => {
   const tallies = zones.map((zone): Tally => {
     const waits = [...zone.upstream, ...zone.feeders].flatMap((edge) => entryWaits.get(edge) ?? []);
-    const lossS = sum(waits.map(({ delayS }) => delayS));
+    const lossS = sumOf(waits.map(({ delayS }) => delayS));
     return {
       zone,
       lossS,
-      vehicles: sum(waits.map(({ vehicles }) => vehicles)),
+      vehicles: sumOf(waits.map(({ vehicles }) => vehicles)),
       waitingS: new Map(),
     };
   });
@@ -89,11 +90,11 @@ export const readIntersectionDelays = async (
   reader.end();
   return [...new Set(zones.map(({ light }) => light))].map((id) => {
     const own = tallies.filter(({ zone }) => zone.light === id);
-    const vehicles = sum(own.map((tally) => (tally.zone.isInner ? 0 : tally.vehicles)));
+    const vehicles = sumOf(own.map((tally) => (tally.zone.isInner ? 0 : tally.vehicles)));
     return {
       id,
       vehicles,
-      meanDelayS: divide(sum(own.map(({ lossS }) => lossS)), vehicles),
+      meanDelayS: divide(sumOf(own.map(({ lossS }) => lossS)), vehicles),
       approaches: own.map((tally) => summariseApproach(tally, periods)),
     };
   });
@@ -110,12 +111,10 @@ const summariseApproach = (
     edge: zone.edge,
     vehicles,
     meanDelayS: divide(lossS, vehicles),
-    meanQueueVehicles: divide(sum(queues), periods),
+    meanQueueVehicles: divide(sumOf(queues), periods),
     p95QueueVehicles: queues[Math.floor(periods * 0.05)] ?? 0,
     maxQueueVehicles: queues[0] ?? 0,
   };
 };
-
-const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
 const divide = (total: number, count: number): number => (count > 0 ? total / count : 0);

@@ -11,6 +11,8 @@
  * therefore found by a search that serves all lane groups, and that weights each stage by how
  * effective its green is for each lane group.
  */
+
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import {
   computeLaneGroups,
@@ -58,8 +60,6 @@ const computeStageTimes = (intersection: Intersection, stages: readonly Stage[])
     return { stage, changeS, minS: Math.max(minSplitsS[k] ?? 0, changeS) };
   });
 };
-
-const sumOf = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
 
 /** Returns Webster's minimum-delay cycle in seconds, clamped to the allowed range. */
 export const computeWebsterCycle = (

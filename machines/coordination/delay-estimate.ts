@@ -7,6 +7,8 @@
  * followed over one link only, so that a change at one intersection affects only its neighbours.
  * Intersections whose cycles do not fit each other get evenly spread arrivals.
  */
+
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -68,8 +70,6 @@ export interface DelayModel {
   /** Returns the delay at one intersection, in vehicle-seconds per hour. */
   delayAt(id: string, timings: Timings): number;
 }
-
-const sumOf = (values: Iterable<number>) => [...values].reduce((sum, value) => sum + value, 0);
 
 /**
  * Creates the model of a district's measured traffic. `stopS` is the time that a vehicle loses by

@@ -6,6 +6,8 @@
  * discharges at green. A detected vehicle that has stopped corrects it: the space ahead of that
  * vehicle is full.
  */
+
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -66,9 +68,9 @@ export const estimateMissedFlows = (
   const observedS = estimator.steps * stepS;
   const blend = (seenPerS: number, priorPerS: number) =>
     (seenPerS * observedS + PRIOR_VEHICLES) / (rate * observedS + PRIOR_VEHICLES / priorPerS);
-  const capacity = sum(capacities.map(({ perS }) => perS));
+  const capacity = sumOf(capacities.map(({ perS }) => perS));
   const total = blend(
-    sum(capacities.map(({ group }) => flowOf(estimator, group))),
+    sumOf(capacities.map(({ group }) => flowOf(estimator, group))),
     PRIOR_SATURATION * capacity,
   );
   const saturation = Math.min(1, total / capacity);
@@ -77,8 +79,6 @@ export const estimateMissedFlows = (
     perS: (1 - rate) * blend(flowOf(estimator, group), saturation * perS),
   }));
 };
-
-const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
 /** Inserts the vehicles that must be ahead of the detected vehicles that have stopped. */
 export const fillQueueGaps = (lanes: Lanes, { readings }: SensorFrame): Lanes =>

@@ -8,6 +8,8 @@
  * a stated yellow trap rule or leading interval is rejected when the file is read. Otherwise the
  * error would surface only at run time, when the lamp driver rejects the sequence.
  */
+
+import { mod } from '../arithmetic.ts';
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Timetable } from './district.ts';
 import { findTimetableTraps, type GroupPair, hasPair, statedIntergreenS } from './signal-rules.ts';
@@ -279,5 +281,3 @@ const listLitIntervals = ({ parts, amberS, redAmberS, isEndless }: GreenRun): Gr
 const overlap = (a: GreenPart, b: GreenPart, cycleS: number): boolean =>
   mod(b.fromS - a.fromS, cycleS) < a.untilS - a.fromS - ROUNDING_S ||
   mod(a.fromS - b.fromS, cycleS) < b.untilS - b.fromS - ROUNDING_S;
-
-const mod = (value: number, by: number): number => ((value % by) + by) % by;

@@ -12,6 +12,7 @@
  * replayed with it.
  */
 
+import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Sensing, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -152,5 +153,3 @@ export const describeRoads = ({ all }: RoadNetwork): RoadsRecord['roads'] =>
     lengthM,
     lanes: lanes.map(({ index }) => index),
   }));
-
-const roundToHundredths = (value: number): number => Math.round(value * 100) / 100;

@@ -4,6 +4,7 @@
  * green. Two lines mark the start and the end of green, so dots between them are arrivals on green.
  */
 
+import { sumOf } from '../../protocol/arithmetic.ts';
 import { quantile } from '../../protocol/quantile.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import {
@@ -156,9 +157,8 @@ const formatStatistics = (
   cycles: readonly Cycle[],
 ): string => {
   const percent = arrivals.length > 0 ? (100 * onGreen) / arrivals.length : 0;
-  const sum = (values: readonly number[]) => values.reduce((total, one) => total + one, 0);
-  const cycleS = sum(cycles.map(lengthS)) / Math.max(1, cycles.length);
-  const greenS = sum(greens.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
+  const cycleS = sumOf(cycles.map(lengthS)) / Math.max(1, cycles.length);
+  const greenS = sumOf(greens.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
   return [
     `${percent.toFixed(0)} % of ${arrivals.length} arrivals on green`,
     `mean cycle ${cycleS.toFixed(0)} s`,

@@ -14,6 +14,7 @@ import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { mod } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
@@ -97,7 +98,6 @@ export const computeCorridorPart = (
   };
 };
 
-const mod = (value: number, by: number) => ((value % by) + by) % by;
 /** Wraps an offset into the cycle and rounds it to the plan resolution of 0.01 s. */
 const normaliseOffset = (seconds: number, cycleS: number) =>
   mod(Math.round(mod(seconds, cycleS) * 100) / 100, cycleS);

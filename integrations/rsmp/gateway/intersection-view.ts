@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { isAutomaticPlan } from '../../../machines/coordination/plan-selection.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
+import { mod } from '../../../protocol/arithmetic.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
@@ -327,5 +328,3 @@ const toAbsoluteForecast = (
   ...(likelyMs !== undefined && { likelyMs: fromMs + likelyMs }),
   ...(confidence !== undefined && { confidence }),
 });
-
-const mod = (value: number, by: number): number => ((value % by) + by) % by;

@@ -2,6 +2,8 @@
  * Converts the times of a district from SUMO time to the time of the simulated nodes, which start
  * at zero and warm up before the scenario begins. SUMO time is also the time of day for plans.
  */
+
+import { mod } from '../../../protocol/arithmetic.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import { computeWarmUpS } from './warm-up.ts';
@@ -10,8 +12,6 @@ import { computeWarmUpS } from './warm-up.ts';
 export const SCENARIO_DAY = 'wed';
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 const MINUTES_PER_DAY = 1440;
-
-const mod = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
 
 /** Shifts the offsets of programs and plans, and the hours of plans. */
 export const alignWithScenario = (

@@ -3,6 +3,8 @@
  * (https://sumo.dlr.de/docs/Simulation/NEMA.html), which reproduces the controller's gap-out
  * behaviour.
  */
+
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
 import { buildSignalGroups } from '../../synchro/signal-groups.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
@@ -200,5 +202,3 @@ const computeOffset = (side: BarrierGroup, { offsetS, cycleS }: ActuatedControll
 };
 
 const formatList = (numbers: readonly number[]): string => numbers.join(',');
-
-const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;

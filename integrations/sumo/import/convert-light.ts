@@ -1,4 +1,6 @@
 /** Converts one SUMO traffic light to the description of an intersection. */
+
+import { roundToHundredths } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import type { Lane } from '../../../protocol/district/lane.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
@@ -128,7 +130,7 @@ export const convertLight = (
       : generateAdaptiveStages({ ...grouped, pairs: stagePairs }, stages, edges);
   const [x, y] = light.position;
   const description = {
-    position: [roundToCm(x), roundToCm(y)] as [number, number],
+    position: [roundToHundredths(x), roundToHundredths(y)] as [number, number],
     ...(keepsProgram && { control: 'fixed' as const }),
     ...allRules,
     opposing,
@@ -193,7 +195,7 @@ const listIncomingLanes = (groups: readonly Group[], roads: Roads): Lane[] => {
         id,
         speedMps,
         approach,
-        ...(upstreamM !== undefined && { lengthM: roundToCm(upstreamM + lengthM) }),
+        ...(upstreamM !== undefined && { lengthM: roundToHundredths(upstreamM + lengthM) }),
       };
     });
 };
@@ -209,5 +211,3 @@ const listMovements = ({ signals }: SignalGroup, programs: Light['programs']) =>
       ...(mayTurn && { stopThenTurn: true }),
     }));
   });
-
-const roundToCm = (metres: number): number => Math.round(metres * 100) / 100;

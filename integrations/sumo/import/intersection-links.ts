@@ -6,6 +6,8 @@
  * A link is omitted if a path through another traffic light is at least as short, because traffic
  * takes that path.
  */
+
+import { roundToHundredths } from '../../../protocol/arithmetic.ts';
 import type { Link } from '../../../protocol/district/district.ts';
 import { createInternalLengthLookup } from '../internal-lanes.ts';
 import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
@@ -169,8 +171,6 @@ const vehicleLanes = ({ lanes }: SumoEdge) => lanes.filter(({ kind }) => kind ==
 
 const speedOf = (edge: SumoEdge): number =>
   Math.max(...vehicleLanes(edge).map(({ speedMps }) => speedMps));
-
-const roundToHundredths = (value: number): number => Math.round(value * 100) / 100;
 
 const hasShorterAlternative = (
   { from, to, lengthM }: Link,
