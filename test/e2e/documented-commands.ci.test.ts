@@ -1,6 +1,6 @@
 /**
  * Runs every `greenwave` command of README.md on bundled inputs, and those commands of
- * docs/operate/traffic-control.md that `examples.ci.test.ts` does not run.
+ * docs/operate/traffic-control.md that `examples.sweep.test.ts` does not run.
  */
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
