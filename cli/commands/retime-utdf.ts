@@ -37,11 +37,15 @@ import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
 
 export interface UtdfRetimeOptions extends SynchroInputOptions {
   readonly output?: string;
-  readonly cycle: CycleRange;
+  readonly cycle?: CycleRange;
   readonly minGreen?: number;
+  readonly fitCrossings?: true;
+  readonly breakCoordination?: true;
+  readonly leadLag?: true;
   readonly report?: string;
   readonly verify?: true;
   readonly nema?: true;
+  readonly fixedTime?: true;
   readonly seeds: readonly number[];
   readonly jobs: number;
   readonly json?: true;
@@ -56,13 +60,15 @@ export const runUtdfRetiming = async (
   const name = defaultDistrictName(file);
   const input = await readSynchroInput(file, options);
   const files = prepareFiles(file, options);
+  const { cycle: cycles, minGreen: minGreenS, fitCrossings, breakCoordination, leadLag } = options;
   const retiming = await withImportErrors(file, [SynchroError], async () =>
-    retimeUtdf(input, { name, cycles: options.cycle, minGreenS: options.minGreen }),
+    retimeUtdf(input, { name, cycles, minGreenS, fitCrossings, breakCoordination, leadLag }),
   );
   const summary = summariseUtdfRetiming(retiming);
   const timings = { before: input.tables, after: retiming.tables, ids: input.ids };
   const verification = options.verify && (await verify(file, timings, { ...options, signal }));
-  const findings = verification ? describeVerification(verification) : [];
+  const isForced = summary.signals.some(({ forcedBy }) => forcedBy.length > 0);
+  const findings = verification ? describeVerification(verification, { isForced }) : [];
   const objection = verification?.verdict === 'worse' ? findings[0] : undefined;
   const title = `Retiming of ${options.street?.join(', ') ?? basename(file)}`;
   const contents = [
@@ -71,7 +77,12 @@ export const runUtdfRetiming = async (
     [files.utdf, await encodeLike(file, retiming.text)],
     [
       files.report,
-      renderUtdfReport(retiming, { title, findings, command: listArguments(file, options) }),
+      renderUtdfReport(retiming, {
+        title,
+        findings,
+        verification,
+        command: listArguments(file, options),
+      }),
     ],
   ] as const;
   for (const [path, content] of contents) withWriteErrors(path, () => writeFileSync(path, content));
@@ -80,7 +91,7 @@ export const runUtdfRetiming = async (
   writeDistrict(files.district, isCity(district) ? district : { $schema, ...district });
   const text = options.json
     ? JSON.stringify({ ...summary, verification, files }, roundNumber)
-    : [formatUtdfRetiming(summary, Object.values(files)), ...findings].join('\n');
+    : [formatUtdfRetiming(summary, Object.values(files), verification), ...findings].join('\n');
   process.stdout.write(`${text}\n`);
   if (verification?.verdict === 'worse') process.exitCode = 1;
 };
@@ -136,15 +147,22 @@ const listArguments = (file: string, options: UtdfRetimeOptions): string[] => {
     counts,
     period: period && [period.fromMinute, period.untilMinute].map(formatMinute).join('..'),
     plan,
-    cycle: `${cycle.minS}..${cycle.maxS}`,
+    cycle: cycle && `${cycle.minS}..${cycle.maxS}`,
     'min-green': minGreen,
     seeds: options.verify && `${options.seeds[0]}..${options.seeds.at(-1)}`,
+  };
+  const switches = {
+    'fit-crossings': options.fitCrossings,
+    'break-coordination': options.breakCoordination,
+    'lead-lag': options.leadLag,
+    verify: options.verify,
+    'fixed-time': options.fixedTime,
   };
   const flags = [...street.map((name) => ['street', name]), ...Object.entries(values)];
   return [
     'retime',
     file,
     ...flags.flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, `${value}`])),
-    ...(['verify', 'nema'] as const).flatMap((flag) => (options[flag] ? `--${flag}` : [])),
+    ...Object.entries(switches).flatMap(([flag, isSet]) => (isSet ? `--${flag}` : [])),
   ];
 };

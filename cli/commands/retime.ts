@@ -26,6 +26,7 @@ import { readFirstChunk } from '../../runtime/files/text-stream.ts';
 import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
+import { CYCLE_S_MAX } from '../../studies/capacity/search/cycle-search.ts';
 import { writeReport } from '../../studies/report/report.ts';
 import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-report.ts';
 import {
@@ -78,15 +79,13 @@ const parseJudgingSeeds = (text: string): number[] => {
   throw new InvalidArgumentError(`It must have at least ${SEEDS_MIN} seeds, such as 1..5.`);
 };
 
-/** No red lasts longer than the cycle, so the upper limit keeps the default waiting limit. */
 const parseCycles = (text: string): CycleRange => {
   const lengthsS = text.split('..').map((part) => parseDuration(part, 's'));
   const [minS = 0, maxS = minS] = lengthsS;
   const isRange = lengthsS.length <= 2 && lengthsS.every(Number.isInteger);
-  if (isRange && minS >= CYCLE_S_MIN && minS <= maxS && maxS <= DEFAULT_MAX_WAIT_S)
-    return { minS, maxS };
+  if (isRange && minS >= CYCLE_S_MIN && minS <= maxS && maxS <= CYCLE_S_MAX) return { minS, maxS };
   throw new InvalidArgumentError(
-    `It must be a number of seconds or a range such as 60..120, between ${CYCLE_S_MIN} and ${DEFAULT_MAX_WAIT_S}.`,
+    `It must be a number of seconds or a range such as 60..120, between ${CYCLE_S_MIN} and ${CYCLE_S_MAX}.`,
   );
 };
 
@@ -111,10 +110,10 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
       .argParser(parseJudgingSeeds)
       .default([1, 2, 3, 4, 5], '1..5'),
   )
-  .addOption(
-    new Option('--cycle <range>', 'allowed cycle lengths in seconds, or one length')
-      .argParser(parseCycles)
-      .default(DEFAULT_CYCLES, `${DEFAULT_CYCLES.minS}..${DEFAULT_CYCLES.maxS}`),
+  .option(
+    '--cycle <range>',
+    `allowed cycle lengths in seconds, or one length (default: ${DEFAULT_CYCLES.minS}..${DEFAULT_CYCLES.maxS}, and the existing ones)`,
+    parseCycles,
   )
   .option(
     '--min-green <seconds>',
@@ -132,18 +131,27 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
     parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
+  .option('--fit-crossings', 'make the splits hold the crossings with push buttons too')
+  .option('--break-coordination', 'allow cycles that end the coordination with a neighbour')
+  .option('--lead-lag', 'let protected-only left turns lead or lag')
   .option('--verify', 'compare both timings of a Synchro file in SUMO, for one hour per seed')
-  .option('--nema', 'with --verify: simulate actuated controllers instead of fixed times')
+  .option('--nema', 'with --verify: simulate actuated controllers, which is the default')
+  .addOption(
+    new Option('--fixed-time', 'with --verify: run actuated controllers on fixed times').conflicts(
+      'nema',
+    ),
+  )
   .addOption(reportOption())
   .addOption(jobsOption())
   .addOption(reachOption())
   .option('--json', 'print the summary as JSON')
   .document({
     notes: [
-      'Phase order, ambers, red clearances, intergreens, minimum greens and pedestrian times are ' +
-        'kept. If nothing better is found, the results contain the existing timing.',
+      'Ambers, red clearances, intergreens, minimum greens and pedestrian times are kept, and so is the ' +
+        'phase order without --lead-lag. If nothing better is found or required, the results contain the existing timing.',
       'A Synchro file needs no SUMO. The directory gets controller-sheet.csv, analysis.csv, UTDF.csv, ' +
-        'district.json and report.html. --street, --signals, --counts, --period and --plan apply only here.',
+        'district.json and report.html. --street, --signals, --counts, --period, --plan, --fit-crossings, ' +
+        'and the options for coordination, phase order and verification apply only here.',
       'For a SUMO scenario, the directory gets district.json, programs.add.xml and timing-sheet.csv. ' +
         '--budget, --runs, --until, --teleport and --scenario-root apply only here.',
     ],
@@ -165,7 +173,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
       },
     ],
     exits: {
-      0: 'a better timing was written, or none was found',
+      0: 'a better or required timing was written, or none was found',
       1: 'the time budget was too short; the existing timing was written. With --verify: SUMO finds the new timing worse',
     },
   })
@@ -174,7 +182,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
     if (isSynchro) rejectOptions(SCENARIO_OPTIONS, 'a SUMO scenario');
     else rejectOptions(SYNCHRO_OPTIONS, 'a Synchro file');
     if (isSynchro && !options.verify) {
-      rejectOptions(['seeds', 'jobs', 'nema'], 'runs in SUMO (--verify)');
+      rejectOptions(['seeds', 'jobs', 'nema', 'fixedTime'], 'runs in SUMO (--verify)');
       return runUtdfRetiming(file, options);
     }
     const stop = new AbortController();
@@ -192,7 +200,15 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
   });
 for (const option of synchroOptions()) retimeCommand.addOption(option);
 
-const SYNCHRO_OPTIONS = [...synchroOptions().map((option) => option.name()), 'verify', 'nema'];
+const SYNCHRO_OPTIONS = [
+  ...synchroOptions().map((option) => option.name()),
+  'verify',
+  'nema',
+  'fixedTime',
+  'fitCrossings',
+  'breakCoordination',
+  'leadLag',
+];
 const SCENARIO_OPTIONS = ['budget', 'runs', 'until', 'teleport', 'reach'];
 
 const rejectOptions = (names: readonly string[], input: string): void => {
@@ -218,6 +234,10 @@ const isSynchroFile = async (file: string): Promise<boolean> => {
 const run = async (file: string, options: Options, signal: AbortSignal): Promise<void> => {
   const { seeds, runs, report, output = `${defaultDistrictName(file)}-retimed` } = options;
   const budgetS = options.budget ?? (runs === undefined ? BUDGET_S : undefined);
+  const { cycle: cycles } = options;
+  // No red lasts longer than the cycle, so this limit keeps the default waiting limit.
+  if (cycles && cycles.maxS > DEFAULT_MAX_WAIT_S)
+    throw new OperatorError(`--cycle may be at most ${DEFAULT_MAX_WAIT_S} s for a SUMO scenario`);
   findSumo('sumo', process.env);
   const scenario = limitPeriod(await readScenario(file, { reach: options.reach }), options.until);
   const files = prepareFiles(output, scenario);
@@ -226,7 +246,7 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
   let stopProgress = () => {};
   const retiming = await retime(scenario, {
     seeds,
-    cycles: options.cycle,
+    cycles,
     minGreenS: options.minGreen,
     teleportS: options.teleport,
     jobs: options.jobs,
@@ -314,7 +334,7 @@ const listArguments = (file: string, options: Options): string[] => {
   const values = {
     runs,
     seeds: `${seeds[0]}..${seeds.at(-1)}`,
-    cycle: cycle === DEFAULT_CYCLES ? undefined : `${cycle.minS}..${cycle.maxS}`,
+    cycle: cycle && `${cycle.minS}..${cycle.maxS}`,
     'min-green': minGreen,
     until,
     teleport: teleport === DRIVE_DEFAULTS.teleportAfterS ? undefined : teleport,

@@ -104,6 +104,7 @@ export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): s
   const cycles = listCycles(retimed.map(({ after }) => after));
   const headline = {
     improved: `retimed ${retimed.length} of ${pluralise(intersections.length, 'intersection')}; cycle ${cycles} s`,
+    'limits-met': `retimed ${retimed.length} of ${pluralise(intersections.length, 'intersection')} to meet the limits, although ${reason}; cycle ${cycles} s`,
     'nothing-better': `found nothing better, and kept the existing programs: ${reason}`,
     'out-of-time': `kept the existing programs: ${reason}`,
   }[outcome];
@@ -132,7 +133,7 @@ const formatComparison = ({ comparison, outcome, seeds }: ReturnType<typeof summ
   });
   if (rows.length === 0) return [];
   const table = [
-    ['', 'filed', outcome === 'improved' ? 'retimed' : 'candidate', 'change'],
+    ['', 'filed', outcome === 'nothing-better' ? 'candidate' : 'retimed', 'change'],
     ...rows,
   ];
   const widthOf = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));

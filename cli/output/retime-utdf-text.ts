@@ -5,15 +5,28 @@ import {
   listReservations,
 } from '../../studies/capacity/output/finding.ts';
 import type { SheetCell } from '../../studies/capacity/output/sheets.ts';
+import {
+  formatPair,
+  STREET_HEADINGS,
+  tabulateStreets,
+  tabulateTotals,
+} from '../../studies/capacity/output/street-table.ts';
 import { mapSides, type UtdfSummary } from '../../studies/capacity/output/summary.ts';
-import type { BeforeAndAfter } from '../../studies/capacity/retime-utdf.ts';
+import type { Verification } from '../../studies/corridor/verification.ts';
 import { formatCsvField } from './row-text.ts';
 
 const SIGNALS_MAX = 30;
 const ITEMS_MAX = 5;
 
-const formatPair = ({ before, after }: BeforeAndAfter<string | number>): string =>
-  before === after ? `${after}` : `${before} → ${after}`;
+const alignColumns = (rows: readonly (readonly string[])[]): string[] => {
+  const widthOf = (k: number) => Math.max(...rows.map((row) => row[k]?.length ?? 0));
+  return rows.map((row) =>
+    row
+      .map((cell, k) => cell.padEnd(widthOf(k)))
+      .join('   ')
+      .trimEnd(),
+  );
+};
 
 const abridge = (lines: readonly string[], count: number): string[] =>
   [
@@ -21,7 +34,11 @@ const abridge = (lines: readonly string[], count: number): string[] =>
     ...(lines.length > count ? [`and ${lines.length - count} more in the report`] : []),
   ].map((line) => `  ${line}`);
 
-export const formatUtdfRetiming = (summary: UtdfSummary, files: readonly string[]): string => {
+export const formatUtdfRetiming = (
+  summary: UtdfSummary,
+  files: readonly string[],
+  verification?: Verification,
+): string => {
   const rows = [
     ['signal', 'cycle (s)', 'offset (s)', 'delay (s), LOS', 'streets'],
     ...summary.signals.map(({ id, name, cycleS, offsetS, performance }) => [
@@ -36,16 +53,14 @@ export const formatUtdfRetiming = (summary: UtdfSummary, files: readonly string[
       name,
     ]),
   ];
-  const widthOf = (k: number) => Math.max(...rows.map((row) => row[k]?.length ?? 0));
-  const table = rows.map((row) =>
-    row
-      .map((cell, k) => cell.padEnd(widthOf(k)))
-      .join('   ')
-      .trimEnd(),
-  );
+  const directions = tabulateStreets(summary);
+  const streets = directions.length > 0 ? [STREET_HEADINGS, ...directions] : [];
   return [
-    describeOutcome(summary),
-    ...abridge(table, SIGNALS_MAX + 1),
+    describeOutcome(summary, verification),
+    ...[tabulateTotals(summary), streets, rows].flatMap((table) =>
+      table.length > 0 ? ['', ...abridge(alignColumns(table), SIGNALS_MAX + 1)] : [],
+    ),
+    '',
     ...listReservations(summary).flatMap(({ topic, items }) => [
       `${topic}:`,
       ...abridge(items, ITEMS_MAX),

@@ -3,8 +3,9 @@
  * phase serves. One controller may serve several Synchro nodes.
  */
 import { integers, readCells, type Warn } from './cells.ts';
+import { deriveStarts } from './derived-starts.ts';
 import { type Movement, readMovements } from './movements.ts';
-import { type Phase, readPhaseCells, readPhases, selectPhases } from './phases.ts';
+import { hasPhaseStarts, type Phase, readPhaseCells, readPhases, selectPhases } from './phases.ts';
 import type { Records, Tables } from './tables.ts';
 
 /** The control mode for each value of `Control Type`. The value 1 means semi-actuated. */
@@ -43,20 +44,33 @@ const readController = (tables: Tables, id: string, records: Records, warn: Warn
   const cells = readCells(tables, { table: 'Timeplans', node: id, records, key: 'data' }, warn);
   const type = cells.expected('Control Type', integers(0, 3), '`control` is not set');
   const control = type === undefined ? undefined : CONTROL_TYPES[type];
-  const cycleS = cells.required('Cycle Length', CYCLE_RANGE_S);
+  const hasStarts = hasPhaseStarts(tables, id);
+  // The timing sheet of a free-running controller has neither a cycle nor an offset.
+  const isFreeSheet = control === 'actuated' && !hasStarts;
+  const statedCycleS = isFreeSheet
+    ? (cells.optional('Cycle Length', CYCLE_RANGE_S) ?? CYCLE_RANGE_S.max)
+    : cells.required('Cycle Length', CYCLE_RANGE_S);
+  const readOffset: typeof cells.expected = isFreeSheet ? cells.optional : cells.expected;
   const offsetRange = { min: -CYCLE_RANGE_S.max, max: CYCLE_RANGE_S.max };
   const offsetS =
     control === 'fixed' || control === 'coordinated'
       ? cells.required('Offset', offsetRange)
-      : (cells.expected('Offset', offsetRange, 'the offset is 0 s') ?? 0);
+      : (readOffset('Offset', offsetRange, 'the offset is 0 s') ?? 0);
   const isActuated = control === 'actuated' || control === 'coordinated';
-  const phases = readPhases(tables, { id, cycleS, offsetS, isActuated }, warn);
+  const stated = readPhases(
+    tables,
+    { id, cycleS: statedCycleS, offsetS, isActuated, hasStarts },
+    warn,
+  );
   // `Reference Phase` packs two phases into one number: 206 means phases 2 and 6.
   const read = control === 'coordinated' ? cells.required : cells.optional;
   const packed = read('Reference Phase', integers(0, 9999)) ?? 0;
   const referencePhases = [Math.floor(packed / 100), packed % 100].filter((reference) =>
-    phases.some(({ number }) => number === reference),
+    stated.some(({ number }) => number === reference),
   );
+  const timing = { control, cycleS: statedCycleS, phases: stated, referencePhases };
+  const { cycleS, phases } =
+    hasStarts || stated.length === 0 ? timing : deriveStarts(timing, cells);
   if (control === 'coordinated' && referencePhases.length === 0) {
     cells.warn(
       `has Reference Phase ${packed}, which has no timing,`,

@@ -56,6 +56,7 @@ export interface LaneColumn {
 
 export const VOLUMES = { min: 0, max: 100_000 };
 const PERCENT = { min: 0, max: 100 };
+const IDEAL_FLOW_VPH = 1900;
 const GRADES = { min: -50, max: 50 };
 export const STANDARD_LANE_WIDTH_M = 3.6576;
 
@@ -99,7 +100,7 @@ export const readLaneColumns = (
           cellsOf(`${heading}t`).optional('Grade', GRADES) ?? link.optional('Grade', GRADES) ?? 0,
         isTownCentre,
         ...readGeometry(cells, lengthM),
-        ...readTraffic(cells),
+        ...readTraffic(cells, { hasIdealFlows: records?.has('idealflow') === true }),
         ...readControl(cells),
       };
     });
@@ -119,7 +120,7 @@ const readGeometry = (cells: Cells, unitM: number) => {
   };
 };
 
-const readTraffic = (cells: Cells) => {
+const readTraffic = (cells: Cells, { hasIdealFlows }: { hasIdealFlows: boolean }) => {
   const volume = cells.optional('Volume', VOLUMES);
   if (isAmbiguousCount(cells.text('Volume'), volume))
     cells.reject(`has Volume “${cells.text('Volume')}” with an ambiguous thousands separator`);
@@ -132,7 +133,10 @@ const readTraffic = (cells: Cells) => {
     volumeVph: volume && (volume * growthPercent) / 100,
     peakHourFactor: read('PHF', { min: 0.25, max: 1 }, 0.92),
     heavyShare: read('HeavyVehicles', PERCENT, 2) / 100,
-    idealFlowVph: read('IdealFlow', { min: 100, max: 10_000 }, 1900),
+    // No count states this value, so only a file that has the record is expected to fill it.
+    idealFlowVph: hasIdealFlows
+      ? read('IdealFlow', { min: 100, max: 10_000 }, IDEAL_FLOW_VPH)
+      : IDEAL_FLOW_VPH,
     statedSaturationVph: cells.text('SatFlow')?.startsWith('*')
       ? cells.optional('SatFlow', VOLUMES)
       : undefined,

@@ -1,5 +1,5 @@
 /** The point of a controller's cycle to which its offset refers (`Referenced To` in [Timeplans]). */
-import { integers, readCells, type Warn } from './cells.ts';
+import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import type { Controller } from './controllers.ts';
 import { wrapToCycle } from './cycle-time.ts';
 import { changeOf, type Phase, selectPhases } from './phases.ts';
@@ -31,6 +31,35 @@ export interface OffsetReference {
   align(timed: Controller): Controller;
 }
 
+type Timing = Pick<Controller, 'control' | 'cycleS' | 'phases' | 'referencePhases'>;
+
+/** Reads the event, and finds the phases to which it applies. `cells` are those of [Timeplans]. */
+const readEvent = ({ control, referencePhases, phases }: Timing, cells: Cells) => {
+  const read: Cells['expected'] = control === 'actuated' ? cells.optional : cells.expected;
+  const code = read(
+    'Referenced To',
+    integers(0, EVENTS.length - 1),
+    'its offset refers to the start of green',
+  );
+  const { name, which, timeOf } = EVENTS[code ?? 0] ?? EVENTS[0];
+  const earliest = phases.toSorted((a, b) => a.startS - b.startS).slice(0, 1);
+  const numbers =
+    referencePhases.length > 0 ? referencePhases : earliest.map(({ number }) => number);
+  const findPointS = ({ phases: timed, cycleS }: Timing) => {
+    const own = selectPhases(timed, numbers);
+    // Times count from the start of the barrier, so that the end of the cycle cannot reorder them.
+    const ring = timed.filter((one) => one.barrier === own[0]?.barrier && one.ring === own[0].ring);
+    const originS = (ring.sort((a, b) => a.position - b.position)[0]?.startS ?? 0) - ROUNDING_S;
+    const timesS = own.map((phase) => wrapToCycle(phase.startS - originS, cycleS) + timeOf(phase));
+    return originS + (which === 'later' ? Math.max(...timesS) : Math.min(...timesS));
+  };
+  return { name, which, numbers, findPointS };
+};
+
+/** Returns the local time of the point to which the offset refers. */
+export const findReferencePointS = (timing: Timing, cells: Cells): number =>
+  readEvent(timing, cells).findPointS(timing);
+
 /**
  * If the file's local cycle does not start at the stated point, the distance between the two is
  * kept and described, so that the offset means the same before and after.
@@ -40,29 +69,13 @@ export const readOffsetReference = (
   controller: Controller,
   warn: Warn,
 ): OffsetReference => {
-  const { id, referencePhases, phases } = controller;
+  const { id, referencePhases } = controller;
   const cells = readCells(
     tables,
     { table: 'Timeplans', node: id, records: tables.timeplans.get(id), key: 'data' },
     warn,
   );
-  const code = cells.expected(
-    'Referenced To',
-    integers(0, EVENTS.length - 1),
-    'its offset refers to the start of green',
-  );
-  const { name, which, timeOf } = EVENTS[code ?? 0] ?? EVENTS[0];
-  const earliest = phases.toSorted((a, b) => a.startS - b.startS).slice(0, 1);
-  const numbers =
-    referencePhases.length > 0 ? referencePhases : earliest.map(({ number }) => number);
-  const findPointS = ({ phases: timed, cycleS }: Controller) => {
-    const own = selectPhases(timed, numbers);
-    // Times count from the start of the barrier, so that the end of the cycle cannot reorder them.
-    const ring = timed.filter((one) => one.barrier === own[0]?.barrier && one.ring === own[0].ring);
-    const originS = (ring.sort((a, b) => a.position - b.position)[0]?.startS ?? 0) - ROUNDING_S;
-    const timesS = own.map((phase) => wrapToCycle(phase.startS - originS, cycleS) + timeOf(phase));
-    return originS + (which === 'later' ? Math.max(...timesS) : Math.min(...timesS));
-  };
+  const { name, which, numbers, findPointS } = readEvent(controller, cells);
   const halfS = controller.cycleS / 2;
   const distanceS = wrapToCycle(findPointS(controller) + halfS, controller.cycleS) - halfS;
   const leadS = Math.abs(distanceS) > ROUNDING_S ? Math.round(distanceS * 10) / 10 : 0;

@@ -39,6 +39,8 @@ interface PhaseContext {
   readonly cycleS: number;
   readonly offsetS: number;
   readonly isActuated: boolean;
+  /** False if the starts are derived afterwards. */
+  readonly hasStarts: boolean;
 }
 
 const DURATION_S = { min: 0, max: 600 };
@@ -56,6 +58,12 @@ export const readPhaseCells = (
   const column = { table: 'Phases', node: id, records: tables.phases.get(id), key: `d${number}` };
   return readCells(tables, { ...column, label: `phase ${number}` }, warn);
 };
+
+/** True if any phase of a controller states its start. Each of its phases must then do so. */
+export const hasPhaseStarts = ({ phases }: Tables, id: string): boolean =>
+  ['start', 'localstart'].some((name) =>
+    [...(phases.get(id)?.get(name)?.keys() ?? [])].some((key) => /^d\d+$/.test(key)),
+  );
 
 export const readPhases = (tables: Tables, context: PhaseContext, warn: Warn): Phase[] => {
   const { id: node, cycleS, offsetS } = context;
@@ -96,8 +104,10 @@ const readPhase = (cells: Cells, number: number, context: PhaseContext): Phase =
   const amberS = cells.required('Yellow', DURATION_S);
   const redClearanceS = cells.required('AllRed', { min: 0, max: 60 });
   const [start, end] = ['Start', 'End'].map((record) => cells.optional(record, CYCLE_TIME_S));
-  const startS =
-    cells.optional('LocalStart', CYCLE_TIME_S) ?? cells.required('Start', CYCLE_TIME_S) - offsetS;
+  const startS = context.hasStarts
+    ? (cells.optional('LocalStart', CYCLE_TIME_S) ??
+      cells.required('Start', CYCLE_TIME_S) - offsetS)
+    : 0;
   // `MaxGreen` repeats the split. It is validated even where `Start` and `End` take precedence.
   // Synchro writes a negative value if the split is shorter than the change interval.
   cells.optional('MaxGreen', CYCLE_TIME_S);

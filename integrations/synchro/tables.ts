@@ -4,6 +4,7 @@
  * lines and any letter case.
  */
 import { normaliseName, splitLine } from '../../protocol/csv-line.ts';
+import { withDestinations } from './derived-destinations.ts';
 
 /** An error in a UTDF file. The message is intended to be printed after the file name. */
 export class SynchroError extends Error {
@@ -112,7 +113,7 @@ const selectPlan = (
     settings: recordsOf('network').get('') ?? new Map(),
     nodes: tables.get('nodes')?.rows ?? new Map(),
     links: recordsOf('links'),
-    lanes: recordsOf('lanes'),
+    lanes: withDestinations(recordsOf('lanes'), recordsOf('links')),
     timeplans: recordsOf('timeplans'),
     phases: recordsOf('phases'),
     separator,

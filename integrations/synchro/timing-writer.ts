@@ -1,5 +1,5 @@
 /**
- * Writes new cycles, splits and offsets into the text of a UTDF file. Only the cells that hold them
+ * Writes new cycles, splits, offsets and phase orders into the text of a UTDF file. Only their cells
  * change, so that the file keeps its layout and everything that Greenwave does not read.
  */
 import type { Controller } from './controllers.ts';
@@ -64,6 +64,7 @@ const computePhaseRecords = (tables: Tables, { id, cycleS, offsetS }: Controller
   const yield170S = greenS - (yieldsEarly ? phase.flashingDontWalkS : 0);
   const local = (seconds: number) => wrapToCycle(phase.startS + seconds, cycleS);
   return {
+    brp: 100 * phase.barrier + 10 * phase.ring + phase.position,
     maxgreen: greenS,
     actgreen: greenS,
     start: local(offsetS),

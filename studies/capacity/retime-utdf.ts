@@ -16,6 +16,7 @@ import {
   validateImport,
 } from '../../runtime/import/import-result.ts';
 import { RETIMED_ID } from '../retime/retimed-programs.ts';
+import type { RunningTiming } from './analysis/actuated-greens.ts';
 import { buildNetwork, findSignalLinks } from './analysis/network.ts';
 import { assessSignal, type GroupPerformance } from './analysis/performance.ts';
 import { computeTraffic, type Traffic } from './analysis/platoons.ts';
@@ -29,6 +30,8 @@ export type BeforeAndAfter<T> = Readonly<Record<'before' | 'after', T>>;
 
 export interface SignalResult extends SignalStudy {
   readonly timing: BeforeAndAfter<Controller>;
+  /** The average cycle that the controller runs with each timing. */
+  readonly running: BeforeAndAfter<RunningTiming>;
   /** Both lists have the same lane groups in the same order. They are empty without counts. */
   readonly performance: BeforeAndAfter<readonly GroupPerformance[]>;
 }
@@ -66,7 +69,7 @@ export const retimeUtdf = (
   const streets = readStreets(input.tables, warn);
   const links = findSignalLinks(streets, input.controllers);
   const studies = buildNetwork(chosen, { streets, links, warn }).map((signal) =>
-    prepareSignal(signal, { ...limits, tables: input.tables, warn }),
+    prepareSignal(signal, { ...limits, tables: input.tables, ids: input.ids, links, warn }),
   );
   const decisions = proposeTimings(studies, limits.cycles);
   const { text, tables, retimed } = writeAndParse(
@@ -90,7 +93,12 @@ export const retimeUtdf = (
     for (const message of missingCounts ? [] : checkVolumes(signal, performance.before))
       warn({ place: controller.id, message });
     const timing = { before: controller, after: retimed.get(controller.id) ?? controller };
-    return { ...study, kept: study.kept ?? decisions.get(study)?.kept, timing, performance };
+    const running = {
+      before: study.existing.running,
+      after: (timings.get(signal) ?? study.existing).running,
+    };
+    const kept = study.kept ?? decisions.get(study)?.kept;
+    return { ...study, kept, timing, running, performance };
   });
   const imported = importTables(
     { ...tables, plans: [], plan: RETIMED_ID },

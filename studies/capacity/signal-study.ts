@@ -11,12 +11,19 @@ import { buildSignalGroups } from '../../integrations/synchro/signal-groups.ts';
 import type { Tables } from '../../integrations/synchro/tables.ts';
 import { buildTimeline, findRuns } from '../../integrations/synchro/timeline.ts';
 import type { CycleRange } from '../retime/timing.ts';
-import { createServiceModel, isUnsignalised, type Timing } from './analysis/capacity-profiles.ts';
-import { groupsOf, runsFree, type Signal } from './analysis/network.ts';
-import type { ServedTiming } from './analysis/platoons.ts';
+import {
+  createServiceModel,
+  isUnsignalised,
+  type ServedTiming,
+  type Timing,
+} from './analysis/capacity-profiles.ts';
+import { groupsOf, runsFree, type Signal, type SignalLink } from './analysis/network.ts';
 import { hasImpossibleVolume } from './analysis/volume-checks.ts';
+import { CYCLE_S_MAX } from './search/cycle-search.ts';
+import { findSwappablePairs } from './search/lead-lag.ts';
+import { fitsCycle, type Partner, type SignalRequirements } from './search/requirements.ts';
 import { followsRings, measureCycleS, readRings } from './search/rings.ts';
-import { computeSplitLimits, type SplitLimit } from './search/split-limits.ts';
+import { computeSplitLimits, type SplitOptions } from './search/split-limits.ts';
 import type { AdjustableSignal } from './search/split-search.ts';
 import { deriveTimingRules } from './search/timing-rules.ts';
 
@@ -34,8 +41,7 @@ export interface KeptReason {
   readonly message: string;
 }
 
-export interface SignalStudy extends AdjustableSignal {
-  readonly limits: readonly SplitLimit[];
+export interface SignalStudy extends AdjustableSignal, SignalRequirements {
   readonly reference: OffsetReference;
   readonly isMaster: boolean;
   /** True if its delay counts towards the result. */
@@ -43,19 +49,38 @@ export interface SignalStudy extends AdjustableSignal {
   readonly kept: KeptReason | undefined;
 }
 
-export interface SearchLimits {
-  readonly cycles: CycleRange;
-  readonly minGreenS?: number | undefined;
+export interface SearchLimits extends SplitOptions {
+  /** The cycles that the user allows. */
+  readonly cycles?: CycleRange | undefined;
+  /** Allows cycles that end the coordination with a neighbour. */
+  readonly breakCoordination?: boolean | undefined;
+  /** Lets protected-only left turns lead or lag. */
+  readonly leadLag?: boolean | undefined;
 }
 
-export const serveTiming = (signal: Signal, { cycleS, offsetS, phases }: Timing): ServedTiming => {
-  const timing = { cycleS, offsetS, phases };
-  return { ...timing, services: createServiceModel(signal)(timing) };
+export const serveTiming = (signal: Signal, timing: Timing): ServedTiming =>
+  createServiceModel(signal)(timing);
+
+interface Neighbourhood {
+  readonly links: readonly SignalLink[];
+  /** The chosen signals. */
+  readonly ids: readonly string[];
+}
+
+const findPartners = (controller: Controller, { links, ids }: Neighbourhood): Partner[] => {
+  const neighbours = links.flatMap(({ from, to }) =>
+    from === controller ? to : to === controller ? from : [],
+  );
+  return [...new Set(neighbours)]
+    .filter(
+      (one) => one !== controller && !runsFree(one) && fitsCycle(one.cycleS, controller.cycleS),
+    )
+    .map(({ id, cycleS }) => ({ id, cycleS, isChosen: ids.includes(id) }));
 };
 
 export const prepareSignal = (
   signal: Signal,
-  options: SearchLimits & { readonly tables: Tables; readonly warn: Warn },
+  options: SearchLimits & Neighbourhood & { readonly tables: Tables; readonly warn: Warn },
 ): SignalStudy => {
   const { controller } = signal;
   const { tables, warn, cycles } = options;
@@ -67,8 +92,17 @@ export const prepareSignal = (
   };
   const isSet = (record: string) =>
     readCells(tables, column, warn).optional(record, integers(0, 1)) === 1;
-  const limits = computeSplitLimits(signal, options);
   const rings = readRings(controller.phases);
+  const reserved = computeSplitLimits(signal, { ...options, reservesArrows: true });
+  // A reserve is no safety time, so it yields to the user's limit.
+  const limits =
+    cycles &&
+    measureCycleS(
+      rings,
+      reserved.map(({ floorS }) => Math.ceil(floorS)),
+    ) > cycles.maxS
+      ? computeSplitLimits(signal, { ...options, reservesArrows: false })
+      : reserved;
   const floorsS = limits.map(({ floorS }) => floorS);
   const neededS = measureCycleS(rings, floorsS);
   const obstacles: [KeptReason['code'], string | false | undefined][] = [
@@ -91,12 +125,16 @@ export const prepareSignal = (
     ],
     [
       'no-allowed-timing',
-      neededS > cycles.maxS && `its minimum splits need a cycle of ${neededS} s; raise --cycle`,
+      neededS > (cycles?.maxS ?? Math.max(CYCLE_S_MAX, controller.cycleS)) &&
+        `its minimum splits need a cycle of ${neededS} s${neededS > CYCLE_S_MAX ? '' : '; raise --cycle'}`,
     ],
   ];
   return {
     signal,
     limits,
+    cycles,
+    partners: options.breakCoordination ? [] : findPartners(controller, options),
+    swappable: options.leadLag ? findSwappablePairs(controller, rings) : [],
     rings,
     floorsS,
     existing: serveTiming(signal, findRunningTiming(controller, warn)),

@@ -3,22 +3,34 @@ import type { Controller } from '../../integrations/synchro/controllers.ts';
 import { roundToMs, sumSplits } from '../../integrations/synchro/cycle-time.ts';
 import { groupByBarrier, type Phase } from '../../integrations/synchro/phases.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { listUnmetLimits } from './search/requirements.ts';
 import type { SignalStudy } from './signal-study.ts';
 
 /** Throws `OperatorError` if a timing breaks a rule of the existing one. */
 export const assertSafeTiming = (study: SignalStudy, written: Controller): void => {
-  const problem = findPhaseProblem(study, written) ?? study.rules.checkLamps(written);
+  const problem =
+    findPhaseProblem(study, written) ??
+    study.rules.checkLamps(written) ??
+    listUnmetLimits(study, written)[0]?.message;
   if (problem === undefined) return;
   throw new OperatorError(
     `the new timing of signal ${written.id} is unsafe, so nothing was written: ${problem}`,
   );
 };
 
-const findPhaseProblem = ({ limits }: SignalStudy, { phases }: Controller): string | undefined => {
-  const describeSettings = (phase: Phase | undefined) =>
-    JSON.stringify({ ...phase, startS: 0, splitS: 0 });
+const findPhaseProblem = (
+  { limits, swappable }: SignalStudy,
+  { phases }: Controller,
+): string | undefined => {
+  const describeSettings = (phase: Phase | undefined, k: number) =>
+    JSON.stringify({
+      ...phase,
+      startS: 0,
+      splitS: 0,
+      ...(swappable.flat(2).includes(k) && { position: 0 }),
+    });
   for (const [k, { phase, minimumS }] of limits.entries()) {
-    if (describeSettings(phase) !== describeSettings(phases[k]))
+    if (describeSettings(phase, k) !== describeSettings(phases[k], k))
       return `a setting of phase ${phase.number} has changed`;
     const shortS = roundToMs(Math.min(phase.splitS, minimumS) - (phases[k]?.splitS ?? 0));
     if (shortS > 0) return `the split of phase ${phase.number} is ${shortS} s too short`;

@@ -11,11 +11,40 @@ const VERDICTS = {
 /** At any moment, a few vehicles wait for a gap in which to enter the network. */
 const WAITING_SHARE_USUAL = 0.005;
 
-export const describeVerification = (verification: Verification): string[] => {
-  const { before, after, seeds, actuated, verdict, delayChangePercent } = verification;
-  const { mean, margin } = delayChangePercent;
-  const fixed = verification.withoutActuation.length;
-  const interval = margin === undefined ? '' : ` ± ${margin.toFixed(1)}`;
+/** A prediction may lie this many percentage points outside the confidence interval. */
+const TOLERANCE_POINTS = 4;
+
+const formatChange = (percent: number) => `${percent > 0 ? '+' : ''}${percent.toFixed(1)}`;
+
+const formatEstimate = ({ delayChangePercent: { mean, margin } }: Verification) =>
+  `${formatChange(mean)}${margin === undefined ? '' : ` ± ${margin.toFixed(1)}`} %`;
+
+/** Returns a sentence if SUMO does not confirm a predicted gain, or finds a change of another size. */
+export const describeDisagreement = (
+  verification: Verification,
+  predictedPercent: number,
+): string | undefined => {
+  const {
+    verdict,
+    delayChangePercent: { mean, margin = 0 },
+  } = verification;
+  const isSameDirection = predictedPercent < 0 ? verdict === 'better' : verdict !== 'better';
+  return isSameDirection && Math.abs(predictedPercent - mean) <= margin + TOLERANCE_POINTS
+    ? undefined
+    : `SUMO does not confirm the prediction: the delay changes by ${formatEstimate(verification)} in the simulation, and by ${formatChange(predictedPercent)} % in the analysis.`;
+};
+
+/** With `isForced`, a limit or a crossing required the new timing, so it may well be worse. */
+export const describeVerification = (
+  verification: Verification,
+  { isForced = false } = {},
+): string[] => {
+  const { before, after, seeds, actuated, withoutActuation, isFixedTime, verdict } = verification;
+  const finding =
+    isForced && verdict === 'worse'
+      ? 'SUMO finds that meeting the limits adds delay'
+      : VERDICTS[verdict];
+  const fixed = `${withoutActuation.length > 1 ? 'signals' : 'signal'} ${withoutActuation.join(', ')}`;
   const control =
     actuated.length > 0
       ? `actuated programs at ${pluralise(actuated.length, 'signal')}`
@@ -23,12 +52,13 @@ export const describeVerification = (verification: Verification): string[] => {
   const compare = (format: (timing: SimulatedTiming) => string | number) =>
     `${format(before)} before and ${format(after)} after`;
   return [
-    `${VERDICTS[verdict]}: the delay per trip is ${compare((one) => `${one.meanDelayS.toFixed(1)} s`)} ` +
-      `(${mean > 0 ? '+' : ''}${mean.toFixed(1)}${interval} %; one hour, ` +
+    `${finding}: the delay per trip is ${compare((one) => `${one.meanDelayS.toFixed(1)} s`)} ` +
+      `(${formatEstimate(verification)}; one hour, ` +
       `${pluralise(seeds.length, 'paired seed')}, ${control}).`,
-    fixed > 0 &&
-      `${pluralise(fixed, 'actuated signal')} ran on fixed times, which can overstate a gain; ` +
-        '--nema simulates actuation where SUMO supports the phasing.',
+    withoutActuation.length > 0 &&
+      (isFixedTime
+        ? `With --fixed-time, ${fixed} ran without actuation, which can overstate a gain.`
+        : `SUMO cannot actuate ${fixed}, and ran fixed times instead, which can overstate a gain.`),
     ...verification.warnings.map((warning) => `${warning}.`),
     `Of ${before.movements} turning flows, ${compare(countMatches)} are within GEH ${GEH_LIMIT} of the counts.`,
     countMatches(before) < MATCHING_SHARE_MIN * before.movements &&

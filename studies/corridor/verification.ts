@@ -26,7 +26,8 @@ export interface Timings {
 export interface VerificationOptions {
   readonly seeds: readonly number[];
   readonly jobs: number;
-  readonly nema?: boolean | undefined;
+  /** Runs all signals on fixed times, instead of with the control type that the file states. */
+  readonly fixedTime?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly onRunEnd?: () => void;
 }
@@ -46,6 +47,7 @@ export interface SimulatedTiming {
 
 export interface Verification {
   readonly seeds: readonly number[];
+  readonly isFixedTime: boolean;
   /** The controllers that ran as NEMA programs. All others ran on fixed times. */
   readonly actuated: readonly string[];
   /** The controllers that are actuated in the file, but ran on fixed times. */
@@ -63,8 +65,9 @@ export const verifyInSumo = async (
   timings: Timings,
   options: VerificationOptions,
 ): Promise<Verification> => {
-  const corridor = await buildScenario(timings.before, { ids: timings.ids, nema: options.nema });
-  const actuated = options.nema ? findActuated(corridor, timings) : [];
+  const nema = !options.fixedTime;
+  const corridor = await buildScenario(timings.before, { ids: timings.ids, nema });
+  const actuated = nema ? findActuated(corridor, timings) : [];
   const [existing = '', retimed = ''] = [timings.before, timings.after].map((tables) =>
     formatProgramFile(buildPrograms(tables, { ...corridor, actuated }, () => {})),
   );
@@ -80,6 +83,7 @@ export const verifyInSumo = async (
     .filter((id) => timings.ids.includes(id) && !actuated.includes(id));
   return {
     seeds: options.seeds,
+    isFixedTime: !nema,
     actuated,
     withoutActuation,
     warnings: describeUndetectedLanes(corridor),

@@ -48,6 +48,8 @@ export interface TimeSpaceDiagram {
   readonly ways: readonly DirectionData[];
   /** Set for the diagram of a timing plan, which has no vehicles: the label of each intersection. */
   readonly planLabels?: ReadonlyMap<string, string>;
+  /** Labels distances in feet and speeds in miles per hour. */
+  readonly isImperial?: boolean;
   /** The other street of a single intersection, in case that street is the busier one. */
   readonly crossStreet?: TimeSpaceDiagram | undefined;
 }
@@ -79,6 +81,8 @@ const PAGE_LAYOUT: Layout = {
 /** A plan has street names as labels. */
 const PLAN_LAYOUT: Layout = { ...PAGE_LAYOUT, left: 235, right: 755 };
 const PLAN_LABEL_CHARACTERS = 22;
+const METRIC = { length: 'm', lengthM: 1, speed: 'km/h', speedMps: 1 / 3.6 };
+const IMPERIAL = { length: 'ft', lengthM: 0.3048, speed: 'mph', speedMps: 0.44704 };
 const LEGEND_ROW_PX = 18;
 /**
  * Two lower limits on the plot height: one in pixels per metre of corridor, and one in pixels per
@@ -154,13 +158,14 @@ const draw = (diagram: TimeSpaceDiagram, layout: Layout, clipId: string) => {
   const labels = placeLabels(corridor, y, plot);
   const labelY = (id: string) => labels.get(id) ?? 0;
   const legend = renderLegend(diagram, plot);
+  const unit = diagram.isImperial ? IMPERIAL : METRIC;
   const children = [
     clip,
     ...verticalAxis(
       {
-        values: lengthM > 0 ? [0, lengthM] : [-MARGIN_M, MARGIN_M],
-        y,
-        title: 'distance (m)',
+        values: lengthM > 0 ? [0, lengthM / unit.lengthM] : [-MARGIN_M, MARGIN_M],
+        y: (value) => y(value * unit.lengthM),
+        title: `distance (${unit.length})`,
         minSpacingPx: 45,
       },
       plot,
@@ -240,7 +245,8 @@ const renderGreenBands = ({ way, bands }: DirectionData, { x, y, kind }: Drawing
     return element('path', { d: `${toPathData(outline)}Z`, class: `${kind} band` });
   });
 
-const renderLegend = ({ ways, planLabels }: TimeSpaceDiagram, plot: Plot & Layout) => {
+const renderLegend = ({ ways, planLabels, isImperial }: TimeSpaceDiagram, plot: Plot & Layout) => {
+  const unit = isImperial ? IMPERIAL : METRIC;
   let y = plot.bottom + 62;
   const lamps = [
     ['green', 'green'],
@@ -252,7 +258,7 @@ const renderLegend = ({ ways, planLabels }: TimeSpaceDiagram, plot: Plot & Layou
   const entries = [
     ...ways.map(({ way }, index) => ({
       mark: (x: number) => line([x, y], [x + 26, y - 8], directionClassOf(index)),
-      text: `${way.name}${planLabels ? '' : ' vehicle'} (mean limit ${Math.round(way.speedMps * 3.6)} km/h)`,
+      text: `${way.name}${planLabels ? '' : ' vehicle'} (mean limit ${Math.round(way.speedMps / unit.speedMps)} ${unit.speed})`,
     })),
     ...lamps.map(([lamp, text]) => ({
       mark: (x: number) => {

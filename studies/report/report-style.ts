@@ -53,6 +53,9 @@ dl { display: grid; grid-template-columns: 12rem 1fr; gap: 0.15rem 1rem; margin:
 dt { color: #55625e; }
 dd { margin: 0; }
 .remark ul { margin: 0.2rem 0; padding-left: 1.2rem; overflow-wrap: anywhere; }
+dl.totals { grid-template-columns: max-content 1fr; }
+.lane-groups table { font-size: 0.85rem; }
+.lane-groups tbody th { min-width: 6rem; }
 .phases td { white-space: normal; }
 figure { margin: 0.8rem 0; }
 figcaption { font-weight: 600; }

@@ -38,9 +38,9 @@ export const buildRetimingStudy = async (
         return undefined;
       },
     );
-  const isImproved = outcome === 'improved';
+  const isNew = outcome === 'improved' || outcome === 'limits-met';
   const before = { name: 'Existing programs', runs: filedRuns, timeSpace: await record() };
-  const after = isImproved
+  const after = isNew
     ? { name: 'Retimed', runs: candidateRuns, timeSpace: await record(retiming.programs) }
     : candidateRuns.length > 0
       ? { name: 'Best candidate (rejected)', runs: candidateRuns }
@@ -63,7 +63,8 @@ export const buildRetimingStudy = async (
       ['Search', `${searchRuns} runs on the seeds ${searchSeeds.join(', ')}`],
     ],
     notes: [
-      ...(isImproved ? [] : [`The existing programs are kept: ${reason}.`]),
+      ...(isNew ? [] : [`The existing programs are kept: ${reason}.`]),
+      ...(outcome === 'limits-met' ? [`The limits force this timing, although ${reason}.`] : []),
       ...retiming.warnings,
       ...groupByMessage([...kept, ...lights.flatMap(listSheetWarnings).map(toImportWarning)]),
       ...(signal.aborted ? ['The time budget ended before all diagrams were recorded.'] : []),

@@ -22,6 +22,7 @@ import type { Program } from '../../protocol/district/district.ts';
 import { relaxIntergreens } from './clearances.ts';
 import { createClearingTime } from './clearing-time.ts';
 import { findPhaseLimits, isGreen } from './phase-limits.ts';
+import { describeBrokenRule, namePhase } from './refusal-text.ts';
 import { createRingTiming, type RingTiming, withPhaseTimes } from './ring-timing.ts';
 import { applyTiming, type LightTiming, type PhaseLimits, timingOf } from './timing.ts';
 import { findBrokenRule, type TimingRules } from './timing-check.ts';
@@ -74,10 +75,13 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
         ? imported.description
         : relaxIntergreens(imported, withPhaseMinimums(source), clearingTime);
     const convert: FiledLight['convert'] = (timing) => {
-      const { description } = describe({ ...light, programs: [toFixedTime(timing)] });
+      const { description, timetableProblem } = describe({
+        ...light,
+        programs: [toFixedTime(timing)],
+      });
       const [converted] = description.programs ?? [];
       if (!converted?.timetable)
-        return { problem: 'its greens are too short for its safety times' };
+        return { problem: timetableProblem ?? 'its greens are too short for its safety times' };
       // The splits of a dual-ring controller decide which phases overlap, so its rules are by phase.
       const groups = rings && description.groups.map((group) => withPhaseTimes(group, rings));
       const original = groups
@@ -103,7 +107,8 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
     });
     if (reason !== undefined) return keep(reason);
     const converted = convert(filed);
-    if ('problem' in converted) return keep(`it breaks a timing rule: ${converted.problem}`);
+    if ('problem' in converted)
+      return keep(describeBrokenRule(converted.problem, imported, toFixedTime(filed)));
     const limits =
       ringTiming ??
       findPhaseLimits({
@@ -153,15 +158,21 @@ const findReasonToKeep = (
     return `the parameter of crossing ${stray.id} lists a phase that is missing or out of order`;
   const isServed = (link: number, by: SumoProgram['phases']) =>
     by.some(({ state }) => isGreen(state, link));
-  if (light.signals.some(({ link }) => isServed(link, source.phases) && !isServed(link, phases)))
-    return 'it serves some movements only on demand';
+  const onDemand = source.phases.findIndex((phase) =>
+    light.signals.some(({ link }) => isServed(link, [phase]) && !isServed(link, phases)),
+  );
+  if (onDemand >= 0)
+    return `it serves some movements only on demand, in ${namePhase(onDemand, source.phases[onDemand]?.state)}; add that phase to the regular sequence`;
   if (phases.every(({ state }) => state === phases[0]?.state)) return 'its signals never change';
   const checked = selectSafePhases({ ...light, programs: light.programs.slice(-1) });
-  if (checked.phases.length === 0 || checked.phases.some((phase) => hasConflict(light, phase)))
-    return 'it is invalid or shows conflicting greens; greenwave import lists them';
-  if (phases.some(({ state }) => hasMutualYield(light, state)))
+  if (checked.phases.length === 0) return 'it is invalid; greenwave import lists its faults';
+  const conflict = checked.phases.find((phase) => hasConflict(light, phase));
+  if (conflict)
+    return `it shows conflicting greens in ${namePhase(conflict.number, conflict.phase.state)}; greenwave import lists them, and one of each pair needs g or r`;
+  const mutual = source.phases.findIndex(({ state }) => hasMutualYield(light, state));
+  if (mutual >= 0)
     return (
-      'two of its permissive movements yield to each other, so SUMO would refuse a new program; ' +
+      `two of its permissive movements yield to each other in ${namePhase(mutual, source.phases[mutual]?.state)}, so SUMO would refuse a new program; ` +
       'rebuild the network with netconvert --tls.ignore-internal-junction-jam'
     );
   return undefined;

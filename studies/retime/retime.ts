@@ -7,24 +7,24 @@
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { computeWarmUpS, isShort, listPeriodWarnings } from '../comparison/short-period.ts';
-import { listFiledLights } from './filed-lights.ts';
+import { type FiledLight, listFiledLights } from './filed-lights.ts';
 import { findDemandPeriod } from './measured-trips.ts';
 import { runPlain, runWithTrips } from './plain-run.ts';
 import { buildRetimedDistrict, importFiledDistrict } from './retimed-district.ts';
 import { formatRetimedPrograms, isRetimed } from './retimed-programs.ts';
 import { BudgetExhausted, RunBudget } from './run-budget.ts';
 import { type SearchResult, searchTiming } from './search.ts';
-import { type CycleRange, type LightTiming, minCycleOf, type Timing } from './timing.ts';
+import { type CycleRange, cycleOf, type LightTiming, minCycleOf, type Timing } from './timing.ts';
 import type { RetimedLight } from './timing-sheet.ts';
+import { findBrokenLimit, type UserLimits } from './user-limits.ts';
 import { findObjection } from './verdict.ts';
 
-export interface RetimeOptions {
+export interface RetimeOptions extends UserLimits {
   /** The seeds on which the result is judged. */
   readonly seeds: readonly number[];
-  readonly cycles: CycleRange;
-  readonly minGreenS?: number | undefined;
   readonly teleportS: number;
   readonly jobs: number;
   /** The time by which the last run must have ended, on the clock of `performance.now()`. */
@@ -53,9 +53,9 @@ export interface RetimeProgress {
 }
 
 export interface Retiming {
-  /** Unless the outcome is `improved`, all outputs have the existing timing. */
-  readonly outcome: 'improved' | 'nothing-better' | 'out-of-time';
-  /** Why the existing programs are kept. */
+  /** The outputs have a new timing if it is better, or if the existing one breaks a user's limit. */
+  readonly outcome: 'improved' | 'limits-met' | 'nothing-better' | 'out-of-time';
+  /** Why the existing programs are kept, or what speaks against a timing that a limit forces. */
   readonly reason: string | undefined;
   /** The time at the start of the demand that the figures leave out. */
   readonly warmUpS: number;
@@ -76,10 +76,20 @@ export interface Retiming {
 export const DEFAULT_CYCLES: CycleRange = { minS: 30, maxS: 150 };
 const SEARCH_SEED_FIRST = 1001;
 
+/** Widens the usual range to the existing cycles, as far as the default waiting limit allows. */
+const findDefaultCycles = (lights: readonly FiledLight[]): CycleRange => {
+  const usedS = lights
+    .filter(({ keptBecause }) => keptBecause === undefined)
+    .map(({ filed }) => Math.round(cycleOf(filed)));
+  return {
+    minS: Math.min(DEFAULT_CYCLES.minS, ...usedS),
+    maxS: Math.min(DEFAULT_MAX_WAIT_S, Math.max(DEFAULT_CYCLES.maxS, ...usedS)),
+  };
+};
+
 /** Rejects with `SumoError` if SUMO fails, and with `OperatorError` if the scenario is unsuitable. */
 export const retime = async (scenario: SumoScenario, options: RetimeOptions): Promise<Retiming> => {
-  const { seeds, cycles, teleportS, jobs, deadlineMs, searchRunsMax, byIntersection, signal } =
-    options;
+  const { seeds, teleportS, jobs, deadlineMs, searchRunsMax, byIntersection, signal } = options;
   const first = seeds.some((seed) => Math.abs(seed - SEARCH_SEED_FIRST - 1) <= 1)
     ? Math.max(...seeds) + 1
     : SEARCH_SEED_FIRST;
@@ -109,7 +119,9 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       }),
     );
   try {
-    const lights = listFiledLights(scenario.roads, options.minGreenS).map((light) =>
+    const filedLights = listFiledLights(scenario.roads, options.minGreenS);
+    const cycles = options.cycles ?? findDefaultCycles(filedLights);
+    const lights = filedLights.map((light) =>
       light.keptBecause === undefined && minCycleOf(light) > cycles.maxS
         ? {
             ...light,
@@ -117,6 +129,9 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
             keptBecause: `its shortest cycle is ${minCycleOf(light)} s, which exceeds the limit`,
           }
         : light,
+    );
+    const forced = lights.flatMap((light, k) =>
+      light.keptBecause === undefined && findBrokenLimit(light, light.filed, options) ? k : [],
     );
     const filedDistrict = importFiledDistrict(scenario, lights);
     let period: Pick<Retiming, 'warmUpS' | 'warnings'> = { warmUpS: 0, warnings: [] };
@@ -131,8 +146,13 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
         : filedDistrict;
       const district = buildRetimedDistrict(base, lights, timing);
       const [before, after] = [existing, timing].map((one) => searched?.guard.listLinkLoads(one));
+      const unmet = lights.flatMap((light, k) => {
+        const limit = findBrokenLimit(light, timing[k] ?? light.filed, options);
+        return limit ? `${light.id} does not meet ${limit}` : [];
+      });
       return {
         ...period,
+        warnings: [...period.warnings, ...unmet],
         outcome,
         reason,
         searchSeeds,
@@ -182,7 +202,7 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
         progress = { ...progress, bestDelayS };
       };
       const isRetimable = lights.some(({ keptBecause }) => keptBecause === undefined);
-      const search = { scenario, lights, cycles, teleportS, budget, filedRun, onLeader };
+      const search = { scenario, lights, cycles, forced, teleportS, budget, filedRun, onLeader };
       searched = await searchTiming({ ...search, demand, measuredFromS, seeds: searchSeeds });
       const best = searched?.best;
       progress = { ...progress, step: 'judging' };
@@ -199,7 +219,10 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       const improved = conclude('improved', undefined, best);
       candidateRuns = await Promise.all(judge(measuredFromS, improved.programs));
       const objection = findObjection(filedRuns, candidateRuns);
-      return objection ? conclude('nothing-better', objection) : { ...improved, candidateRuns };
+      if (!objection) return { ...improved, candidateRuns };
+      return forced.some((k) => lights[k] && isRetimed(lights[k], best[k]))
+        ? conclude('limits-met', objection, best)
+        : conclude('nothing-better', objection);
     } catch (error) {
       if (!(error instanceof BudgetExhausted)) throw error;
       const runs = 2 * Math.ceil(seeds.length / jobs) + 4;

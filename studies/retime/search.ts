@@ -27,6 +27,8 @@ export interface SearchOptions {
   readonly scenario: SumoScenario;
   readonly lights: readonly FiledLight[];
   readonly cycles: CycleRange;
+  /** The lights whose existing programs break a user's limit, and so must change at any cost. */
+  readonly forced: readonly number[];
   /** Every candidate runs on the first seed. The others decide close results. */
   readonly seeds: readonly [number, ...number[]];
   readonly teleportS: number;
@@ -148,9 +150,9 @@ class Search implements SearchResult {
 
   get best(): Timing | undefined {
     const leader = this.#leader;
-    return leader && !leader.isOverloaded && compareScores(leader, this.#filed) < CLEAR_LOSS
-      ? this.#resolve(leader)
-      : undefined;
+    if (!leader) return undefined;
+    const isPromising = !leader.isOverloaded && compareScores(leader, this.#filed) < CLEAR_LOSS;
+    return isPromising || this.#options.forced.length > 0 ? this.#resolve(leader) : undefined;
   }
 
   get hasRejectedGain(): boolean {
@@ -302,8 +304,9 @@ class Search implements SearchResult {
   }
 
   #resolve({ timing, actuated }: Proposal): Timing {
-    return this.#options.lights.map(({ filed }, k) =>
-      actuated.includes(k) ? filed : (timing[k] as LightTiming),
+    const { lights, forced } = this.#options;
+    return lights.map(({ filed }, k) =>
+      actuated.includes(k) && !forced.includes(k) ? filed : (timing[k] as LightTiming),
     );
   }
 }

@@ -97,11 +97,19 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     expect(JSON.stringify(warnings)).not.toContain('no pedestrian times');
   }, 300_000);
 
-  test('if nothing is better, it says so and writes the existing timing', async () => {
+  test('limits are met although they add delay', async () => {
     writeStreet({ endS: 300 });
-    const process = start('retime town.sumocfg --runs 2 --cycle 180 --min-green 85');
+    const summary = await runJson('retime town.sumocfg --runs 2 --cycle 180 --min-green 85');
+    expect(summary.outcome).toBe('limits-met');
+    expect(summary.intersections.map(({ after }) => after.cycleS)).toEqual([180, 180]);
+  }, 300_000);
+
+  test('if no program can meet the limits, it says so and writes the existing timing', async () => {
+    writeStreet({ endS: 300 });
+    const process = start('retime town.sumocfg --runs 2 --cycle 60 --min-green 85');
     expect(await process.ended(LIMIT_MS)).toBe(0);
     await process.until('its verdict', () => process.stdout.includes('found nothing better'));
+    expect(process.stdout).toContain('A0 does not meet --cycle');
     expect(read('town-retimed/programs.add.xml')).not.toContain('tlLogic');
     expect(read('town-retimed/timing-sheet.csv')).toContain('A0,program,cycle,90,90,');
   }, 300_000);

@@ -15,7 +15,11 @@ test.runIf(existsSync(tempe))(
   'a retimed street of Tempe passes the audit, imports again, and its lamps show the new timing',
   () => {
     const input = parseSynchroInput(readFileSync(tempe, 'utf8'), { street: ['Broadway'] });
-    const { text } = retimeUtdf(input, { name: 'tempe', cycles: { minS: 90, maxS: 110 } });
+    const { text } = retimeUtdf(input, {
+      name: 'tempe',
+      cycles: { minS: 90, maxS: 110 },
+      leadLag: true,
+    });
     const { retimed, problems } = auditRetiming(input.text, text);
     expect(retimed).toBeGreaterThan(10);
     expect(problems).toEqual([]);

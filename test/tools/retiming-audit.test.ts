@@ -12,6 +12,11 @@ test.each([
   ['End,2,,80,,10,,79,,10', 'controller 2: the rings differ at barrier 1'],
   ['End,2,,80,,9,,80,,9', 'controller 2: the splits do not add up to the cycle'],
   ['Start,1,90,1,,50,90,0,,50', 'controller 1: phase 2 does not follow its predecessor'],
+  ['BRP,1,111,112,211,222,121,122,221,212', 'controller 1: phase 4 has another ring or barrier'],
+  [
+    'BRP,2,112,111,211,212,121,122,221,222',
+    'controller 2: phase 2 changes its place beside a permitted left turn',
+  ],
 ])('the audit notices %s', (row, problem) => {
   expect(auditRetiming(corridor, editCorridor(row)).problems).toContain(problem);
 });

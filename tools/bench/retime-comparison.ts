@@ -21,7 +21,7 @@ import {
   estimateMean,
 } from '../../studies/comparison/statistics.ts';
 import { runPlain } from '../../studies/retime/plain-run.ts';
-import { DEFAULT_CYCLES, retime } from '../../studies/retime/retime.ts';
+import { retime } from '../../studies/retime/retime.ts';
 import { addRedClearance, timeWithSumoTools, withScratchFolder } from './sumo-timing-tools.ts';
 
 const { values, positionals } = parseArgs({
@@ -52,7 +52,6 @@ const compare = async (file: string, folder: string) => {
     seeds,
     jobs,
     teleportS,
-    cycles: DEFAULT_CYCLES,
     deadlineMs: budgetS ? startedMs + budgetS * 1000 : undefined,
     searchRunsMax: values.runs ? Number(values.runs) : undefined,
   });

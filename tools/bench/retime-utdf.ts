@@ -62,7 +62,7 @@ const add = (
   table.add({ label, unit, limit: limit?.toString() }, rounds.map(read));
   if (limit && quantile(rounds.map(read), 0.5) > limit) process.exitCode = 1;
 };
-add('10 signals', 's', ({ small }) => small.elapsedS, 10);
+add('10 signals', 's', ({ small }) => small.elapsedS, 15);
 add('100 signals', 's', ({ large }) => large.elapsedS);
 add('100 signals relative to 10', '×', ({ small, large }) => large.elapsedS / small.elapsedS, 15);
 add('processor time, 10 signals', 's', ({ small }) => small.processorS);

@@ -25,14 +25,26 @@ const command = new Command('judge-corridors')
   .description('Lets SUMO judge the retiming of real corridors. Raw results go to standard error.')
   .argument('<data>', 'the folder that GREENWAVE_TEST_DATA names')
   .addOption(new Option('--only <names...>').choices(corridors.map(({ name }) => name)))
-  .option('--nema', 'simulate actuated controllers')
+  .option('--fixed-time', 'run actuated controllers on fixed times')
+  .option('--break-coordination', 'let the cycle differ from that of the neighbours')
   .parse();
-const { only, nema } = command.opts<{ only?: string[]; nema?: true }>();
+const { only, fixedTime, breakCoordination } = command.opts<{
+  only?: string[];
+  fixedTime?: true;
+  breakCoordination?: true;
+}>();
 
 const retime = ({ file, signals }: Corridor): Promise<Summary> =>
   inTemporaryFolder(async (folder) => {
     const input = [join(command.args[0] ?? '', file), '--signals', signals.join(',')];
-    const options = ['--verify', '--json', '-o', folder, ...(nema ? ['--nema'] : [])];
+    const options = [
+      '--verify',
+      '--json',
+      '-o',
+      folder,
+      ...(fixedTime ? ['--fixed-time'] : []),
+      ...(breakCoordination ? ['--break-coordination'] : []),
+    ];
     const args = [GREENWAVE, 'retime', ...input, ...options];
     const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
     return stdout === '' ? command.error(stderr) : JSON.parse(stdout);

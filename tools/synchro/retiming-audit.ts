@@ -6,9 +6,9 @@ import { indexRows } from './utdf-reader.ts';
 
 type Rows = ReturnType<typeof indexRows>;
 
-/** The records that a retiming may change. All safety times and the phase order are in others. */
+/** The records that a retiming may change. All safety times are in others. */
 const TIMING_RECORD =
-  /^(\[Timeplans\] \d+ (Cycle Length|Offset)|\[Phases\] \d+ (MaxGreen|ActGreen|End|(Local)?(Start|Yield|Yield170)))$/;
+  /^(\[Timeplans\] \d+ (Cycle Length|Offset)|\[Phases\] \d+ (BRP|MaxGreen|ActGreen|End|(Local)?(Start|Yield|Yield170)))$/;
 
 export interface Audit {
   readonly controllers: number;
@@ -26,7 +26,11 @@ export const auditRetiming = (original: string, retimed: string): Audit => {
   const ids = keys.flatMap((key) => /^\[Phases\] (\d+) BRP$/.exec(key)?.[1] ?? []);
   const problems = ids.flatMap((id) => {
     const timing = readTiming(after, id);
-    const found = [...checkSplits(readTiming(before, id), timing), ...checkRings(timing)];
+    const found = [
+      ...checkSplits(readTiming(before, id), timing),
+      ...checkRings(timing),
+      ...checkOrder(readTiming(before, id), timing, listPermittedLeftPhases(before, id)),
+    ];
     return found.map((problem) => `controller ${id}: ${problem}`);
   });
   return {
@@ -59,6 +63,32 @@ const readTiming = (rows: Rows, id: string) => {
   return { cycle, phases: phases.sort((a, b) => Number(a.brp) - Number(b.brp)) };
 };
 type Timing = ReturnType<typeof readTiming>;
+
+/** Lists the phases in which a left turn or U-turn is permitted, or that protect one that also is. */
+const listPermittedLeftPhases = (rows: Rows, id: string): string[] => {
+  const listed = [...rows].filter(([key]) => key.startsWith(`[Timeplans] ${id} Node `));
+  return [id, ...listed.map(([, row]) => row['DATA'])].flatMap((node) => {
+    const read = (prefix: string, column: string) =>
+      [1, 2, 3, 4]
+        .map((slot) => rows.get(`[Lanes] ${node} ${prefix}${slot}`)?.[column] ?? '')
+        .filter((phase) => Number(phase) > 0);
+    return Object.keys(rows.get(`[Lanes] ${node} Lanes`) ?? {})
+      .filter((column) => /^..(L2?|U)$/.test(column) && read('PermPhase', column).length > 0)
+      .flatMap((column) => [...read('PermPhase', column), ...read('Phase', column)])
+      .map((phase) => `phase ${phase}`);
+  });
+};
+
+/** A phase may move only within its ring and barrier, and only where no yellow trap can arise. */
+const checkOrder = (before: Timing, after: Timing, permitted: readonly string[]): string[] =>
+  before.phases.flatMap(({ name, brp }) => {
+    const moved = after.phases.find((one) => one.name === name)?.brp ?? '';
+    if (moved === brp) return [];
+    if (moved.slice(0, 2) !== brp.slice(0, 2)) return `${name} has another ring or barrier`;
+    return before.phases.some((one) => one.brp[0] === brp[0] && permitted.includes(one.name))
+      ? `${name} changes its place beside a permitted left turn`
+      : [];
+  });
 
 /** A split that was already below its minimum may stay, but must not shrink. */
 const checkSplits = (before: Timing, after: Timing): string[] =>

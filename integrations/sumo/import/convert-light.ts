@@ -32,6 +32,8 @@ export interface ConvertedLight {
   readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
   readonly groups: readonly SignalGroup[];
   readonly isMeter: boolean;
+  /** Why the program has no timetable, if it breaks a rule. */
+  readonly timetableProblem: string | undefined;
   /** The faults of the program, and what the import changed. */
   readonly warnings: readonly Warning[];
   /** Names the stated crossings that no vehicle green covers. */
@@ -161,6 +163,7 @@ export const convertLight = (
     course,
     groups: signalGroups,
     isMeter,
+    timetableProblem: (schedule.problem ?? problem)?.message,
     crossingWarnings: uncovered.map((crossing) => ({
       place: light.id,
       message:

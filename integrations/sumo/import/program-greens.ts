@@ -148,6 +148,12 @@ const findGroupGreens = (
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
 /**
+ * A protected start that is shorter than this cannot hold a green and an amber. It is no arrow, but a
+ * direction that starts a little before the oncoming one, so its turn is permissive throughout.
+ */
+const EARLY_START_S = 4;
+
+/**
  * Splits a green interval in two if it changes from protected to permissive at the moment when a
  * conflicting green starts.
  */
@@ -163,6 +169,12 @@ const splitAtLostProtection = (
   if (!firstPermissive || !last) return [green];
   const foeS = roundToMs(firstPermissive.fromS + nextFoeS(group, false, firstPermissive.fromS));
   if (foeS >= (isEndless ? firstPermissive.untilS : last.untilS)) return [green];
+  const startS = (parts[0] as GreenPart).fromS;
+  if (!isEndless && index === 1 && foeS - startS < EARLY_START_S) {
+    const [, , ...later] = parts;
+    const whole = { ...green, parts: [{ ...firstPermissive, fromS: startS }, ...later] };
+    return splitAtLostProtection(whole, cycleS, nextFoeS);
+  }
   const after = isEndless
     ? clipParts(parts, [foeS, foeS + cycleS], cycleS)
     : clipParts(parts, [foeS, last.untilS]);

@@ -46,6 +46,8 @@ export interface Schedule {
   readonly isValid: boolean;
   /** True if the timetable is invalid because the program's pedestrian clearance is too short. */
   readonly lacksPedestrianClearance?: boolean;
+  /** The first rule that an invalid timetable breaks. */
+  readonly problem?: Problem;
   /** The differences from the SUMO program. */
   readonly messages: readonly string[];
 }
@@ -81,7 +83,7 @@ export const buildSchedule = (
     const lacksPedestrianClearance =
       crossing !== undefined && !overrides.asFiled && hasShortfall(course, crossing, rules);
     const messages = [lacksPedestrianClearance ? describeMissingClearance(crossing) : message];
-    return { groups, timetable, isValid: false, lacksPedestrianClearance, messages };
+    return { groups, timetable, isValid: false, lacksPedestrianClearance, problem, messages };
   }
   return {
     groups: timedGroups,

@@ -1,7 +1,7 @@
 /**
  * Computes the capacity of each lane group in each second of a cycle, in the form that the plan
- * evaluation of `machines/coordination` takes. Every phase runs for its full split. Permitted turns
- * and turns on red use the gaps in the conflicting traffic once its queue has cleared.
+ * evaluation of `machines/coordination` takes. An actuated phase has its average green. Permitted
+ * turns and turns on red use the gaps in the conflicting traffic once its queue has cleared.
  */
 import type { Controller } from '../../../integrations/synchro/controllers.ts';
 import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
@@ -14,8 +14,11 @@ import {
   dischargeQueue,
 } from '../../../machines/coordination/lane-service.ts';
 import { mod } from '../../../machines/signal-control/splits.ts';
+import { sumOf } from '../../retime/timing.ts';
+import { estimateActuatedTiming, type RunningTiming, runFullSplits } from './actuated-greens.ts';
 import { isLeft, isRight, type LaneGroup, sumFlows } from './lane-groups.ts';
-import { groupsOf, type Signal } from './network.ts';
+import { groupsOf, isActuated, type Signal } from './network.ts';
+import { type LaneDemand, listPhaseDemands, type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 
 export type Timing = Pick<Controller, 'cycleS' | 'offsetS' | 'phases'>;
 
@@ -26,6 +29,8 @@ export interface Service {
   readonly capacityVph: number;
   /** The volume-to-capacity ratio. */
   readonly degree: number;
+  /** The ratio if its phase ran for exactly its split. It shows the reserve of an actuated phase. */
+  readonly splitDegree: number;
   /** The effective green in each second. */
   readonly green: Float64Array;
   readonly turnOnRedVph: number;
@@ -35,13 +40,19 @@ export interface Service {
 
 export type Services = ReadonlyMap<LaneGroup, Service>;
 
+export interface ServedTiming extends Timing {
+  /** The average cycle that the controller runs with this timing. */
+  readonly running: RunningTiming;
+  readonly services: Services;
+}
+
 /** The part of the lost time that falls at the start of a green. */
 const START_UP_LOSS_S = 2;
 const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };
 const TURN_ON_RED_GAPS = { criticalS: 6.2, followUpS: 3.3 };
-/** The left turns that clear at the end of a permitted green, even if there was no gap. */
-const SNEAKERS = 2;
 const ROUNDING_S = 0.25;
+/** Keeps the ratio finite if a split is much shorter than the average green. */
+const CAPACITY_MIN_VPH = 1;
 
 /** A lane group with the traffic to which its turns yield. */
 interface Conflicts {
@@ -56,13 +67,78 @@ interface Conflicts {
 }
 
 /** Returns a function that computes the service of each lane group with traffic. */
-export const createServiceModel = (signal: Signal): ((timing: Timing) => Services) => {
+export const createServiceModel = (signal: Signal): ((timing: Timing) => ServedTiming) => {
+  const { controller, missingCounts } = signal;
   const groups = groupsOf(signal).filter(({ flowVph }) => flowVph > 0);
   const conflicts = groups.map((group) => findConflicts(group, groups));
-  return (timing) => {
-    const greens = new Map(groups.map((group) => [group, computeGreen(group, timing)]));
-    return new Map(conflicts.map((one) => [one.group, serveGroup(one, timing, greens)]));
+  // Without counts, nothing says that a phase ends early.
+  const demands =
+    isActuated(controller) && !missingCounts ? describeDemands(signal, conflicts) : undefined;
+  return ({ cycleS, offsetS, phases }) => {
+    const timing = { cycleS, offsetS, phases };
+    const running = demands ? estimateActuatedTiming(timing, demands) : runFullSplits(timing);
+    const greens = new Map(groups.map((group) => [group, computeGreen(group, running)]));
+    // The capacity that a lane group would gain, or lose, if its phases ran for their splits.
+    const reservesVph = new Map<LaneGroup, number>();
+    demands?.forEach(({ lanes }, k) => {
+      const unusedS = (phases[k]?.splitS ?? 0) - (running.phases[k]?.splitS ?? 0);
+      for (const { group, dischargeVph } of lanes)
+        reservesVph.set(
+          group,
+          (reservesVph.get(group) ?? 0) + (unusedS * dischargeVph) / running.cycleS,
+        );
+    });
+    const services = new Map(
+      conflicts.map((one) => [
+        one.group,
+        serveGroup(one, running, { greens, reserveVph: reservesVph.get(one.group) ?? 0 }),
+      ]),
+    );
+    return { cycleS, offsetS, phases, running, services };
   };
+};
+
+/** Turns on red, and left turns that find a gap at once, need no green of their own. */
+const describeDemands = (signal: Signal, conflicts: readonly Conflicts[]): PhaseDemand[] => {
+  const { controller } = signal;
+  // Their number is that of the existing splits, so that the demand does not depend on the timing.
+  const greens = new Map(conflicts.map(({ group }) => [group, computeGreen(group, controller)]));
+  const lanes = conflicts
+    .filter(({ group }) => !group.column.isFree)
+    .map((one): LaneDemand => {
+      const { group, leftTurn, leftShare, opposing, rightVph } = one;
+      const { column, flowVph, saturationVph } = group;
+      const { protectedBy, permittedBy } = column;
+      const green = greens.get(group) ?? new Float64Array();
+      const turnOnRedVph = rightVph > 0 ? computeTurnOnRedVph(one, green, greens) : 0;
+      const permitted = paintEffectiveGreen(permittedBy, column, controller);
+      const inGapsVph =
+        leftTurn === column && protectedBy.length > 0
+          ? Math.min(
+              flowVph * computeGreenShare(permitted),
+              saturationVph * computeGreenShare(computeLeftTurnCapacity(one, permitted, greens)),
+            )
+          : 0;
+      const opposingRatio = sumOf(opposing.map((foe) => foe.flowVph / foe.saturationVph));
+      return {
+        group,
+        protectedBy,
+        permittedBy: protectedBy.length > 0 ? permittedBy : phaseNumbersOf(group),
+        queuingVph: Math.max(0, flowVph - turnOnRedVph - inGapsVph),
+        permittedVph: estimatePermittedVph(one),
+        blockedShare: leftTurn ? leftShare * opposingRatio : 0,
+      };
+    });
+  return listPhaseDemands(signal, lanes);
+};
+
+const estimatePermittedVph = ({ group, leftTurn, leftShare, opposing }: Conflicts): number => {
+  const { saturationVph, effectiveLanes, pedestrianFactor } = group;
+  if (!leftTurn) return saturationVph * pedestrianFactor;
+  const gapsVph =
+    (computeGapFactor(sumFlows(opposing), LEFT_TURN_GAPS) * 3600) / LEFT_TURN_GAPS.followUpS;
+  const turnVph = Math.min(saturationVph, gapsVph * effectiveLanes);
+  return 1 / (leftShare / turnVph + (1 - leftShare) / saturationVph);
 };
 
 const findConflicts = (group: LaneGroup, groups: readonly LaneGroup[]): Conflicts => {
@@ -116,8 +192,10 @@ const paintEffectiveGreen = (
   const own = selectPhases(phases, numbers);
   for (const phase of own) {
     const endS = phase.startS + phase.splitS;
-    const continues = own.some(
-      ({ startS, splitS }) => wrapToCycle(endS + ROUNDING_S - startS, cycleS) < splitS,
+    const continues = own.some((next) =>
+      next === phase
+        ? Math.abs(phase.splitS - cycleS) < ROUNDING_S
+        : wrapToCycle(endS + ROUNDING_S - next.startS, cycleS) < next.splitS,
     );
     const lostS = continues ? 0 : Math.max(0, changeOf(phase) + lostTimeAdjustS);
     const from = (phase.startS + START_UP_LOSS_S) * scale;
@@ -135,7 +213,11 @@ const paintEffectiveGreen = (
 
 type Greens = ReadonlyMap<LaneGroup, Float64Array>;
 
-const serveGroup = (conflicts: Conflicts, timing: Timing, greens: Greens): Service => {
+const serveGroup = (
+  conflicts: Conflicts,
+  timing: Timing,
+  { greens, reserveVph }: { greens: Greens; reserveVph: number },
+): Service => {
   const { group, leftTurn, rightVph } = conflicts;
   const { column, flowVph, saturationVph, pedestrianFactor } = group;
   const green = greens.get(group) ?? new Float64Array();
@@ -158,10 +240,20 @@ const serveGroup = (conflicts: Conflicts, timing: Timing, greens: Greens): Servi
     capacity,
     capacityVph,
     degree: flowVph / capacityVph,
+    splitDegree: flowVph / Math.max(CAPACITY_MIN_VPH, capacityVph + reserveVph),
     green,
     turnOnRedVph,
     isolated: dischargeQueue(capacity, flowVph / saturationVph),
   };
+};
+
+/** Returns the share of its unopposed flow that a turn reaches across a random flow. */
+const computeGapFactor = (flowVph: number, { criticalS, followUpS }: typeof LEFT_TURN_GAPS) => {
+  const perSecond = flowVph / 3600;
+  return (
+    (perSecond * followUpS * Math.exp(-perSecond * criticalS)) /
+    (1 - Math.exp(-perSecond * followUpS))
+  );
 };
 
 /** Returns the flow that finds gaps in each second, in vehicles per hour and lane. */
@@ -178,10 +270,7 @@ const computeGapProfile = (
   for (const foe of foes) {
     const green = greens.get(foe) ?? new Float64Array(length);
     const ratio = foe.flowVph / foe.saturationVph;
-    const perSecond = flowOf(foe) / 3600;
-    const factor =
-      (perSecond * followUpS * Math.exp(-perSecond * criticalS)) /
-      (1 - Math.exp(-perSecond * followUpS));
+    const factor = computeGapFactor(flowOf(foe), { criticalS, followUpS });
     const { departures } = dischargeQueue(green, ratio);
     for (let k = 0; k < length; k += 1) {
       // Departures are relative to the mean flow, so they exceed 1 while a queue discharges.

@@ -1,4 +1,5 @@
 /** The signals of a capacity analysis: their approaches, and the streets that carry platoons. */
+import { type Calls, readCalls } from '../../../integrations/synchro/calls.ts';
 import type { Warn } from '../../../integrations/synchro/cells.ts';
 import type { Controller } from '../../../integrations/synchro/controllers.ts';
 import { type LaneColumn, readLaneColumns } from '../../../integrations/synchro/lanes.ts';
@@ -10,6 +11,7 @@ import { buildLaneGroups, type LaneGroup, sumFlows } from './lane-groups.ts';
 /** A controller with its traffic. */
 export interface Signal {
   readonly controller: Controller;
+  readonly calls: Calls;
   /** The names of its streets. */
   readonly name: string;
   readonly columns: readonly LaneColumn[];
@@ -62,6 +64,9 @@ export const groupsOf = ({ approaches }: Signal): LaneGroup[] =>
 /** True if a controller keeps no common time with its neighbours. */
 export const runsFree = ({ control }: Controller): boolean => control === 'actuated';
 
+export const isActuated = ({ control }: Controller): boolean =>
+  control === 'actuated' || control === 'coordinated';
+
 export const findSignalLinks = (
   streets: Streets,
   controllers: readonly Controller[],
@@ -104,6 +109,7 @@ const buildSignal = (controller: Controller, streets: Streets, warn: Warn): Sign
   const byNode = new Map(nodes.map((node) => [node, readLaneColumns(streets.tables, node, warn)]));
   const signal: Signal = {
     controller,
+    calls: readCalls(streets.tables, controller, warn),
     name: streets.readName(nodes),
     columns: [...byNode.values()].flat(),
     approaches: [],

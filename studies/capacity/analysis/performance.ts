@@ -28,25 +28,36 @@ export interface GroupPerformance {
   readonly levelOfService: string;
   /** The median queue in the busiest lane. */
   readonly queueM: number;
+  /** The queue that the busiest lane exceeds in one cycle of twenty. */
+  readonly queue95M: number;
+  /** The share of the vehicles that stop. */
+  readonly stoppedShare: number;
 }
 
 /** The length of a queued vehicle with its gap: 25 ft. */
 export const VEHICLE_SPACING_M = 7.62;
 /** A vehicle that is delayed by less than this only slows down. */
 const ROLLING_S = 6;
+/** The distance of the 95th percentile from the mean, in standard deviations. */
+const Z_95 = 1.645;
 
 /** Returns the performance of the signalised lane groups that have traffic. */
 export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance[] =>
   signal.approaches.flatMap((approach) =>
-    [...(traffic.discharges.get(approach) ?? [])].flatMap(([group, { waitS }]) => {
+    [...(traffic.discharges.get(approach) ?? [])].flatMap(([group, { waitS, stopped }]) => {
       const timing = traffic.timings.get(signal);
       const service = timing?.services.get(group);
       if (!timing || !service || isUnsignalised(group, timing)) return [];
-      const { degree, capacityVph } = service;
+      const { degree, splitDegree, capacityVph } = service;
       const randomness =
-        computeActuationFactor(signal.controller, group, degree) *
+        computeActuationFactor(signal.controller, group, splitDegree) *
         computeFilteringFactor(approach, traffic);
-      const delayS = waitS + computeIncrementalDelayS(degree, capacityVph, randomness);
+      const incrementalS = computeIncrementalDelayS(degree, capacityVph, randomness);
+      const delayS = waitS + incrementalS;
+      const cyclic = countCyclicQueue(group, service, timing.running.cycleS);
+      const residual = (Math.max(0, group.flowVph - capacityVph) * PERIOD_H) / 2;
+      // The incremental delay stands for the vehicles that a green leaves behind.
+      const perLane = (cyclic + (incrementalS * capacityVph) / 3600) / group.effectiveLanes;
       return {
         approach,
         group,
@@ -55,7 +66,9 @@ export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance
         volumeToCapacity: degree,
         delayS,
         levelOfService: degree > 1 ? 'F' : levelOfServiceOf(delayS),
-        queueM: computeQueueM(group, service, timing.cycleS),
+        queueM: ((cyclic + residual) * VEHICLE_SPACING_M) / group.effectiveLanes,
+        queue95M: (perLane + Z_95 * Math.sqrt(perLane)) * VEHICLE_SPACING_M,
+        stoppedShare: Math.min(1, stopped),
       };
     }),
   );
@@ -63,6 +76,11 @@ export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance
 /** Returns the mean delay per vehicle, or 0 without traffic. */
 export const averageDelayS = (groups: readonly GroupPerformance[]): number =>
   sumOf(groups.map(({ flowVph, delayS }) => flowVph * delayS)) / (sumFlows(groups) || 1);
+
+/** Returns the mean number of stops per vehicle, or 0 without traffic. */
+export const averageStops = (groups: readonly GroupPerformance[]): number =>
+  sumOf(groups.map(({ flowVph, stoppedShare }) => flowVph * stoppedShare)) /
+  (sumFlows(groups) || 1);
 
 /** Returns k, which is lower for a green that ends when its queue has cleared. */
 const computeActuationFactor = (
@@ -91,9 +109,9 @@ const computeFilteringFactor = ({ feeder }: Approach, { timings }: Traffic): num
   return Math.max(0.09, 1 - 0.91 * (sumOf(weighted) / sumFlows(feeder.sources)) ** 2.68);
 };
 
-/** Synchro's formula for the median queue. Above capacity, the mean residual queue is added. */
-const computeQueueM = (
-  { flowVph, effectiveLanes }: LaneGroup,
+/** Synchro's formula for the median queue of all lanes together, in vehicles. */
+const countCyclicQueue = (
+  { flowVph }: LaneGroup,
   { capacityVph, green, turnOnRedVph }: Service,
   cycleS: number,
 ): number => {
@@ -101,10 +119,7 @@ const computeQueueM = (
   const redS = cycleS - greenS;
   const saturationVph = (capacityVph * cycleS - turnOnRedVph * redS) / greenS;
   const queuingVph = Math.max(0, Math.min(flowVph, capacityVph) - turnOnRedVph);
-  const cyclic =
-    redS > ROLLING_S
-      ? (queuingVph * (redS - ROLLING_S)) / 3600 / (1 - queuingVph / saturationVph)
-      : 0;
-  const residual = (Math.max(0, flowVph - capacityVph) * PERIOD_H) / 2;
-  return ((cyclic + residual) * VEHICLE_SPACING_M) / effectiveLanes;
+  return redS > ROLLING_S
+    ? (queuingVph * (redS - ROLLING_S)) / 3600 / (1 - queuingVph / saturationVph)
+    : 0;
 };

@@ -6,13 +6,9 @@
 import { dispersePlatoon } from '../../../machines/coordination/delay-estimate.ts';
 import { type Discharge, dischargeQueue } from '../../../machines/coordination/lane-service.ts';
 import { findCommonCycleS } from '../../../machines/coordination/own-cycle.ts';
-import type { Services, Timing } from './capacity-profiles.ts';
+import type { ServedTiming } from './capacity-profiles.ts';
 import { type LaneGroup, sumFlows } from './lane-groups.ts';
 import { type Approach, runsFree, type Signal } from './network.ts';
-
-export interface ServedTiming extends Timing {
-  readonly services: Services;
-}
 
 export type Discharges = ReadonlyMap<LaneGroup, Discharge>;
 
@@ -88,7 +84,8 @@ export const computeArrivals = (
     for (let k = 0; k < leaving.length; k += 1)
       leaving[k] = (leaving[k] ?? 0) + weight * (profile[k] ?? 0);
   }
-  const cycleS = Math.round(to.cycleS) * Math.max(1, Math.round(leaving.length / to.cycleS));
+  const ownS = to.running.cycleS;
+  const cycleS = Math.round(ownS) * Math.max(1, Math.round(leaving.length / ownS));
   return dispersePlatoon(leaving, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } });
 };
 

@@ -1,17 +1,96 @@
 /** States the result of a retiming in sentences, with everything that speaks against it. */
 import { pluralise } from '../../../runtime/pluralise.ts';
-import { labelSignal, type SignalSummary, type UtdfSummary } from './summary.ts';
+import type { Verification } from '../../corridor/verification.ts';
+import { describeDisagreement } from '../../corridor/verification-text.ts';
+import type { BeforeAndAfter } from '../retime-utdf.ts';
+import { labelSignal, lengthUnitOf, type SignalSummary, type UtdfSummary } from './summary.ts';
 
-export const describeOutcome = ({ signals, skipped, delayS }: UtdfSummary): string => {
+/** A figure has clearly changed if it moves by both this share and its own least amount. */
+const CLEAR_CHANGE = { share: 0.1, seconds: 3, stops: 0.2, meanStops: 0.03 };
+
+/** A verification that contradicts the prediction comes first, and lost green bands last. */
+export const describeOutcome = (summary: UtdfSummary, verification?: Verification): string => {
+  const { outcome, delayS } = summary;
+  const isNew = outcome !== 'nothing-better';
+  return [
+    isNew && delayS && verification && describeDisagreement(verification, delayS.changePercent),
+    describePrediction(summary),
+    describeBandLosses(summary),
+  ]
+    .filter(Boolean)
+    .join(' ');
+};
+
+const describePrediction = ({ signals, skipped, delayS }: UtdfSummary): string => {
   const retimed = signals.filter(({ kept }) => !kept).length;
   if (!delayS)
     return 'No chosen signal has usable counts, so the existing timing is kept. Add counts with --counts.';
-  const [before, after, percent] = [delayS.before, delayS.after, -delayS.changePercent].map(
-    (value) => value.toFixed(1),
+  const [before, after, percent] = [
+    delayS.before,
+    delayS.after,
+    Math.abs(delayS.changePercent),
+  ].map((value) => value.toFixed(1));
+  const unmet = signals.filter(({ unmetLimits }) => unmetLimits.length > 0).length;
+  const remark = unmet > 0 ? ` A limit is not met at ${pluralise(unmet, 'signal')}.` : '';
+  if (retimed === 0)
+    return `The existing timing is kept. Its predicted control delay is ${before} s per vehicle and signal.${remark}`;
+  const codes = new Set(signals.flatMap(({ forcedBy }) => forcedBy.map(({ code }) => code)));
+  const purpose = [...codes].map((code) =>
+    code === 'crossing' ? 'hold the crossings' : `meet --${code}`,
   );
-  return retimed === 0
-    ? `The existing timing is kept. Its predicted control delay is ${before} s per vehicle and signal.`
-    : `Retimed ${retimed} of ${pluralise(signals.length + skipped.length, 'signal')}. The predicted control delay falls by ${percent} %, from ${before} to ${after} s per vehicle and signal.`;
+  return (
+    `Retimed ${retimed} of ${pluralise(signals.length + skipped.length, 'signal')}${codes.size > 0 ? ` to ${purpose.join(' and ')}` : ''}. ` +
+    `The predicted control delay ${delayS.changePercent > 0 ? 'rises' : 'falls'} by ${percent} %, from ${before} to ${after} s per vehicle and signal.${remark}`
+  );
+};
+
+const hasRisen = ({ before, after }: BeforeAndAfter<number>, least: number) =>
+  after - before >= Math.max(least, CLEAR_CHANGE.share * before);
+
+const listDirections = ({ streets }: UtdfSummary) =>
+  streets.flatMap((street) =>
+    street.directions.map((one) => ({ ...one, label: `${street.name}, ${one.name}` })),
+  );
+
+const listBandLosses = (summary: UtdfSummary): string[] =>
+  listDirections(summary).flatMap(
+    ({ label, before: { bandwidthS: oldS = 0 }, after: { bandwidthS: newS = 0 } }) =>
+      hasRisen({ before: newS, after: oldS }, CLEAR_CHANGE.seconds)
+        ? `${label}: the green band narrows from ${oldS.toFixed(0)} to ${newS.toFixed(0)} s`
+        : [],
+  );
+
+const describeBandLosses = (summary: UtdfSummary): string | undefined => {
+  const losses = listBandLosses(summary);
+  if (losses.length > 2) return `${losses.length} green bands become narrower.`;
+  return losses.map((text) => `${text}.`).join(' ');
+};
+
+const listOverallLosses = (summary: UtdfSummary): string[] => {
+  const { stops, pedestrianDelayS } = summary;
+  const describe = (subject: string, pair: BeforeAndAfter<number> | undefined, least: number) => {
+    const [digits, unit] = least === CLEAR_CHANGE.seconds ? [0, ' s'] : [2, ''];
+    return pair && hasRisen(pair, least)
+      ? [`${subject} from ${pair.before.toFixed(digits)} to ${pair.after.toFixed(digits)}${unit}`]
+      : [];
+  };
+  return [
+    ...listBandLosses(summary),
+    ...describe('Stops per vehicle and signal rise', stops, CLEAR_CHANGE.meanStops),
+    ...describe('Pedestrian delay rises', pedestrianDelayS, CLEAR_CHANGE.seconds),
+    ...listDirections(summary).flatMap(({ label, before, after }) => [
+      ...describe(
+        `${label}: stops rise`,
+        { before: before.stops, after: after.stops },
+        CLEAR_CHANGE.stops,
+      ),
+      ...describe(
+        `${label}: the travel time rises`,
+        { before: before.travelTimeS, after: after.travelTimeS },
+        CLEAR_CHANGE.seconds,
+      ),
+    ]),
+  ];
 };
 
 export const describeCounts = ({ peakHour }: UtdfSummary): string =>
@@ -20,7 +99,8 @@ export const describeCounts = ({ peakHour }: UtdfSummary): string =>
     : 'the volumes of the Synchro file';
 
 /** Lists the reservations by topic. Topics without any are omitted. */
-export const listReservations = ({ signals, lostCoordination, warnings }: UtdfSummary) => {
+export const listReservations = (summary: UtdfSummary) => {
+  const { signals, lostCoordination, warnings } = summary;
   const collect = (list: (signal: SignalSummary) => string[]) =>
     signals.flatMap((signal) => list(signal).map((text) => `${labelSignal(signal)}: ${text}`));
   const labelPlace = (place: string) => {
@@ -29,8 +109,16 @@ export const listReservations = ({ signals, lostCoordination, warnings }: UtdfSu
     return signal.id === place ? labelSignal(signal) : `${labelSignal(signal)}, node ${place}`;
   };
   return [
-    { topic: 'Worse than before', items: collect(listLosses) },
+    {
+      topic: 'Limits that are not met',
+      items: collect(({ unmetLimits }) => unmetLimits.map(({ message }) => message)),
+    },
+    { topic: 'Worse than before', items: [...listOverallLosses(summary), ...collect(listLosses)] },
     { topic: 'Over capacity', items: collect(listOverloads) },
+    {
+      topic: 'Queues that overflow their bay (95th percentile)',
+      items: collect((signal) => listOverflows(signal, summary)),
+    },
     {
       topic: 'Neighbours that lose coordination',
       items: lostCoordination.map(
@@ -59,8 +147,8 @@ const listKept = (signals: readonly SignalSummary[]): string[] =>
     return `${same.length > 1 ? `Signals ${same.map(({ id }) => id).join(', ')}` : same.map(labelSignal)}: ${message}`;
   });
 
-const listLosses = ({ approaches, laneGroups }: SignalSummary): string[] => [
-  ...[...approaches, ...laneGroups]
+const listLosses = ({ approaches, laneGroups }: SignalSummary): string[] =>
+  [...approaches, ...laneGroups]
     .filter(
       ({ before, after }) =>
         after.levelOfService >= 'E' && after.levelOfService > before.levelOfService,
@@ -68,14 +156,18 @@ const listLosses = ({ approaches, laneGroups }: SignalSummary): string[] => [
     .map(
       ({ name, before, after }) =>
         `${name} falls from level of service ${before.levelOfService} to ${after.levelOfService} (${before.delayS.toFixed(0)} to ${after.delayS.toFixed(0)} s)`,
-    ),
-  ...laneGroups
-    .filter(
-      ({ storageM, before, after }) =>
-        storageM && before.queueM <= storageM && after.queueM > storageM,
-    )
-    .map(({ name }) => `the median queue of ${name} no longer fits into its bay`),
-];
+    );
+
+const listOverflows = ({ laneGroups }: SignalSummary, summary: UtdfSummary): string[] => {
+  const unit = lengthUnitOf(summary);
+  const format = (lengthM = 0) => `${unit.convert(lengthM)} ${unit.name}`;
+  return laneGroups
+    .filter(({ after }) => after.overflowsBay)
+    .map(
+      ({ name, storageM, before, after }) =>
+        `${name} queues ${format(after.queue95M)} in a bay of ${format(storageM)} (${before.overflowsBay ? 'existing' : 'new'} overflow; before: ${format(before.queue95M)})`,
+    );
+};
 
 const listOverloads = ({ laneGroups, kept }: SignalSummary): string[] =>
   laneGroups

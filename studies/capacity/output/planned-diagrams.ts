@@ -1,6 +1,7 @@
 /** Builds the time-space diagrams of each street from the timings, without any simulated vehicle. */
 import { buildSignalGroups } from '../../../integrations/synchro/signal-groups.ts';
 import { normaliseStreet } from '../../../integrations/synchro/signal-selection.ts';
+import { readUnits } from '../../../integrations/synchro/streets.ts';
 import { buildTimeline } from '../../../integrations/synchro/timeline.ts';
 import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
 import { mod } from '../../../machines/signal-control/splits.ts';
@@ -18,7 +19,6 @@ import { listLampChanges } from '../../retime/timing-check.ts';
 import { runsFree, type Signal } from '../analysis/network.ts';
 import { computeArrivals, repeatProfile, type Traffic } from '../analysis/platoons.ts';
 import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
-import { mapSides } from './summary.ts';
 
 export interface StreetDiagrams extends BeforeAndAfter<TimeSpaceDiagram> {
   readonly title: string;
@@ -30,17 +30,22 @@ const TRAVEL_MAX_MS = 1_200_000;
 /** With more signals, bars overlap, and a green band rarely passes them all. */
 const SECTION_SIGNALS_MAX = 8;
 
-export const buildStreetDiagrams = ({ district, traffic }: UtdfRetiming): StreetDiagrams[] =>
+export const buildStreetDiagrams = ({
+  district,
+  traffic,
+  tables,
+}: UtdfRetiming): StreetDiagrams[] =>
   findSections(district).map((corridor) => {
     const { title, labels } = nameCorridor(corridor, traffic.before);
-    const diagrams = mapSides(traffic, (side) => ({
+    const draw = (side: Traffic) => ({
+      isImperial: readUnits(tables, () => {}).lengthM !== 1,
       corridor,
       span: SPAN,
       beginS: 0,
       planLabels: labels,
       ways: corridor.ways.map((way) => describeDirection(way, side)),
-    }));
-    return { title, ...diagrams };
+    });
+    return { title, before: draw(traffic.before), after: draw(traffic.after) };
   });
 
 /** Divides each long street into sections that share their end signals. */
@@ -55,7 +60,7 @@ const findSections = ({ intersections, links = [] }: UtdfRetiming['district']): 
     ).flatMap((section) => findCorridors({ intersections: section, links }).slice(0, 1));
   });
 
-const findSignal = ({ intersection }: Pick<Stop, 'intersection'>, { timings }: Traffic) => {
+export const findSignal = ({ intersection }: Pick<Stop, 'intersection'>, { timings }: Traffic) => {
   const entry = [...timings].find(([{ controller }]) => controller.id === intersection.id);
   assert(entry !== undefined, 'every intersection of the district was analysed');
   return entry;
@@ -68,6 +73,12 @@ const findApproach = ({ controller, approaches }: Signal, { groups }: Stop) => {
   return approaches.find(({ node, heading }) =>
     movements.some((one) => one.node === node && one.heading === heading),
   );
+};
+
+export const findThroughLanes = (signal: Signal, stop: Stop) => {
+  const approach = findApproach(signal, stop);
+  const group = approach?.groups.find(({ column }) => column.turn === 's');
+  return approach && group && { approach, group };
 };
 
 /** The title names the street, and each label a cross street. */
@@ -124,11 +135,10 @@ const buildStrip = (stop: Stop, traffic: Traffic, span: TimeRange) => {
 
 const describeArrivalsOnGreen = (stop: Stop, traffic: Traffic): string => {
   const [signal, { services }] = findSignal(stop, traffic);
-  const approach = findApproach(signal, stop);
-  const group = approach?.groups.find(({ column }) => column.turn === 's');
-  const green = group && services.get(group)?.green;
-  if (!approach || !green || signal.missingCounts) return '–';
-  const arrivals = computeArrivals(approach, traffic);
+  const lanes = findThroughLanes(signal, stop);
+  const green = lanes && services.get(lanes.group)?.green;
+  if (!lanes || !green || signal.missingCounts) return '–';
+  const arrivals = computeArrivals(lanes.approach, traffic);
   const profile = repeatProfile(green, (arrivals ?? green).length);
   const onGreen = profile.reduce((sum, share, k) => sum + share * (arrivals?.[k] ?? 1), 0);
   return `${Math.round((100 * onGreen) / profile.length)} %`;

@@ -1,17 +1,9 @@
 /** The rows of the controller sheet and of the analysis, for CSV files and for the report. */
 import { describeFlags } from './finding.ts';
-import { labelSignal, type SignalSummary, type UtdfSummary } from './summary.ts';
+import { labelSignal, lengthUnitOf, type SignalSummary, type UtdfSummary } from './summary.ts';
 
 export type SheetCell = string | number | undefined;
 type PhaseSummary = SignalSummary['phases'][number];
-
-const FOOT_M = 0.3048;
-
-/** Lengths are shown in the unit of the Synchro file. */
-export const lengthUnitOf = ({ isMetric }: UtdfSummary) => ({
-  name: isMetric ? 'm' : 'ft',
-  convert: (lengthM: number) => Math.round(isMetric ? lengthM : lengthM / FOOT_M),
-});
 
 const PHASE_ROWS: Readonly<Record<string, (phase: PhaseSummary) => SheetCell>> = {
   Phase: ({ number }) => number,
@@ -25,6 +17,8 @@ const PHASE_ROWS: Readonly<Record<string, (phase: PhaseSummary) => SheetCell>> =
   'All-red (s)': ({ allRedS }) => allRedS,
   'Walk (s)': ({ walkS }) => walkS,
   'Pedestrian clearance (s)': ({ pedestrianClearanceS }) => pedestrianClearanceS,
+  'Average green before (s)': ({ averageGreenS }) => averageGreenS.before.toFixed(1),
+  'Average green after (s)': ({ averageGreenS }) => averageGreenS.after.toFixed(1),
 };
 
 /** Returns a table with one column for each phase. The first row has the phase numbers. */
@@ -59,6 +53,7 @@ export const buildControllerSheet = (
     ['Offset (s)', signal.offsetS.before, signal.offsetS.after],
     ['Offset reference', signal.offsetReference],
     ...tabulatePhases(signal),
+    ...signal.unmetLimits.map(({ message }) => ['Check', `a limit is not met: ${message}`]),
     ...describeFlags(signal).map((text) => ['Check', text]),
     ...lostCoordination
       .filter((one) => one.with === signal.id)
@@ -88,6 +83,11 @@ export const buildAnalysisSheet = (summary: UtdfSummary): SheetCell[][] => {
       `LOS ${side}`,
       `median queue ${side} (${unit.name})`,
     ]),
+    `bay (${unit.name})`,
+    ...sides.flatMap((side) => [
+      `95th-percentile queue ${side} (${unit.name})`,
+      `bay overflows ${side}`,
+    ]),
   ];
   const rows = summary.signals.flatMap((signal) =>
     signal.laneGroups.map((group) => [
@@ -107,6 +107,11 @@ export const buildAnalysisSheet = (summary: UtdfSummary): SheetCell[][] => {
           unit.convert(queueM),
         ];
       }),
+      group.storageM && unit.convert(group.storageM),
+      ...sides.flatMap((side) => [
+        unit.convert(group[side].queue95M),
+        group[side].overflowsBay ? 'yes' : 'no',
+      ]),
     ]),
   );
   return [header, ...rows];

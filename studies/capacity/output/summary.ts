@@ -2,21 +2,26 @@
 import type { Controller } from '../../../integrations/synchro/controllers.ts';
 import { formatMovement } from '../../../integrations/synchro/movements.ts';
 import { readUnits } from '../../../integrations/synchro/streets.ts';
+import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
-import { averageDelayS, type GroupPerformance } from '../analysis/performance.ts';
+import { listPedestrianDelaysS } from '../analysis/pedestrian-delay.ts';
+import { averageDelayS, averageStops, type GroupPerformance } from '../analysis/performance.ts';
 import { nameLanes } from '../analysis/volume-checks.ts';
 import type { BeforeAndAfter, SignalResult, UtdfRetiming } from '../retime-utdf.ts';
+import { listUnmetLimits } from '../search/requirements.ts';
+import { summariseStreets } from './street-results.ts';
 
 export type UtdfSummary = ReturnType<typeof summariseUtdfRetiming>;
 export type SignalSummary = ReturnType<typeof summariseSignal>;
 
-const METHOD = 'Highway Capacity Manual 2000, chapter 16, with platoons between signals';
+const METHOD =
+  'Highway Capacity Manual 2000, chapter 16, with average actuated greens and platoons between signals';
 const NOT_MODELLED = [
-  'actuation (every phase runs for its full split)',
+  'gap reduction, detector layout, and the return to coordination after a long crossing',
   'queues that block a lane or another signal',
   'queues from an earlier period',
   'platoons from signals that were not chosen',
-  'delay of pedestrians, and their effect on left turns',
+  'the effect of pedestrians on left turns',
   'parking, bicycles, transit priority and preemption',
 ];
 
@@ -28,23 +33,29 @@ export const mapSides = <T, U>(
   after: convert(after),
 });
 
+const FOOT_M = 0.3048;
+
+/** Lengths are shown in the unit of the Synchro file. */
+export const lengthUnitOf = ({ isMetric }: { readonly isMetric: boolean }) => ({
+  name: isMetric ? 'm' : 'ft',
+  convert: (lengthM: number) => Math.round(isMetric ? lengthM : lengthM / FOOT_M),
+});
+
 /** The word in front also keeps a spreadsheet from reading a name as a formula or a date. */
 export const labelSignal = ({ id, name }: { readonly id: string; readonly name: string }): string =>
   `Signal ${id}${name && ` (${name})`}`;
 
-export const summariseUtdfRetiming = ({
-  input,
-  signals,
-  lostCoordination,
-  warnings,
-}: UtdfRetiming) => {
+export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
+  const { input, signals, lostCoordination, warnings } = retiming;
   const counted = signals.filter((one) => one.hasUsableCounts);
   const before = averageDelayS(counted.flatMap(({ performance }) => performance.before));
   const after = averageDelayS(counted.flatMap(({ performance }) => performance.after));
+  const summaries = signals.map(summariseSignal);
+  const isForced = summaries.some(({ forcedBy }) => forcedBy.length > 0);
+  const change = isForced && after >= before ? ('limits-met' as const) : ('improved' as const);
   return {
-    outcome: signals.every(({ kept }) => kept)
-      ? ('nothing-better' as const)
-      : ('improved' as const),
+    /** `limits-met` if a limit or a crossing forced a timing that has no less delay. */
+    outcome: signals.every(({ kept }) => kept) ? ('nothing-better' as const) : change,
     method: METHOD,
     notModelled: NOT_MODELLED,
     plan: input.tables.plan,
@@ -52,12 +63,31 @@ export const summariseUtdfRetiming = ({
     isMetric: readUnits(input.tables, () => {}).lengthM === 1,
     /** The mean control delay per vehicle and signal. Undefined without usable counts. */
     delayS: before > 0 ? { before, after, changePercent: 100 * (after / before - 1) } : undefined,
-    signals: signals.map(summariseSignal),
+    /** The mean number of stops per vehicle and signal. */
+    stops:
+      before > 0
+        ? {
+            before: averageStops(counted.flatMap(({ performance }) => performance.before)),
+            after: averageStops(counted.flatMap(({ performance }) => performance.after)),
+          }
+        : undefined,
+    pedestrianDelayS: averagePedestrianDelayS(signals),
+    streets: summariseStreets(retiming),
+    signals: summaries,
     /** The chosen controllers that cannot be analysed. A warning gives the reason. */
     skipped: input.ids.filter((id) => !signals.some(({ signal }) => signal.controller.id === id)),
     lostCoordination,
     warnings,
   };
+};
+
+/** Every crossing has the same weight. Returns undefined if there is none. */
+const averagePedestrianDelayS = (signals: readonly SignalResult[]) => {
+  const list = (side: 'before' | 'after') =>
+    signals.flatMap(({ running }) => listPedestrianDelaysS(running[side]));
+  return list('before').length > 0
+    ? { before: computeMean(list('before')), after: computeMean(list('after')) }
+    : undefined;
 };
 
 const grade = (groups: readonly GroupPerformance[]) => {
@@ -66,7 +96,7 @@ const grade = (groups: readonly GroupPerformance[]) => {
 };
 
 const summariseSignal = (result: SignalResult) => {
-  const { signal, kept, timing, reference, performance } = result;
+  const { signal, kept, timing, running, reference, performance } = result;
   const approaches = [...new Set(performance.before.map(({ approach }) => approach))];
   return {
     id: signal.controller.id,
@@ -74,6 +104,12 @@ const summariseSignal = (result: SignalResult) => {
     name: signal.name,
     kept,
     cycleS: mapSides(timing, ({ cycleS }) => cycleS),
+    /** Differs from `cycleS` at a signal without a fixed cycle. */
+    averageCycleS: mapSides(running, ({ cycleS }) => cycleS),
+    /** The limits that the existing timing breaks and the new one meets. */
+    forcedBy: kept ? [] : listUnmetLimits(result, timing.before),
+    unmetLimits: listUnmetLimits(result, timing.after),
+    pedestrianDelayS: averagePedestrianDelayS([result]),
     offsetS: mapSides(timing, ({ offsetS }) => offsetS),
     offsetReference: reference.description,
     phases: summarisePhases(result),
@@ -95,20 +131,25 @@ const summariseSignal = (result: SignalResult) => {
       storageM: before.group.column.storageM,
       ...mapSides(
         { before, after: performance.after[k] ?? before },
-        ({ approach, group, flowVph, ...figures }) => figures,
+        ({ approach, group, flowVph, ...figures }) => ({
+          ...figures,
+          overflowsBay: figures.queue95M > (group.column.storageM ?? Number.POSITIVE_INFINITY),
+        }),
       ),
     })),
   };
 };
 
-const summarisePhases = ({ limits, timing }: SignalResult) =>
+const summarisePhases = ({ limits, timing, running }: SignalResult) =>
   limits.map(({ phase, minimumS, walkS, dontWalkS }, k) => ({
     number: phase.number,
     barrier: phase.barrier,
     ring: phase.ring,
-    position: phase.position,
+    position: timing.after.phases[k]?.position ?? phase.position,
+    positionBefore: phase.position,
     movements: listMovements(timing.before, phase.number),
     splitS: mapSides(timing, ({ phases }) => phases[k]?.splitS ?? 0),
+    averageGreenS: mapSides(running, ({ phases }) => phases[k]?.meanGreenS ?? 0),
     minimumSplitS: minimumS,
     minGreenS: phase.minGreenS,
     yellowS: phase.amberS,
@@ -148,6 +189,8 @@ const listFlags = (result: SignalResult) =>
       yellowS,
       allRedS,
       movements,
+      position,
+      positionBefore,
     }) => {
       const outcome =
         after < minimumSplitS
@@ -163,6 +206,11 @@ const listFlags = (result: SignalResult) =>
           'no-pedestrian-times',
           after < before && !pedestrianClearanceS && mayServeCrossing(result.timing.before, number),
           'the split shrinks, and the file has no pedestrian times for it; if people cross, enter Walk and DontWalk and retime again',
+        ],
+        [
+          'new-order',
+          position !== positionBefore,
+          'the order within the ring changes; enter the new sequence',
         ],
         [
           'short-yellow',

@@ -1,6 +1,6 @@
 /**
- * Protects left-turn arrows at actuated signals. The analysis gives every phase its full split, but
- * an actuated phase ends with its through traffic, and then leaves few gaps for a permitted turn.
+ * Protects left-turn arrows at actuated signals. An actuated phase ends with its through traffic,
+ * so the gaps that its average green offers to a permitted turn are missing in many cycles.
  */
 import {
   changeOf,

@@ -1,12 +1,22 @@
 /**
  * Finds the timing of one system of signals. Each common cycle gets splits for even arrivals and
  * offsets from the bandwidth search. The best few, and the existing timing, are then refined with
- * platoons. Nothing is random, so the same input gives the same result.
+ * platoons. Fewer violations of the requirements always beat a lower cost. Nothing is random,
+ * so the same input gives the same result.
  */
+import { DEFAULT_CYCLES } from '../../retime/retime.ts';
 import { type CycleRange, sumOf } from '../../retime/timing.ts';
 import { HillClimb, type SignalSystem, type Timings } from './hill-climb.ts';
+import {
+  compareViolations,
+  countViolations,
+  fitsCycle,
+  isInRange,
+  type Violations,
+} from './requirements.ts';
 import { findBandOffsetS } from './signal-tree.ts';
 
+export const CYCLE_S_MAX = 240;
 const CYCLE_STEP_S = 5;
 const REFINED_CYCLES = 3;
 /** Longer cycles are not tried once one costs this much more than the best. */
@@ -18,16 +28,35 @@ const REFINEMENTS = [
 ];
 /** A half cycle cuts every other platoon, so it must save this share with even arrivals. */
 const HALF_CYCLE_SAVING_MIN = 0.1;
-/** A new cycle ends the coordination with signals that were not chosen, so it must save this share. */
+/** A new cycle changes every setting, so it must save this share. */
 const NEW_CYCLE_SAVING_MIN = 0.03;
 
-/** Returns the best timings that were found, which may be worse than the existing ones. */
-export const searchSystem = (system: SignalSystem, cycles: CycleRange): Timings => {
-  const starts = [...screenCycles(system, cycles), ...startFromExisting(system, cycles)];
-  const refined = starts.map((start) => {
+interface Candidate {
+  readonly timings: Timings;
+  readonly violations: Violations;
+  readonly cost: number;
+}
+
+const compareCandidates = (a: Candidate, b: Candidate) =>
+  compareViolations(a.violations, b.violations) || a.cost - b.cost;
+
+/**
+ * Returns the best timings that were found, which may be worse than the existing ones. `limit` has
+ * the cycles that the user allows.
+ */
+export const searchSystem = (system: SignalSystem, limit: CycleRange | undefined): Timings => {
+  const cycles = limit ?? findDefaultCycles(system);
+  const starts = [...screenCycles(system, cycles), startFromExisting(system, cycles)];
+  const ranked = starts
+    .map((timings) => ({ timings, violations: countViolations(system.requirements, timings) }))
+    .sort((a, b) => compareViolations(a.violations, b.violations));
+  const fewest = ranked[0]?.violations ?? [];
+  const best = ranked.filter(({ violations }) => compareViolations(violations, fewest) === 0);
+  const refined = best.map(({ timings: start }) => {
     const climb = new HillClimb(system, start);
     climb.improveOffsets(COARSE_SHIFTS_S);
     for (const { stepS, shiftsS } of REFINEMENTS) {
+      climb.improveOrders();
       climb.improveSplits(stepS);
       climb.improveOffsets(shiftsS);
     }
@@ -46,69 +75,93 @@ export const searchSystem = (system: SignalSystem, cycles: CycleRange): Timings 
   return refined.sort((a, b) => a.cost - b.cost)[0]?.timings ?? system.existing;
 };
 
-const isInRange = (cycleS: number, { minS, maxS }: CycleRange) => cycleS >= minS && cycleS <= maxS;
+/** Widens the usual range to the existing cycles, and to those that the minimum splits need. */
+const findDefaultCycles = ({ existing, searches }: SignalSystem): CycleRange => {
+  const usedS = [...existing.values()].map(({ cycleS }) => cycleS);
+  const needsS = [...searches.values()]
+    .map(({ shortestCycleS }) => CYCLE_STEP_S * Math.ceil(shortestCycleS / CYCLE_STEP_S))
+    .filter((needS) => needS <= CYCLE_S_MAX);
+  return {
+    minS: Math.floor(Math.min(DEFAULT_CYCLES.minS, ...usedS)),
+    maxS: Math.ceil(Math.max(DEFAULT_CYCLES.maxS, ...usedS, ...needsS)),
+  };
+};
 
-const startFromExisting = ({ existing, searches }: SignalSystem, cycles: CycleRange): Timings[] => {
-  const fits = [...existing].every(
-    ([signal, { cycleS }]) => !searches.has(signal) || isInRange(cycleS, cycles),
+/** Each signal keeps its own cycle. If that is not allowed, it keeps its timing. */
+const startFromExisting = ({ existing, searches }: SignalSystem, cycles: CycleRange): Timings =>
+  new Map(
+    [...existing].map(([signal, timing]) => [
+      signal,
+      (isInRange(timing.cycleS, cycles) && searches.get(signal)?.findExistingTiming()) || timing,
+    ]),
   );
-  if (!fits) return [];
-  return [
-    new Map(
-      [...existing].map(([signal, timing]) => [
-        signal,
-        searches.get(signal)?.findExistingTiming() ?? timing,
-      ]),
-    ),
-  ];
+
+/** Returns the cycles of the partners that cannot change. They bind unless a user's limit is unmet. */
+const listBindingCyclesS = ({ requirements, existing }: SignalSystem): number[] => {
+  const [unmetLimits] = countViolations(requirements, existing);
+  const movable = new Set([...requirements.keys()].map(({ controller }) => controller.id));
+  return unmetLimits
+    ? []
+    : [...requirements.values()].flatMap(({ partners }) =>
+        partners.flatMap(({ id, cycleS }) => (movable.has(id) ? [] : cycleS)),
+      );
 };
 
 /** Lists the cycles in ascending order, from the shortest that holds every signal's minimum splits. */
-const listCycles = ({ existing, searches }: SignalSystem, { minS, maxS }: CycleRange): number[] => {
+const listCycles = (system: SignalSystem, { minS, maxS }: CycleRange): number[] => {
+  const { existing, searches } = system;
+  const bindingS = listBindingCyclesS(system);
   const needsS = [...searches.values()].map(({ shortestCycleS }) => shortestCycleS);
   const shortestS = Math.max(minS, ...needsS.filter((needS) => needS <= maxS));
   const round = Array.from({ length: maxS / CYCLE_STEP_S }, (_, k) => (k + 1) * CYCLE_STEP_S);
-  const used = [...existing.values()].map(({ cycleS }) => cycleS).filter(Number.isInteger);
-  return [...new Set([shortestS, maxS, ...round, ...used])]
-    .filter((cycleS) => isInRange(cycleS, { minS: shortestS, maxS }))
+  const used = [...existing.values()].map(({ cycleS }) => cycleS);
+  const partners = [...system.requirements.values()].flatMap((one) => one.partners);
+  const fitting = partners.flatMap(({ cycleS }) => [cycleS / 2, cycleS, 2 * cycleS]);
+  return [...new Set([shortestS, maxS, ...round, ...used, ...fitting])]
+    .filter((cycleS) => Number.isInteger(cycleS) && isInRange(cycleS, { minS: shortestS, maxS }))
+    .filter((cycleS) => bindingS.every((otherS) => fitsCycle(cycleS, otherS)))
     .sort((a, b) => a - b);
 };
 
-/** Returns the best timings among those that leave the fewest signals out of the common cycle. */
+/**
+ * Returns the best timings among those that have the fewest violations, and then leave the fewest
+ * signals out of the common cycle.
+ */
 const screenCycles = (system: SignalSystem, cycles: CycleRange): Timings[] => {
-  let leaders: { timings: Timings; cost: number }[] = [];
-  let fewestLeftOut = Number.POSITIVE_INFINITY;
+  let leaders: Candidate[] = [];
   for (const cycleS of listCycles(system, cycles)) {
     const starts = listStarts(system, cycleS, cycles);
     const leftOut = [...system.searches.keys()].filter(
       (signal) => starts[0]?.get(signal)?.cycleS !== cycleS,
     ).length;
-    if (leftOut > fewestLeftOut) continue;
-    if (leftOut < fewestLeftOut) [leaders, fewestLeftOut] = [[], leftOut];
-    const results = starts.map((start) => {
+    const results = starts.flatMap((start) => {
+      const violations = [...countViolations(system.requirements, start), leftOut];
+      if (leaders[0] && compareViolations(violations, leaders[0].violations) > 0) return [];
       const climb = new HillClimb(system, alignOffsets(system, start));
       climb.improveOffsets(COARSE_SHIFTS_S);
-      return climb.settle();
+      return { ...climb.settle(), violations };
     });
-    leaders = [...leaders, ...results].sort((a, b) => a.cost - b.cost).slice(0, REFINED_CYCLES);
+    leaders = [...leaders, ...results].sort(compareCandidates).slice(0, REFINED_CYCLES);
     const limit = HOPELESS_COST_FACTOR * (leaders[0]?.cost ?? 0);
-    if (leftOut === 0 && cycleS % 2 === 0 && results.every(({ cost }) => cost > limit)) break;
+    const isHopeless = ({ cost, violations }: Candidate) => cost > limit && sumOf(violations) === 0;
+    if (cycleS % 2 === 0 && results.length > 0 && results.every(isHopeless)) break;
   }
   return leaders.map(({ timings }) => timings);
 };
 
 /** Returns the timings with the common cycle and, if they differ, those with half cycles. */
-const listStarts = (
-  { existing, searches }: SignalSystem,
-  cycleS: number,
-  cycles: CycleRange,
-): Timings[] => {
+const listStarts = (system: SignalSystem, cycleS: number, cycles: CycleRange): Timings[] => {
+  const { existing, searches } = system;
+  const mayHalve =
+    cycleS % 2 === 0 &&
+    isInRange(cycleS / 2, cycles) &&
+    listBindingCyclesS(system).every((otherS) => otherS <= cycleS);
   const [full, halved] = [new Map(existing), new Map(existing)];
   let halves = 0;
   for (const [signal, search] of searches) {
     const timing = search.findTiming(cycleS);
     if (!timing) continue;
-    const half = cycleS % 2 === 0 && isInRange(cycleS / 2, cycles) && search.findTiming(cycleS / 2);
+    const half = mayHalve && search.findTiming(cycleS / 2);
     const isBetter =
       half &&
       search.computeIsolatedCost(half) <

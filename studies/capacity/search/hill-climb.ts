@@ -4,14 +4,11 @@
  */
 import { assert } from '../../../protocol/assert.ts';
 import { sumOf } from '../../retime/timing.ts';
+import type { ServedTiming } from '../analysis/capacity-profiles.ts';
 import type { Approach, Signal } from '../analysis/network.ts';
-import {
-  computeTraffic,
-  dischargeApproach,
-  type ServedTiming,
-  type Traffic,
-} from '../analysis/platoons.ts';
+import { computeTraffic, dischargeApproach, type Traffic } from '../analysis/platoons.ts';
 import { computeApproachCost } from './objective.ts';
+import type { SignalRequirements } from './requirements.ts';
 import { findBranch, type SignalTree } from './signal-tree.ts';
 import type { SplitSearch } from './split-search.ts';
 
@@ -22,6 +19,8 @@ export interface SignalSystem {
   readonly existing: Timings;
   /** Only signals with a search may change. */
   readonly searches: ReadonlyMap<Signal, SplitSearch>;
+  /** The requirements of the signals that may change. */
+  readonly requirements: ReadonlyMap<Signal, SignalRequirements>;
 }
 
 /** A branch is shifted as a whole only if few approaches cross its boundary. */
@@ -29,6 +28,7 @@ const BOUNDARY_APPROACHES_MAX = 4;
 /** A step must save this many vehicle-seconds per hour, so that settings do not change for nothing. */
 const SAVING_MIN = 20;
 const REPEATS_MAX = 10;
+const ORDER_SHIFTS_S = [0, 6, -6, 12, -12, 18, -18];
 /** Better platoons cannot make up for splits that cost this much more with even arrivals. */
 const ISOLATED_LOSS_MAX = 1.04;
 
@@ -36,6 +36,12 @@ const ISOLATED_LOSS_MAX = 1.04;
 const withDownstream = (approaches: readonly Approach[]): Approach[] => [
   ...new Set([...approaches, ...approaches.flatMap(({ downstream }) => downstream)]),
 ];
+
+/** Returns the approaches whose platoons enter or leave a set of signals. */
+const findBoundary = (moved: ReadonlySet<Signal>): Approach[] =>
+  withDownstream([...moved].flatMap(({ approaches }) => approaches)).filter(
+    ({ signal, feeder }) => feeder && moved.has(signal) !== moved.has(feeder.signal),
+  );
 
 export class HillClimb {
   readonly #system: SignalSystem;
@@ -65,9 +71,7 @@ export class HillClimb {
     for (const signal of searches.keys()) {
       const branch = findBranch(tree, signal, (other) => searches.has(other));
       for (const moved of branch.size > 1 ? [branch, new Set([signal])] : [branch]) {
-        const boundary = withDownstream([...moved].flatMap(({ approaches }) => approaches)).filter(
-          ({ signal: to, feeder }) => feeder && moved.has(to) !== moved.has(feeder.signal),
-        );
+        const boundary = findBoundary(moved);
         if (boundary.length === 0 || (moved.size > 1 && boundary.length > BOUNDARY_APPROACHES_MAX))
           continue;
         const attempt = this.#prepareSteps(withDownstream(boundary));
@@ -97,6 +101,36 @@ export class HillClimb {
             attempt([[signal, shiftTiming(next, byS)]], () => search.isAllowed(next)),
           );
         });
+      }
+    }
+  }
+
+  /**
+   * Tries the other orders of each signal's phases. A new order moves the greens of one direction,
+   * so it is tried with shifts of the signal and of the signals beyond it.
+   */
+  improveOrders(): void {
+    const { tree, searches } = this.#system;
+    for (const [signal, search] of searches) {
+      const reorderings = search.listReorderings(this.#timingOf(signal));
+      if (reorderings.length === 0) continue;
+      const branch = findBranch(tree, signal, (other) => searches.has(other));
+      const beyond = [...branch].filter((other) => other !== signal);
+      const boundary = findBoundary(new Set(beyond));
+      const followers = boundary.length > BOUNDARY_APPROACHES_MAX ? [] : beyond;
+      const starts = followers.map((one) => [one, this.#timingOf(one)] as const);
+      const attempt = this.#prepareSteps(
+        withDownstream(withDownstream([...signal.approaches, ...boundary])),
+      );
+      for (const next of reorderings.filter((one) => search.isAllowed(one))) {
+        for (const ownS of ORDER_SHIFTS_S) {
+          for (const beyondS of followers.length > 0 ? ORDER_SHIFTS_S : [0]) {
+            const shifted = starts.map(
+              ([one, timing]) => [one, shiftTiming(timing, ownS + beyondS)] as const,
+            );
+            attempt([[signal, shiftTiming(next, ownS)], ...shifted]);
+          }
+        }
       }
     }
   }

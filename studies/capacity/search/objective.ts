@@ -1,14 +1,15 @@
 /**
  * The cost that the search minimises, in vehicle-seconds per hour. It is more cautious than the
  * reported delay: arrivals count as fully random, and stops, long waits, nearly full greens and
- * queues that outgrow their lanes cost extra.
+ * queues that outgrow their lanes cost extra. Waits and stops follow the average greens, but each
+ * split must carry its own traffic, so that no phase depends on the time that others leave.
  */
 import { computeIncrementalDelayS } from '../../../machines/coordination/lane-service.ts';
-import type { Services } from '../analysis/capacity-profiles.ts';
+import type { ServedTiming, Services } from '../analysis/capacity-profiles.ts';
 import { isLeft } from '../analysis/lane-groups.ts';
 import type { Approach } from '../analysis/network.ts';
 import { VEHICLE_SPACING_M } from '../analysis/performance.ts';
-import type { Discharges, ServedTiming } from '../analysis/platoons.ts';
+import type { Discharges } from '../analysis/platoons.ts';
 
 /** The time that a vehicle loses by braking and accelerating. */
 const STOP_S = 8;
@@ -45,11 +46,11 @@ export const computeApproachCost = (
   for (const group of groups) {
     const service = services.get(group);
     if (!service) continue;
-    const { degree, capacityVph } = service;
+    const { degree, splitDegree } = service;
     const { flowVph, effectiveLanes, column } = group;
     const { waitS, stopped } = discharges?.get(group) ?? service.isolated;
-    const overflowS = computeIncrementalDelayS(degree, capacityVph);
-    const existingDegree = existing.get(group)?.degree ?? 0;
+    const overflowS = computeIncrementalDelayS(splitDegree, flowVph / splitDegree);
+    const old = existing.get(group);
     const target = isLeft(column) ? LEFT_TURN_DEGREE_TARGET : DEGREE_TARGET;
     const queued = (flowVph * (stopped * cycleS + overflowS)) / 3600;
     const isBay = (column.storageLanes ?? column.lanes) >= column.lanes;
@@ -60,8 +61,8 @@ export const computeApproachCost = (
       flowVph * (waitS + overflowS + STOP_S * stopped) +
       LONG_DELAY.cost * Math.max(0, waitS + overflowS - LONG_DELAY.fromS) +
       SPILLBACK_COST * Math.max(0, spilled) +
-      100 * ABOVE_TARGET_COST * computeExcess(degree, existingDegree, target) +
-      100 * OVERLOAD_COST * computeExcess(degree, existingDegree, 1);
+      100 * ABOVE_TARGET_COST * computeExcess(splitDegree, old?.splitDegree ?? 0, target) +
+      100 * OVERLOAD_COST * computeExcess(degree, old?.degree ?? 0, 1);
   }
   return cost;
 };

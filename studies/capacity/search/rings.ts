@@ -1,4 +1,4 @@
-/** Lays out splits in the rings and barriers of a controller. The order of phases never changes. */
+/** Lays out splits in the rings and barriers of a controller. */
 import { roundToMs, wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
 import { combinePhases, groupByBarrier, type Phase } from '../../../integrations/synchro/phases.ts';
 import { sumOf } from '../../retime/timing.ts';
@@ -6,6 +6,9 @@ import type { Timing } from '../analysis/capacity-profiles.ts';
 
 /** One time in seconds for each phase, in the order of the controller's phases. */
 export type Splits = readonly number[];
+
+/** The indices of two phases. */
+export type PhasePair = readonly [number, number];
 
 export interface Rings {
   readonly phases: readonly Phase[];
@@ -38,6 +41,20 @@ export const readRings = (phases: readonly Phase[]): Rings => {
     .sort((a, b) => sumOf(a.map(Math.abs)) - sumOf(b.map(Math.abs)))
     .slice(0, TRANSFERS_MAX);
   return { phases, barriers, transfers };
+};
+
+/** Exchanges two phases of a ring, by their indices. Their barrier keeps its start. */
+export const swapPhases = (structure: Rings, [a, b]: PhasePair): Rings => {
+  const { phases, barriers } = structure;
+  const swap = (k: number) => (k === a ? b : k === b ? a : k);
+  return {
+    ...structure,
+    phases: phases.map((phase, k) => {
+      const { position, startS } = phases[swap(k)] ?? phase;
+      return { ...phase, position, startS };
+    }),
+    barriers: barriers.map((rings) => rings.map((ring) => ring.map(swap))),
+  };
 };
 
 const measureRingS = (ring: readonly number[], splitsS: Splits) =>

@@ -1,11 +1,17 @@
 /** Determines the minimum split of each phase, and how far the search may shorten it. */
 import type { Warn } from '../../../integrations/synchro/cells.ts';
 import { roundToMs } from '../../../integrations/synchro/cycle-time.ts';
-import { changeOf, type Phase, readPhaseCells } from '../../../integrations/synchro/phases.ts';
+import {
+  changeOf,
+  hasPhaseStarts,
+  type Phase,
+  RECALL,
+  readPhaseCells,
+} from '../../../integrations/synchro/phases.ts';
 import { buildSignalGroups, timingPhasesOf } from '../../../integrations/synchro/signal-groups.ts';
 import type { Tables } from '../../../integrations/synchro/tables.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
-import type { Signal } from '../analysis/network.ts';
+import { isActuated, type Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';
 import { computeArrowReserveS } from './arrow-reserve.ts';
 
@@ -16,6 +22,11 @@ export interface SplitLimit {
   readonly minimumS: number;
   /** The shortest split that the search may choose. */
   readonly floorS: number;
+  /** The splits that every new timing must reach, even if the existing one does not. */
+  readonly required: readonly {
+    readonly code: 'min-green' | 'crossing';
+    readonly neededS: number;
+  }[];
   /** `Walk` and `DontWalk` as the file states them. The import replaces a time of 0 s. */
   readonly walkS: number | undefined;
   readonly dontWalkS: number | undefined;
@@ -26,10 +37,29 @@ const MAX_GREEN_S = { min: -1200, max: 1200 };
 /** Synchro rounds `MaxGreen` and the phase times separately. */
 const ROUNDING_S = 1;
 
-/** `minGreenS` raises the minimum green of every phase that serves vehicles. */
+export interface SplitOptions {
+  /** Raises the minimum green of every phase that serves vehicles. */
+  readonly minGreenS?: number | undefined;
+  /** Makes the splits hold the crossings with push buttons too. */
+  readonly fitCrossings?: boolean | undefined;
+}
+
+/** A crossing runs in each cycle unless an actuated controller serves it only on a push button call. */
+const runsOnCall = ({ controller }: Signal, { hasPushButton, recall }: Phase): boolean =>
+  isActuated(controller) &&
+  hasPushButton &&
+  recall !== RECALL.pedestrian &&
+  recall !== RECALL.restInWalk;
+
 export const computeSplitLimits = (
   signal: Signal,
-  { tables, minGreenS = 0, warn }: { tables: Tables; minGreenS?: number | undefined; warn: Warn },
+  {
+    tables,
+    minGreenS = 0,
+    fitCrossings,
+    reservesArrows,
+    warn,
+  }: SplitOptions & { reservesArrows: boolean; tables: Tables; warn: Warn },
 ): SplitLimit[] => {
   const { controller, approaches } = signal;
   const lamps = buildSignalGroups(controller);
@@ -39,7 +69,10 @@ export const computeSplitLimits = (
     const cells = readPhaseCells(tables, { id: controller.id, number }, warn);
     const greenS = roundToMs(splitS - changeOf(phase));
     const maxGreenS = cells.optional('MaxGreen', MAX_GREEN_S) ?? greenS;
-    if (roundToMs(Math.abs(maxGreenS - greenS)) > ROUNDING_S) {
+    if (
+      hasPhaseStarts(tables, controller.id) &&
+      roundToMs(Math.abs(maxGreenS - greenS)) > ROUNDING_S
+    ) {
       cells.warn(
         `has MaxGreen ${maxGreenS}, but ${greenS} s of green between Start and End`,
         `its existing split is taken as ${splitS} s`,
@@ -61,16 +94,34 @@ export const computeSplitLimits = (
     const crossings = own.filter(({ group }) => group.kind === 'pedestrian');
     // A phase that holds all traffic serves something that the file does not describe, such as a tram.
     const isHold = !hasVehicles && own.length > crossings.length;
+    const crossingSplitS = roundToMs(
+      Math.max(
+        crossingS + changeOf(phase),
+        ...crossings.map(({ group }) => group.minGreenS + changeOf(group)),
+      ),
+    );
     const neededS = Math.max(
       minimumS,
-      Math.ceil(computeArrowReserveS(signal, phase)),
-      ...crossings.map(({ group }) => group.minGreenS + changeOf(group)),
+      reservesArrows ? Math.ceil(computeArrowReserveS(signal, phase)) : 0,
+      crossingSplitS,
     );
+    const holdsCrossing =
+      crossingS > 0 &&
+      (fitCrossings ||
+        !runsOnCall(signal, phase) ||
+        crossings.some(({ group }) => group.recall !== undefined));
+    const required = [
+      ...(hasVehicles && minGreenS > 0
+        ? [{ code: 'min-green', neededS: roundToMs(minGreenS + changeOf(phase)) } as const]
+        : []),
+      ...(holdsCrossing ? [{ code: 'crossing', neededS: crossingSplitS } as const] : []),
+    ];
     const floorS = Math.max(
       isHold || uncounted.includes(number) ? splitS : Math.min(splitS, neededS),
       // No controller cuts a minimum green, so a shorter split would not run as written.
       hasVehicles ? shortestGreenS + changeOf(phase) : 0,
+      ...required.map((one) => one.neededS),
     );
-    return { phase, minimumS, floorS: roundToMs(floorS), walkS, dontWalkS };
+    return { phase, minimumS, floorS: roundToMs(floorS), required, walkS, dontWalkS };
   });
 };

@@ -1,9 +1,12 @@
 /** Finds the splits of one signal for a given cycle, by moving time between its phases. */
 import { roundToMs } from '../../../integrations/synchro/cycle-time.ts';
 import { sumOf } from '../../retime/timing.ts';
-import { createServiceModel } from '../analysis/capacity-profiles.ts';
+import {
+  createServiceModel,
+  type ServedTiming,
+  type Timing,
+} from '../analysis/capacity-profiles.ts';
 import type { Signal } from '../analysis/network.ts';
-import type { ServedTiming } from '../analysis/platoons.ts';
 import { computeApproachCost, isOverloaded } from './objective.ts';
 import {
   fillCycle,
@@ -11,9 +14,11 @@ import {
   layOutSplits,
   measureCycleS,
   measureStaggersS,
+  type PhasePair,
   type Rings,
   type Splits,
   splitsOf,
+  swapPhases,
 } from './rings.ts';
 import type { TimingRules } from './timing-rules.ts';
 
@@ -24,6 +29,8 @@ export interface AdjustableSignal {
   readonly rings: Rings;
   readonly floorsS: Splits;
   readonly rules: TimingRules;
+  /** The phases that may change places, grouped by barrier. */
+  readonly swappable: readonly (readonly PhasePair[])[];
 }
 
 const STEPS_S = [6, 2];
@@ -33,15 +40,18 @@ const STAGGER_MAX_S = 8;
 
 export class SplitSearch {
   readonly #adjustable: AdjustableSignal;
-  readonly #computeServices: ReturnType<typeof createServiceModel>;
+  readonly #serveTiming: (timing: Timing) => ServedTiming;
+  readonly #mayOverload: boolean;
   /** Above the floors, the rules depend on how the rings overlap, so verdicts are cached by that. */
   readonly #verdicts = new Map<string, boolean>();
   /** The best splits for each cycle so far. */
   readonly #best = new Map<number, Splits | undefined>();
 
-  constructor(adjustable: AdjustableSignal) {
+  /** With `mayOverload`, an overload only adds to the cost, because a limit may force it. */
+  constructor(adjustable: AdjustableSignal, { mayOverload }: { mayOverload: boolean }) {
     this.#adjustable = adjustable;
-    this.#computeServices = createServiceModel(adjustable.signal);
+    this.#serveTiming = createServiceModel(adjustable.signal);
+    this.#mayOverload = mayOverload;
   }
 
   get transfers(): readonly Splits[] {
@@ -75,13 +85,23 @@ export class SplitSearch {
       roundToMs(splitS + stepS * (transfer[k] ?? 0)),
     );
     const fits = this.#adjustable.floorsS.every((floorS, k) => (splitsS[k] ?? 0) >= floorS);
-    return fits ? this.#serve(splitsS, timing.offsetS) : undefined;
+    return fits ? this.#serve(splitsS, timing.offsetS, this.#ringsOf(timing)) : undefined;
+  }
+
+  /** Returns the timings that differ from `timing` only in the order within one barrier. */
+  listReorderings(timing: ServedTiming): ServedTiming[] {
+    const current = this.#ringsOf(timing);
+    const listOrders = ([pair, ...others]: readonly PhasePair[]): Rings[] =>
+      pair ? listOrders(others).flatMap((rings) => [rings, swapPhases(rings, pair)]) : [current];
+    return this.#adjustable.swappable
+      .flatMap((pairs) => listOrders(pairs).slice(1))
+      .map((rings) => this.#serve(splitsOf(timing), timing.offsetS, rings));
   }
 
   isAllowed(timing: ServedTiming): boolean {
     return (
-      !isOverloaded(timing.services, this.#adjustable.existing.services) &&
-      this.#keepsRules(splitsOf(timing))
+      (this.#mayOverload || !isOverloaded(timing.services, this.#adjustable.existing.services)) &&
+      this.#keepsRules(splitsOf(timing), this.#ringsOf(timing))
     );
   }
 
@@ -94,14 +114,22 @@ export class SplitSearch {
     );
   }
 
-  #serve(splitsS: Splits, offsetS: number): ServedTiming {
-    const timing = layOutSplits(this.#adjustable.rings, splitsS, offsetS);
-    return { ...timing, services: this.#computeServices(timing) };
+  /** Returns the rings in the order that a timing has. */
+  #ringsOf({ phases }: Timing): Rings {
+    const { rings, swappable } = this.#adjustable;
+    return swappable
+      .flat()
+      .filter(([k]) => phases[k]?.position !== rings.phases[k]?.position)
+      .reduce(swapPhases, rings);
   }
 
-  #keepsRules(splitsS: Splits): boolean {
-    const { rings, rules } = this.#adjustable;
-    const key = `${measureStaggersS(rings, splitsS, STAGGER_MAX_S)}`;
+  #serve(splitsS: Splits, offsetS: number, rings = this.#adjustable.rings): ServedTiming {
+    return this.#serveTiming(layOutSplits(rings, splitsS, offsetS));
+  }
+
+  #keepsRules(splitsS: Splits, rings = this.#adjustable.rings): boolean {
+    const { rules } = this.#adjustable;
+    const key = `${rings.barriers} ${measureStaggersS(rings, splitsS, STAGGER_MAX_S)}`;
     const verdict =
       this.#verdicts.get(key) ?? rules.check(layOutSplits(rings, splitsS, 0)) === undefined;
     this.#verdicts.set(key, verdict);

@@ -5,11 +5,10 @@ import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
 import { describeOutcome } from '../../../studies/capacity/output/finding.ts';
 import { buildStreetDiagrams } from '../../../studies/capacity/output/planned-diagrams.ts';
 import { buildControllerSheet } from '../../../studies/capacity/output/sheets.ts';
-import { retime, street } from './street-fixture.ts';
+import { lock, retime, street } from './street-fixture.ts';
 
-const lock = (text: string) => text.replace(/^(Lock Timings,\d+),0/gm, '$1,1');
 const printSheet = (text: string, options = {}) =>
-  formatSheet(buildControllerSheet(retime(lock(text), options)));
+  formatSheet(buildControllerSheet(retime(lock(text), { minS: 120, ...options })));
 
 test('a sound file gets no remark', () => {
   expect(printSheet(street(1))).not.toMatch(/Check|Warning/);

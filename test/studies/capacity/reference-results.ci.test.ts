@@ -6,6 +6,7 @@ import { readLaneColumns } from '../../../integrations/synchro/lanes.ts';
 import { readTables } from '../../../integrations/synchro/tables.ts';
 import { buildLaneGroups } from '../../../studies/capacity/analysis/lane-groups.ts';
 import { externalData } from '../../external-data.ts';
+import { compareGreens } from './filed-greens.ts';
 import { analyse, street } from './street-fixture.ts';
 
 const hasData = existsSync(externalData('field/capacity'));
@@ -52,10 +53,11 @@ const describeTiming = (name: string): string[] => {
     ...['Walk', 'DontWalk', 'MaxGreen', 'LocalStart', 'Allow RTOR'].map((record) => `${record},1,`),
     row('Start', startS),
     row('End', (k) => startS(k) + (splitsS[k] ?? 0)),
-    row('MinGreen', () => 5),
+    // The examples state the average greens, so the phases may neither gap out nor be skipped.
+    row('MinGreen', (k) => (splitsS[k] ?? 0) - 4),
     row('Yellow', () => 4),
     row('AllRed', () => 0),
-    row('Recall', () => 0),
+    row('Recall', () => 1),
     'PHF,1,1,1,1,1,1,1,1,1,1,1,1,1',
   ];
 };
@@ -95,6 +97,20 @@ describe.skipIf(!hasData)('with reference data', () => {
       const close = errors.filter((error) => error <= 0.03).length;
       console.log(`${file}, ${record}: ${close} of ${errors.length}`);
       expect(close / errors.length).toBeGreaterThanOrEqual(0.9);
+    }
+  });
+
+  test('four in five estimated greens of coordinated signals are within 3 s of ActGreen', () => {
+    const others = ['sedona-optimized', 'i19-ruby-am-110', 'i19-ruby-am-120'];
+    for (const files of [['tempe/UTDF.csv'], others.map((name) => `capacity/utdf/${name}.csv`)]) {
+      const phases = files.flatMap((file) => compareGreens(read(file)));
+      const [share] = ['coordinated', 'actuated'].map((control) => {
+        const own = phases.filter((one) => one.control === control);
+        const close = own.filter(({ meanGreenS, filedS }) => Math.abs(meanGreenS - filedS) <= 3);
+        console.log(`${files}, greens of ${control} signals: ${close.length} of ${own.length}`);
+        return close.length / own.length;
+      });
+      expect(share).toBeGreaterThanOrEqual(0.8);
     }
   });
 

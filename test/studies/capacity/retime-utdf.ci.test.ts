@@ -12,7 +12,7 @@ import {
 } from '../../../studies/capacity/output/sheets.ts';
 import { layOutSplits } from '../../../studies/capacity/search/rings.ts';
 import { assertSafeTiming } from '../../../studies/capacity/written-check.ts';
-import { retime, street } from './street-fixture.ts';
+import { retime, street, withPushButtons } from './street-fixture.ts';
 
 const splitsOf = ({ signals }: ReturnType<typeof retime>) =>
   signals[0]?.phases.map(({ splitS }) => splitS.after) ?? [];
@@ -59,8 +59,8 @@ test.each([
   ],
 ])('the split of a quiet street shrinks to %s', (_, row, splitS) => {
   // With equal left turns, neither ring has to wait for the other at the barrier.
-  const volumes = 'Volume,1,60,140,50,60,140,60,80,900,40,60,600,60';
-  const result = retime(street(1, volumes, row), { minS: 100 });
+  const volumes = 'Volume,1,60,100,50,60,100,60,80,900,40,60,600,60';
+  const result = retime(withPushButtons(street(1, volumes, row)), { minS: 100 });
   expect(result.outcome).toBe('improved');
   expect(splitsOf(result)[3]).toBe(splitS);
   expect(formatSheet(buildControllerSheet(result)).includes('below its minimum of 42.5 s')).toBe(
@@ -112,8 +112,12 @@ describe('searches', () => {
     expect(Math.abs(offsetS - 1570 / 51.3)).toBeLessThan(8);
   });
 
-  test('a cycle that would overload a lane group is not used', () => {
-    expect(retime(street(1), { minS: 70 }).signals[0]?.kept?.code).toBe('no-allowed-timing');
+  test('a cycle that would overload a lane group is used only if it is required', () => {
+    const isOverloaded = (maxS: number) =>
+      retime(street(1, 'Control Type,1,0'), { minS: 70, maxS }).signals[0]?.laneGroups.some(
+        ({ after }) => after.volumeToCapacity > 1,
+      );
+    expect([70, 120].map(isOverloaded)).toEqual([true, false]);
   });
 
   test('an impossible volume does not affect the timing of a neighbour', () => {

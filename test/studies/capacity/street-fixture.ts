@@ -5,6 +5,7 @@ import {
 } from '../../../integrations/synchro/synchro-input.ts';
 import { summariseUtdfRetiming } from '../../../studies/capacity/output/summary.ts';
 import { retimeUtdf } from '../../../studies/capacity/retime-utdf.ts';
+import type { SearchLimits } from '../../../studies/capacity/signal-study.ts';
 import { generateUtdfStreet } from '../../../tools/bench/utdf-street.ts';
 
 /** Each row replaces the last one with its record and node. A new record is added to [Lanes]. */
@@ -17,6 +18,16 @@ export const street = (signals: number, ...rows: readonly string[]): string =>
       : lines.with(at, row).join('\n');
   }, generateUtdfStreet(signals));
 
+export const lock = (text: string): string => text.replace(/^(Lock Timings,\d+),0/gm, '$1,1');
+
+export const withPushButtons = (text: string): string =>
+  text.replace(/^BRP,(\d+)/gm, 'PedCalls,$1,,0,,0,,0,,0\n$&');
+
+export const retimeWith = (text: string, options: SynchroInputOptions & SearchLimits) => {
+  const retiming = retimeUtdf(parseSynchroInput(text, options), { ...options, name: 'street' });
+  return { retiming, text: retiming.text, ...summariseUtdfRetiming(retiming) };
+};
+
 /** Tries only one cycle by default, which keeps the tests quick. */
 export const retime = (
   text: string,
@@ -26,18 +37,11 @@ export const retime = (
     minGreenS,
     ...options
   }: SynchroInputOptions & { minS?: number; maxS?: number; minGreenS?: number } = {},
-) => {
-  const retiming = retimeUtdf(parseSynchroInput(text, options), {
-    name: 'street',
-    cycles: { minS, maxS },
-    minGreenS,
-  });
-  return { retiming, text: retiming.text, ...summariseUtdfRetiming(retiming) };
-};
+) => retimeWith(text, { ...options, cycles: { minS, maxS }, minGreenS });
 
 /** Returns a function that looks up a lane group under the existing timing. */
 export const analyse = (text: string) => {
-  const { signals } = retime(text.replace(/^(Lock Timings,\d+),0/gm, '$1,1'));
+  const { signals } = retime(lock(text));
   return (column: string, node = '1') => {
     const group = signals
       .flatMap((one) => one.laneGroups)

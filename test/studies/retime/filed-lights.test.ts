@@ -108,7 +108,7 @@ test('the clearance of road works is fixed, although other signals stay green', 
 
 test.each([
   ['a ramp meter', '2 GrG, 1 yry, 7 rrr', 'ramp meter'],
-  ['conflicting greens', '30 GGG, 3 yyy, 20 rGr, 3 ryr', 'conflicting greens'],
+  ['conflicting greens', '30 GGG, 3 yyy, 20 rGr, 3 ryr', 'conflicting greens in phase 0 (GGG)'],
 ])('a program with %s is kept', async (_, program, reason) => {
   const { light } = await read(program);
   expect(light).toMatchObject({ adjustable: [], keptBecause: expect.stringContaining(reason) });
@@ -124,6 +124,29 @@ test.each([
     program: `30 ${turn}Gr, 3 yyr, 20 rrG, 3 rry`,
   });
   expect(listFiledLights(await readSumoNetwork([network]))[0]?.keptBecause).toEqual(reason);
+});
+
+const readLeftTurn = async (program: string) => {
+  const network = buildNetwork({
+    links: ['W>N l', 'E>W s', 'N>S s'],
+    foes: ['0>1', '0-2', '1-2'],
+    program,
+  });
+  return listFiledLights(await readSumoNetwork([network]))[0] as FiledLight;
+};
+
+test.each([1, 2, 3])(
+  'a direction may start %i s before the oncoming one, and that phase stays fixed',
+  async (leadS) => {
+    const light = await readLeftTurn(`${leadS} Grr, 30 gGr, 4 yyr, 2 rrr, 20 rrG, 3 rry, 2 rrr`);
+    expect(light.keptBecause).toBeUndefined();
+    expect(describeLimits(light)).toBe(`${leadS} [5] 4 2 [5] 3 2`);
+  },
+);
+
+test('a refusal names the phase and the remedy', async () => {
+  const light = await readLeftTurn('20 rrG, 3 rry, 2 rrr, 4 Grr, 30 gGr, 5 yyr, 2 rrr');
+  expect(light.keptBecause).toMatch(/after phase 3 \(Grr\); give it g instead of G/);
 });
 
 test('a program is kept if SUMO would refuse it in an additional file', async () => {
