@@ -148,8 +148,8 @@ const findGroupGreens = (
 type NextFoe = (group: string, permissive: boolean, atS: number) => number;
 
 /**
- * A protected start that is shorter than this cannot hold a green and an amber. It is no arrow, but a
- * direction that starts a little before the oncoming one, so its turn is permissive throughout.
+ * A protected start that is shorter than this cannot hold a green and an amber. It is no arrow, but
+ * a direction that starts a little before the oncoming one, so its turn is permissive throughout.
  */
 const EARLY_START_S = 4;
 

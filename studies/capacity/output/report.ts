@@ -175,7 +175,7 @@ traffic. <strong>Through traffic</strong> passes all signals of a street, and it
 for a walk signal, with the same weight for every crossing.</p>
 <p><strong>Not modelled:</strong> ${notModelled.join('; ')}.</p>
 <p>Unless a limit or a crossing forces it, a new timing is proposed only if it saves at least
-${GAIN_MIN_PERCENT}&nbsp;% of the delay and overloads no lane group. It always passes the safety checker with the
-rules of the existing timing. A <strong>minimum
+${GAIN_MIN_PERCENT}&nbsp;% of the delay and overloads no lane group. It always passes the
+safety checker with the rules of the existing timing. A <strong>minimum
 split</strong> is the larger of minimum green and walk plus pedestrian clearance, plus yellow and
 all-red, and at least the file’s MinSplit. Nothing was measured on the street.</p>`;
