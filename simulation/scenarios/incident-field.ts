@@ -9,6 +9,7 @@ import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf, nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { VoterStatus } from '../../protocol/quorum-status.ts';
 import { type Holdings, listCurrent } from '../checks/command-ledger.ts';
 import type { InvariantName } from '../checks/invariants.ts';
 import { type Finding, RuleChecker } from '../checks/rule-invariants.ts';
@@ -101,16 +102,16 @@ export class Field {
     return this.nodes.filter((node) => !nodes.includes(node));
   }
 
-  /** Returns the voters, as `greenwave status` shows them while all nodes have converged. */
-  listVoters(): string[] {
+  /** Returns the voters, as `greenwave status` shows them on the first node. */
+  listVoters(): readonly VoterStatus[] {
     const status = readQuorumStatus(this.simulation.node(this.nodes[0] ?? '').getSnapshot);
-    return status?.voters.map(({ node }) => node) ?? [];
+    return status?.voters ?? [];
   }
 
   /** True if these nodes are a majority of the voters. */
   hasMajority(nodes: readonly string[]): boolean {
     const voters = this.listVoters();
-    return 2 * voters.filter((node) => nodes.includes(node)).length > voters.length;
+    return 2 * voters.filter(({ node }) => nodes.includes(node)).length > voters.length;
   }
 
   /** Lets time pass. Like every method that waits, it throws a `ViolationError` after a violation. */

@@ -30,6 +30,7 @@ export const foundDistrict = async (field: Field, founding: Founding, rng: Rando
     field.takeImage(first);
   }
   const merging = founding === 'aged' ? others.slice(-1) : [];
+  field.nodes = nodes;
   field.disconnect(merging);
   for (const node of others) {
     field.install(node, { start: merging.includes(node) ? 'alone' : 'plain' });

@@ -1,4 +1,5 @@
 /** Ends an incident: waits until the district has converged, and compares it with the ledger. */
+import { formatVoters } from '../../protocol/quorum-status.ts';
 import { listCurrent } from '../checks/command-ledger.ts';
 import { findConvergenceProblem } from './convergence.ts';
 import type { Field } from './incident-field.ts';
@@ -15,14 +16,29 @@ const QUEUE_MS = 5_000;
 /** Time in which signals that cycle start a green. */
 export const GREEN_INTERVAL_MS = 20_000;
 const POLL_INTERVAL_MS = 500;
+const VOTERS_MAX = 7;
 
-const findProblem = ({ simulation, nodes }: Field): string | undefined => {
+/** The next incident relies on the tolerance of a full set of live voters. */
+const findVoterProblem = (field: Field): string | undefined => {
+  const voters = field.listVoters();
+  const possible = Math.min(VOTERS_MAX, field.nodes.length);
+  const isFull = voters.length % 2 === 1 && voters.length >= possible - 1;
+  return isFull && voters.every(({ isLive }) => isLive)
+    ? undefined
+    : `the voters are ${formatVoters(voters)}`;
+};
+
+const findProblem = (field: Field): string | undefined => {
+  const { simulation, nodes } = field;
   const members = simulation.node(nodes[0] ?? '').observed.replica()?.state.members ?? [];
   const missing = nodes.find((id) => {
     const { storeId } = simulation.node(id).disk;
     return !members.some(({ node, store }) => node === id && store === storeId);
   });
-  return findConvergenceProblem(simulation) ?? (missing && `${missing} is not on the roster`);
+  return (
+    findConvergenceProblem(simulation) ??
+    (missing ? `${missing} is not on the roster` : findVoterProblem(field))
+  );
 };
 
 /** Reconnects and starts all nodes. Returns the time that they needed to converge. */

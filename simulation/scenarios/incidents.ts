@@ -148,7 +148,7 @@ const restoreImage = async (scene: Scene) => {
 /** The disk of a voter fills up. If another node can take its vote, a second voter then fails. */
 const fillDisk = async (scene: Scene) => {
   const { field, rng, focus } = scene;
-  const voters = field.listVoters();
+  const voters = field.listVoters().map(({ node }) => node);
   const [full = '', second = ''] = rng.shuffle(voters);
   const healthy = field.listOthers([full]);
   if (!field.hasMajority(healthy)) return replaceBoards(scene);
