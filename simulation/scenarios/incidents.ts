@@ -138,8 +138,12 @@ const restoreImage = async (scene: Scene) => {
   field.disconnect([image.node]);
   field.restore(image);
   field.simulation.node(image.node).waitsForDistrict = true;
-  field.switchOn([image.node]);
-  await field.wait(rng.between(0, 10_000));
+  // A sole voter raises its term at every start, so it may overtake the term of the district.
+  for (let starts = 1 + rng.below(4); starts > 0; starts -= 1) {
+    field.switchOff([image.node]);
+    field.switchOn([image.node]);
+    await field.wait(rng.between(1_000, 4_000));
+  }
   field.reconnect();
   await field.wait(CONTACT_MS);
   field.install(image.node, { start: 'waiting' });

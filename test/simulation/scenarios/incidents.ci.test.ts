@@ -15,7 +15,7 @@ const runs = [
   { nodes: 3, seed: 83 },
   { nodes: 3, seed: 87 },
   { nodes: 3, seed: 89 },
-  { nodes: 4, seed: 41 },
+  { nodes: 4, seed: 21 },
 ].map(
   (run) =>
     ({ ...run, durationMs: 180_000, faults: 'heavy', maintenance: true, operatorTools }) as const,
