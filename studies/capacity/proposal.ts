@@ -55,16 +55,18 @@ export const proposeTimings = (
 
 /**
  * The analysis cannot see what a new cycle costs the neighbours that were not chosen. They therefore
- * hold the cycle, unless a chosen signal is over capacity, for which the cycle may be the only remedy.
+ * hold the cycle, unless a chosen signal is over capacity or breaks a user's limit.
  */
 const listRequirements = (movable: readonly SignalStudy[]): SignalSystem['requirements'] => {
-  const isOverCapacity = movable.some(({ existing }) =>
-    [...existing.services.values()].some(({ degree }) => degree > 1),
+  const mayLeave = movable.some(
+    (one) =>
+      [...one.existing.services.values()].some(({ degree }) => degree > 1) ||
+      listUnmetLimits(one, one.existing).some(({ code }) => code !== 'crossing'),
   );
   return new Map(
     movable.map((one) => [
       one.signal,
-      { ...one, partners: one.partners.filter(({ isChosen }) => isChosen || !isOverCapacity) },
+      { ...one, partners: one.partners.filter(({ isChosen }) => isChosen || !mayLeave) },
     ]),
   );
 };

@@ -31,7 +31,7 @@ export const describeDisagreement = (
   const isSameDirection = predictedPercent < 0 ? verdict === 'better' : verdict !== 'better';
   return isSameDirection && Math.abs(predictedPercent - mean) <= margin + TOLERANCE_POINTS
     ? undefined
-    : `SUMO does not confirm the prediction: the delay changes by ${formatEstimate(verification)} in the simulation, and by ${formatChange(predictedPercent)} % in the analysis.`;
+    : `SUMO disagrees with the prediction: the delay changes by ${formatEstimate(verification)} in the simulation, and by ${formatChange(predictedPercent)} % in the analysis.`;
 };
 
 /** With `isForced`, a limit or a crossing required the new timing, so it may well be worse. */

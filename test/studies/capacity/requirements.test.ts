@@ -95,6 +95,17 @@ describe('coordination', () => {
     expect(result.lostCoordination).toMatchObject([{ id: '2' }]);
   });
 
+  test('a limit that excludes the cycle does not force half of it for a neighbour that was not chosen', () => {
+    const result = retimeWith(
+      street(2, 'Walk,1,', 'DontWalk,1,', 'MinSplit,1,9,16,9,14,9,16,9,14'),
+      {
+        cycles: { minS: 60, maxS: 90 },
+        signals: ['1'],
+      },
+    );
+    expect(cyclesOf(result)[0]).toBeGreaterThan(60);
+  });
+
   test('without a limit, an existing cycle of 200 s is a candidate', () => {
     const long = retime(street(2), { minS: 200 }).text.replace(
       'Lock Timings,2,0',
@@ -181,9 +192,7 @@ describe('the finding', () => {
         delayChangePercent: { n: 5, mean, margin },
         verdict,
       };
-      expect(describeOutcome(summary, verification).startsWith('SUMO does not confirm')).toBe(
-        disagrees,
-      );
+      expect(describeOutcome(summary, verification).startsWith('SUMO disagrees')).toBe(disagrees);
     },
   );
 
