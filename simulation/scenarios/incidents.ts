@@ -146,6 +146,7 @@ const restoreImage = async (scene: Scene) => {
   }
   field.reconnect();
   await field.wait(CONTACT_MS);
+  await withOperator(field, others, (operator) => operator.order([scene.focus], 'flash'));
   field.install(image.node, { start: 'waiting' });
 };
 

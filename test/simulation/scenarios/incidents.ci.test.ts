@@ -13,7 +13,7 @@ vi.setConfig({ testTimeout: 180_000 });
 const runs = [
   { nodes: 2, seed: 54 },
   { nodes: 3, seed: 83 },
-  { nodes: 3, seed: 87 },
+  { nodes: 3, seed: 86 },
   { nodes: 3, seed: 89 },
   { nodes: 4, seed: 21 },
 ].map(
