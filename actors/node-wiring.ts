@@ -165,7 +165,7 @@ export class NodeWiring {
       clock: clockActor(clock, createTimeOfDay(options, this.districtClock), (event) =>
         sendTimeSensitive(event, 'clock'),
       ),
-      storage: storageActor(options.store, (event) => send(event, 'storage')),
+      storage: storageActor(options.store, clock, (event) => send(event, 'storage')),
       lamps: lampsActor(options.lamps, digestOf, (event) => send(event, 'lamps')),
       sensors: sensorsActor(options.sensors ?? noSensors, (event) => send(event, 'sensors')),
       wire: wireActor({

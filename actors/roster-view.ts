@@ -6,7 +6,7 @@ import { type Replica, tentativeState, votersOf } from '../machines/consensus/re
 import type { Context as Membership } from '../machines/membership/membership.ts';
 import type { State, Voter } from '../protocol/cluster/log-commands.ts';
 import { listOutdatedMembers } from '../protocol/cluster/roster.ts';
-import type { QuorumStatus } from '../protocol/quorum-status.ts';
+import type { QuorumStatus, VoterStatus } from '../protocol/quorum-status.ts';
 import type { GreenwaveNode } from './node-types.ts';
 
 export interface RosterView {
@@ -37,9 +37,18 @@ export const readQuorumStatus = (
   const view = readRosterView(stateOf);
   if (!view) return undefined;
   const { state, voters, liveStoreOf } = view;
-  const peers = (stateOf('electorate')?.context as Electorate | undefined)?.peers ?? [];
+  const electorate = stateOf('electorate')?.context as Electorate | undefined;
+  const peers = electorate?.peers ?? [];
+  const describeVoter = ({ node, store }: Voter): VoterStatus => {
+    if (liveStoreOf(node) !== store) return { node, isLive: false };
+    const cannotWrite =
+      node === electorate?.id
+        ? electorate.cannotWrite
+        : valueAt(peers, node)?.status === 'cannotWrite';
+    return cannotWrite ? { node, isLive: false, cannotWrite } : { node, isLive: true };
+  };
   return {
-    voters: voters.map(({ node, store }) => ({ node, isLive: liveStoreOf(node) === store })),
+    voters: voters.map(describeVoter),
     stopped: state.members.flatMap(({ node }) =>
       valueAt(peers, node)?.status === 'departed' ? node : [],
     ),

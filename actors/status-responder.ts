@@ -9,6 +9,7 @@ import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals
 import { type BusEvent, REPORTED_ORDERS_MAX } from '../protocol/cluster/event.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
 import { watchClocks } from './clock-alarms.ts';
+import { watchCommits } from './commit-alarm.ts';
 import { watchMerges } from './merge-alarms.ts';
 import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
@@ -111,6 +112,7 @@ export const createStatusResponder = (
 
   if (!options.isObserver) {
     watchClocks(wiring, options, alarms);
+    watchCommits(wiring, options, alarms);
     watchRoster(wiring, options, alarms);
     watchMerges(wiring, alarms);
     wiring.watch((emitted) => {

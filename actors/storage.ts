@@ -5,11 +5,15 @@
  * The default store is in memory, so that nothing is written to disk unless the user requests it. A
  * node with an in-memory store is a new voter after every start, which the protocol handles like a
  * lost disk.
+ *
+ * The actor emits `storage.stalled` if the store reports a failure or completes no write for a long
+ * time. The cluster then treats the node's vote like that of a crashed node.
  */
 import { fromCallback } from 'xstate';
 import type { Stored } from '../machines/stored-state.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
+import type { Clock } from './bus/clock.ts';
 
 /** An atomic, durable write to a {@link Store}. `removes` are applied before `puts`. */
 export interface Batch {
@@ -39,8 +43,10 @@ export interface Store {
    *
    * @param batch The key ranges to remove and the values to write.
    * @param done Called when the batch is durable.
+   * @param onFailed May be called instead of `done` if the store can write nothing more. A store
+   * that calls neither counts as failed after ten seconds.
    */
-  write(batch: Batch, done: () => void): void;
+  write(batch: Batch, done: () => void, onFailed?: (reason: string) => void): void;
   /**
    * Clears the store, assigns it a new id and writes initial values, in one durable step. Later
    * writes are ignored; the next incarnation reopens the store.
@@ -98,15 +104,51 @@ export const volatileStore = (
 
 export const storageEvents = ['storage.write', 'storage.reset'] as const;
 
-export const storageActor = (store: Store, deliver: Deliver) =>
+/** A hung write is timed in ticks, so that a pause of the process counts as only one tick. */
+const TICK_MS = 1_000;
+const STALL_TICKS = 10;
+const HUNG_REASON =
+  `the store has completed no write for ${(STALL_TICKS * TICK_MS) / 1000} s, so this node has ` +
+  'stopped voting; check or replace the disk';
+
+export const storageActor = (store: Store, clock: Clock, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {
     let isReset = false;
+    let isStalled = false;
+    let outstandingCount = 0;
+    let timer: unknown;
+
+    const reportStall = (reason: string) => {
+      clock.clearTimeout(timer);
+      if (isStalled) return;
+      isStalled = true;
+      deliver({ type: 'storage.stalled', reason });
+    };
+    const awaitWrite = (ticksLeft = STALL_TICKS) => {
+      if (ticksLeft === 0) return reportStall(HUNG_REASON);
+      timer = clock.setTimeout(() => awaitWrite(ticksLeft - 1), TICK_MS);
+    };
+    const finishWrite = () => {
+      clock.clearTimeout(timer);
+      outstandingCount -= 1;
+      if (outstandingCount > 0) awaitWrite();
+      if (!isStalled) return;
+      isStalled = false;
+      deliver({ type: 'storage.resumed' });
+    };
+
     receive((event) => {
       if (isReset || (event.type !== 'storage.write' && event.type !== 'storage.reset')) return;
       const { owner, ticket, puts } = event;
-      const done = () => deliver({ type: 'storage.written', owner, ticket });
+      const done = () => {
+        finishWrite();
+        deliver({ type: 'storage.written', owner, ticket });
+      };
       isReset = event.type === 'storage.reset';
-      if (event.type === 'storage.write') store.write({ puts, removes: event.removes }, done);
-      else store.reset(() => puts, done);
+      outstandingCount += 1;
+      if (outstandingCount === 1) awaitWrite();
+      if (event.type === 'storage.reset') store.reset(() => puts, done);
+      else store.write({ puts, removes: event.removes }, done, reportStall);
     });
+    return () => clock.clearTimeout(timer);
   });

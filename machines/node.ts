@@ -265,6 +265,7 @@ export const nodeMachine = setup({
             ...baseInput(context),
             stored: context.stored.log,
             planIds: context.filedPlans.map(({ id }) => id),
+            isObserver: context.isObserver,
           }),
         },
         { src: 'progress', systemId: 'progress', input: ({ context }) => baseInput(context) },

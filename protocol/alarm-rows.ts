@@ -24,6 +24,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<AlarmKind, string>> = {
   nodeRetired: 'is retired, but still running',
   nodeLost: 'has failed or is stopped',
   leaderless: 'has no leader',
+  commitsStalled: 'sees no commits',
   leaderStalled: 'could not commit as the leader',
   nodeUnreachable: 'is cut off from TCP or UDP',
   clockDiffers: 'has a wrong clock',

@@ -21,7 +21,7 @@ export const alarmTable = {
    * cluster as a new voter.
    */
   storeFailed: 'urgent',
-  /** The leader lacks committed entries that this node has. */
+  /** This node does not follow a leader, because that leader lacks committed entries. */
   entriesLost: 'urgent',
   /** The node's district file differs from the description that the district has agreed on. */
   descriptionDiffers: 'urgent',
@@ -57,6 +57,8 @@ export const alarmTable = {
   nodeLost: 'passing',
   /** The node has no leader. */
   leaderless: 'passing',
+  /** The node has had a leader, but entries stay uncommitted. */
+  commitsStalled: 'passing',
   /** The node stepped down because it could not commit, and has not reached a leader since. */
   leaderStalled: 'passing',
   /** The leader receives another node's heartbeats, but TCP between the two fails. */

@@ -7,9 +7,16 @@ const nameSchema = Type.String({ maxLength: 64 });
 
 export const quorumStatusSchema = Type.Object(
   {
-    voters: Type.Array(Type.Object({ node: nameSchema, isLive: Type.Boolean() }), {
-      maxItems: NODES_MAX,
-    }),
+    voters: Type.Array(
+      Type.Object({
+        node: nameSchema,
+        isLive: Type.Boolean(),
+        cannotWrite: Type.Optional(
+          Type.Boolean({ description: 'The voter runs, but its store has failed or hangs.' }),
+        ),
+      }),
+      { maxItems: NODES_MAX },
+    ),
     stopped: Type.Array(nameSchema, {
       maxItems: NODES_MAX,
       description: 'The members that the node has seen stop cleanly.',
@@ -28,9 +35,12 @@ export type VoterStatus = QuorumStatus['voters'][number];
 export const countToleratedFailures = (voters: readonly VoterStatus[]): number =>
   voters.filter(({ isLive }) => isLive).length - (Math.floor(voters.length / 2) + 1);
 
+const formatVoter = ({ node, isLive, cannotWrite }: VoterStatus): string =>
+  isLive ? node : `${node} (${cannotWrite ? 'cannot write' : 'down'})`;
+
 /** Formats the voters, such as `n1, n2, n3 (down); tolerates 0 failures`. */
 export const formatVoters = (voters: readonly VoterStatus[]): string => {
-  const names = voters.map(({ node, isLive }) => (isLive ? node : `${node} (down)`)).sort();
+  const names = voters.map(formatVoter).sort();
   const count = countToleratedFailures(voters);
   const tolerance = `tolerates ${count} ${count === 1 ? 'failure' : 'failures'}`;
   return `${names.join(', ')}; ${count < 0 ? 'no majority' : tolerance}`;

@@ -154,6 +154,15 @@ export class AlarmTracker {
           this.raise('orderExpiryInDoubt', reason, intersection);
         }
         return;
+      case 'storage.stalled':
+        this.raise('storeFailed', event.reason);
+        return;
+      case 'storage.resumed':
+        this.end('storeFailed');
+        return;
+      case 'replica.diverged':
+        if (event.leaders.length === 0) this.end('entriesLost');
+        return;
       case 'progress.stalled':
         this.raise('leaderStalled', event.reason, node);
         return;

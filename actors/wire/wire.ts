@@ -32,6 +32,7 @@ import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { DistrictClock } from '../bus/district-clock.ts';
 import { withTimestamp } from '../bus/event-timestamp.ts';
+import { AddressBook } from './address-book.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { stampCommand } from './command-audit.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
@@ -49,8 +50,6 @@ export const wireEvents = [
   'storage.reset',
 ] as const;
 
-/** Maximum number of peer addresses to store. */
-const ADDRESSES_MAX = 2000;
 /**
  * Replication load counts as high once this many log entries have been sent in consecutive batches
  * that were too large for a datagram. Cluster bootstrap does not reach this threshold.
@@ -77,7 +76,6 @@ const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'wire.proof',
   'membership.announce',
   'membership.contract',
-  'merge.ask',
   'replica.fetch',
   'replica.nack',
   'replica.propose',
@@ -86,6 +84,16 @@ const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
   'timekeeper.ask',
   'arrivals.forecast',
 ]);
+
+/**
+ * An observer asks to follow another cluster only after its own has lost its leader. An earlier
+ * request would take part in the decision about which cluster yields.
+ */
+const mayObserverSend = (message: Message): boolean =>
+  message.type === 'merge.ask'
+    ? message.isLeaderless === true
+    : OBSERVER_MESSAGES.has(message.type);
+
 export interface WireOptions {
   readonly transport: Transport;
   readonly clock: Clock;
@@ -136,7 +144,7 @@ interface EncodedMessage {
 class Wire {
   readonly #node: NodeInput;
   readonly #options: WireOptions;
-  readonly #addresses = new Map<string, Address>();
+  readonly #addresses = new AddressBook();
   readonly #admission: Admission;
   readonly #challenge: FreshnessChallenge | undefined;
   /**
@@ -214,9 +222,10 @@ class Wire {
     else if (event.type === 'election.advanced') this.#admission.onTermEntered(event.term);
     else if (event.type === 'storage.reset') this.#isMuted = true;
     else if (event.type === 'membership.left') this.#admission.onPeerLeft(event.peer);
-    else if (event.type === 'membership.sighted' || event.type === 'membership.joined') {
-      if (this.#addresses.size >= ADDRESSES_MAX && !this.#addresses.has(event.peer)) return;
-      this.#addresses.set(event.peer, { host: event.host, port: event.port });
+    else if (event.type === 'membership.sighted' && event.phase === 'observer') {
+      this.#addresses.setObserver(event.peer, { host: event.host, port: event.port });
+    } else if (event.type === 'membership.sighted' || event.type === 'membership.joined') {
+      this.#addresses.setNode(event.peer, { host: event.host, port: event.port });
       if (event.type === 'membership.joined') {
         this.#admission.onPeerJoined(event.peer, event.peerIncarnation);
       }
@@ -231,11 +240,14 @@ class Wire {
 
   #send({ to, message }: Pick<Send, 'to' | 'message'>): void {
     if (!this.#port || this.#isMuted) return;
-    if (this.#node.isObserver && !OBSERVER_MESSAGES.has(message.type)) return;
+    if (this.#node.isObserver && !mayObserverSend(message)) return;
     const { id, incarnation } = this.#node;
     const timestamp = this.#options.timestamp();
     const counter = ++this.#counter;
-    const sender = { id, group: this.#admission.group, incarnation, counter, timestamp };
+    // Nodes of earlier releases would join the cluster that an observer announces.
+    const isAnonymous = this.#node.isObserver && message.type === 'membership.announce';
+    const group = isAnonymous ? '' : this.#admission.group;
+    const sender = { id, group, incarnation, counter, timestamp };
     const bytes = this.#authenticate(message, (this.#options.encode ?? encode)(message, sender));
     if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
@@ -268,7 +280,7 @@ class Wire {
       this.#reportSent(ALL, encoded);
       return;
     }
-    for (const [peer, address] of this.#addresses) this.#sendOne(peer, address, encoded);
+    for (const [peer, address] of this.#addresses.entries()) this.#sendOne(peer, address, encoded);
   }
 
   #sendOne(name: string, to: Address, encoded: EncodedMessage): void {
@@ -320,7 +332,7 @@ class Wire {
   }
 
   #reportLoss(to: Address, reason: 'reset' | 'refused' | 'unreachable' | 'overflow'): void {
-    for (const [peer, { host, port }] of this.#addresses) {
+    for (const [peer, { host, port }] of this.#addresses.entries()) {
       if (host === to.host && port === to.port)
         this.#options.deliver({ type: 'wire.lost', peer, why: reason });
     }

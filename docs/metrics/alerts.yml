@@ -78,7 +78,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} has committed entries that the leader lacks, because a store was restored from an old backup"
-          action: "Discard or restore the lost entries, as described in docs/operate/installation.md#back-up"
+          action: "Erase no store, and follow docs/operate/installation.md#back-up"
 
   # These conditions may resolve on their own, so the alerts fire only if they persist.
   - name: greenwave-lasting
@@ -104,6 +104,13 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} has no leader"
           action: "Check that a majority of the voters is running and that the network is not partitioned"
+      - alert: GreenwaveCommitsStalled
+        expr: greenwave_alarm{alarm="commitsStalled"} == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} sees no commits, so commands do not take effect"
+          action: "Run greenwave status, and check that a majority of the voters is running and can write"
       - alert: GreenwaveClockDiffers
         expr: max by (district, about) (greenwave_alarm{alarm="clockDiffers"}) == 1
         for: 5m

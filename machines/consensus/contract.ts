@@ -88,7 +88,7 @@ export interface Context {
 
 export type Events =
   | FactOf<'genesis.formed' | 'storage.written' | 'membership.joined' | 'membership.left'>
-  | FactOf<'replica.committed' | 'replica.restored'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'detector.storeChanged'>
   | FactOf<'election.elected' | 'election.lost' | 'clock.due'>;
 
 const TIMER_ID = 'contract:look';
@@ -206,8 +206,8 @@ export const contractMachine = setup({
       return { writtenTicket: event.ticket };
     }),
     updatePeers: assign(({ context, event }) => {
-      assertEvent(event, ['membership.joined', 'membership.left']);
-      if (event.type === 'membership.joined') {
+      assertEvent(event, ['membership.joined', 'membership.left', 'detector.storeChanged']);
+      if (event.type === 'membership.joined' || ('canWrite' in event && event.canWrite)) {
         return { peers: withPair(context.peers, event.peer, event.store) };
       }
       return { peers: withoutPair(context.peers, event.peer) };
@@ -252,6 +252,10 @@ export const contractMachine = setup({
     },
     'membership.joined': { description: 'Records that the peer is live.', actions: 'updatePeers' },
     'membership.left': { description: 'Records that the peer has left.', actions: 'updatePeers' },
+    'detector.storeChanged': {
+      description: 'A peer that cannot write is not waited for.',
+      actions: 'updatePeers',
+    },
     'storage.written': {
       description: 'The configuration is on disk.',
       guard: 'isOwnWrite',

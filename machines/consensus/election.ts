@@ -24,6 +24,8 @@
  * - Follower heartbeats serve as responses to the leader's heartbeats. A leader steps down if it
  *   does not receive them from a majority, if it cannot commit (`progress.ts`), or if its clock
  *   jumps. In the first two cases it campaigns last, because a half-broken host could win again.
+ * - A node that is known to lack committed entries (`lost-entries.ts`) gets no vote and is not
+ *   followed, and its terms are ignored. Raft rules that out, unless a store is rolled back.
  * - A stopping leader transfers leadership to a voter that has acknowledged all entries or, after a
  *   timeout, to the voter with the longest log. Under load, choosing by the latest heartbeats alone
  *   would pick a voter that lacks the last entries and cannot win.
@@ -101,6 +103,8 @@ export interface Context extends LogEnd {
   /** Leader only: the latest heartbeat from each follower. */
   readonly followers: Readonly<Record<string, FollowerReport>>;
   readonly isTransfer: boolean;
+  /** The nodes that have led without entries that this node knows to be committed. */
+  readonly staleLeaders?: readonly string[];
 }
 
 export type Events =
@@ -108,7 +112,29 @@ export type Events =
   | InboundMessageOf<'election.handover' | 'detector.beat' | 'replica.prepare'>
   | FactOf<'detector.suspected' | 'membership.left' | 'storage.written' | 'clock.due'>
   | FactOf<'clock.jumped' | 'contract.changed' | 'progress.stalled'>
-  | FactOf<'replica.appended' | 'replica.configured' | 'replica.drained'>;
+  | FactOf<'replica.appended' | 'replica.configured' | 'replica.drained' | 'replica.diverged'>;
+
+/** True if the message comes from a stale leader, or is the heartbeat of one of its followers. */
+const isFromStaleSide = ({ staleLeaders }: Context, event: Events): boolean =>
+  staleLeaders?.some(
+    (node) =>
+      ('from' in event && event.from === node) ||
+      (event.type === 'detector.beat' && event.leader === node),
+  ) ?? false;
+
+const describeLeaderLoss = ({ timing }: Context, event: Events): string => {
+  switch (event.type) {
+    case 'detector.suspected':
+    case 'membership.left':
+      return event.reason;
+    case 'detector.beat':
+      return 'the leader stepped down';
+    case 'replica.diverged':
+      return 'the leader lacks committed entries';
+    default:
+      return `no heartbeat for ${timing.leaderSilenceMs} ms`;
+  }
+};
 
 const noBackoff = { attempt: 0, slowdown: 1, isOverdue: false };
 
@@ -155,6 +181,7 @@ export const electionMachine = setup({
       return (
         (event.type !== 'detector.beat' || event.leader === event.from) &&
         event.from !== context.id &&
+        !isFromStaleSide(context, event) &&
         (event.term > context.term ||
           // A term has only one leader, so a second node that claims the same term is faulty.
           (event.term === context.term && [event.from, null].includes(context.leader)))
@@ -188,7 +215,12 @@ export const electionMachine = setup({
         'replica.appended',
         'replica.prepare',
       ]);
-      return event.term > context.term && !(event.type === 'election.lean' && event.granted);
+      const isProspective = event.type === 'election.lean' && event.granted;
+      return event.term > context.term && !isProspective && !isFromStaleSide(context, event);
+    },
+    isLeaderStale: ({ context, event }) => {
+      assertEvent(event, 'replica.diverged');
+      return event.leaders.some((node) => node === context.leader);
     },
     isAboutLeader: ({ context, event }) => {
       assertEvent(event, ['detector.suspected', 'membership.left']);
@@ -204,6 +236,7 @@ export const electionMachine = setup({
       return (
         event.from !== context.id &&
         isUpToDate(event, context) &&
+        !isFromStaleSide(context, event) &&
         (event.term > context.term || (event.term === context.term && context.votedFor === null))
       );
     },
@@ -229,7 +262,7 @@ export const electionMachine = setup({
      */
     isVoterLogAhead: ({ context, event }) => {
       assertEvent(event, 'election.lean');
-      return !event.granted && !isUpToDate(context, event);
+      return !event.granted && !isUpToDate(context, event) && !isFromStaleSide(context, event);
     },
     isGrant: ({ context, event }) => {
       assertEvent(event, ['election.lean', 'election.vote']);
@@ -301,6 +334,10 @@ export const electionMachine = setup({
       assertEvent(event, 'replica.configured');
       return { voters: event.voters, formerVoters: event.former ?? [] };
     }),
+    recordStaleLeaders: assign(({ event }) => {
+      assertEvent(event, 'replica.diverged');
+      return { staleLeaders: event.leaders };
+    }),
     recordLogEnd: assign(({ event }) => {
       assertEvent(event, 'replica.appended');
       return { lastTerm: event.term, lastIndex: event.index };
@@ -319,12 +356,7 @@ export const electionMachine = setup({
     }),
     clearLeader: enqueueActions(({ context, event, enqueue }) => {
       if (context.leader === null) return;
-      const reason =
-        event.type === 'detector.suspected' || event.type === 'membership.left'
-          ? event.reason
-          : event.type === 'detector.beat'
-            ? 'the leader stepped down'
-            : `no heartbeat for ${context.timing.leaderSilenceMs} ms`;
+      const reason = describeLeaderLoss(context, event);
       enqueue.assign({ leader: null, lostLeader: context.leader });
       enqueue.emit({ type: 'election.lost', term: context.term, reason });
     }),
@@ -349,14 +381,14 @@ export const electionMachine = setup({
     markUndecided: assign({ isUndecided: true }),
     rejectPreVote: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.poll');
-      if (event.from === context.id) return;
+      if (event.from === context.id || isFromStaleSide(context, event)) return;
       const { from, term } = event;
       enqueue.assign({ rejectedPreVote: { from, term, ...logEndOf(event) } });
       enqueue.emit(buildVoteResponse(context, { type: 'election.lean', to: from, granted: false }));
     }),
     replyToPreVote: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'election.poll');
-      if (event.from === context.id) return;
+      if (event.from === context.id || isFromStaleSide(context, event)) return;
       const granted = event.term > context.term && isUpToDate(event, context);
       const { term } = granted ? event : context;
       enqueue.emit(
@@ -441,8 +473,9 @@ export const electionMachine = setup({
       assertEvent(event, 'detector.beat');
       if (event.leader !== context.id) return {};
       if (event.term !== context.term) return {};
-      const { from, at: receivedAt, store, index } = event;
-      return { followers: { ...context.followers, [from]: { at: receivedAt, store, index } } };
+      const { from, at: receivedAt, store, index, cannotWrite } = event;
+      const report = { at: receivedAt, store, index, ...(cannotWrite && { cannotWrite }) };
+      return { followers: { ...context.followers, [from]: report } };
     }),
     scheduleQuorumCheck: enqueueActions(({ context, event, enqueue }) => {
       const { leaderSilenceMs, placeSpacingMs, beatMs } = context.timing;
@@ -506,6 +539,15 @@ export const electionMachine = setup({
       { description: 'Records the last log index and term.', actions: 'recordLogEnd' },
     ],
     'replica.configured': { description: 'Records the voter set.', actions: 'recordVoters' },
+    'replica.diverged': [
+      {
+        description: 'The leader lacks committed entries: stops following it.',
+        guard: 'isLeaderStale',
+        target: '.follower.leaderless',
+        actions: ['recordStaleLeaders', 'clearLeader'],
+      },
+      { description: 'Records which nodes are not followed.', actions: 'recordStaleLeaders' },
+    ],
     'election.poll': {
       description: 'PreVote request: granted for a higher term and an up-to-date log.',
       actions: 'replyToPreVote',

@@ -8,6 +8,9 @@
  * dead, so that it never depends on a single disk. The exception is a vote that cannot return: that
  * of a retired node, or of a node without a store that has stopped cleanly. A retired leader
  * transfers leadership, and its successor removes it.
+ *
+ * A node whose store cannot write counts as down, although it still runs. Such a leader changes no
+ * voters, and transfers leadership if the other voters have a live majority.
  */
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
@@ -22,6 +25,7 @@ import { isRetired, isSameVoter, VOLATILE_STORE } from '../../protocol/cluster/r
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
+import { isMajority } from './quorum.ts';
 
 /** A dead voter is not removed if fewer than this many live voters would remain. */
 const LIVE_VOTERS_MIN = 3;
@@ -34,9 +38,9 @@ export interface ElectorateInput {
 
 export interface PeerStatus {
   readonly store: string;
-  /** Local time at which the peer joined or left the membership view. */
+  /** Local time at which the peer entered its status. */
   readonly sinceAt: number;
-  readonly status: 'here' | 'failed' | 'departed';
+  readonly status: 'here' | 'failed' | 'departed' | 'cannotWrite';
 }
 
 export interface Context extends ElectorateInput {
@@ -50,15 +54,17 @@ export interface Context extends ElectorateInput {
    * since that time.
    */
   readonly electedAt: number;
+  /** True while this node's own store is stalled. */
+  readonly cannotWrite?: boolean;
 }
 
 export type Events =
   | FactOf<'membership.joined' | 'membership.left' | 'election.elected' | 'election.lost'>
   | FactOf<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
-  | FactOf<'contract.changed'>;
+  | FactOf<'contract.changed' | 'detector.storeChanged'>;
 
-const isRunning = ({ id, store, peers }: Context, voter: Voter): boolean => {
-  if (voter.node === id) return voter.store === store;
+const isRunning = ({ id, store, peers, cannotWrite }: Context, voter: Voter): boolean => {
+  if (voter.node === id) return voter.store === store && !cannotWrite;
   const peer = valueAt(peers, voter.node);
   return peer?.status === 'here' && peer.store === voter.store;
 };
@@ -75,6 +81,7 @@ const listActiveVoters = (context: Context): Voter[] =>
 /** Returns the next voter change that the leader should propose, or undefined if none is needed. */
 export const decideNextChange = (context: Context, now: number): Command | undefined => {
   const { id, store, state, voters, peers, timing } = context;
+  if (context.cannotWrite) return undefined;
   const isLive = (voter: Voter) => isRunning(context, voter);
   const isStable = ({ node }: Voter) =>
     node === id || now - (valueAt(peers, node)?.sinceAt ?? context.electedAt) >= timing.settleMs;
@@ -133,8 +140,10 @@ export const electorateMachine = setup({
       return event.id === TIMER_ID;
     },
     mustTransferLeadership: ({ context }) =>
-      isRetired(context.state, { node: context.id, store: context.store }) &&
-      listActiveVoters(context).length > 0,
+      context.cannotWrite
+        ? isMajority(listActiveVoters(context).length, context)
+        : isRetired(context.state, { node: context.id, store: context.store }) &&
+          listActiveVoters(context).length > 0,
     isTransferDue: and(['isCheckDue', 'mustTransferLeadership']),
     isOtherLeader: ({ context, event }) => {
       assertEvent(event, 'election.elected');
@@ -157,6 +166,13 @@ export const electorateMachine = setup({
       if (!previous || how === 'restarted') return { peers: withoutPair(context.peers, peer) };
       const status = how === 'goodbye' ? ('departed' as const) : ('failed' as const);
       return { peers: withPair(context.peers, peer, { ...previous, sinceAt, status }) };
+    }),
+    recordStore: assign(({ context, event }) => {
+      assertEvent(event, 'detector.storeChanged');
+      const { peer, store, canWrite, at: sinceAt } = event;
+      if (peer === context.id) return { cannotWrite: !canWrite };
+      const status = canWrite ? ('here' as const) : ('cannotWrite' as const);
+      return { peers: withPair(context.peers, peer, { store, sinceAt, status }) };
     }),
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
@@ -201,6 +217,10 @@ export const electorateMachine = setup({
       description: 'Records when and how the peer left.',
       actions: 'updatePeers',
     },
+    'detector.storeChanged': {
+      description: 'A node that cannot write counts as down.',
+      actions: 'recordStore',
+    },
     'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
     'replica.restored': {
       description: 'Restores the state from a snapshot.',
@@ -225,7 +245,7 @@ export const electorateMachine = setup({
       on: {
         'clock.due': [
           {
-            description: 'A retired leader hands over to a voter that stays.',
+            description: 'A leader that is retired or cannot write hands over.',
             guard: 'isTransferDue',
             actions: ['requestTransfer', 'scheduleCheck'],
           },

@@ -18,6 +18,7 @@ export interface FollowerReport {
   readonly at: number;
   readonly store: string;
   readonly index: number;
+  readonly cannotWrite?: boolean;
 }
 
 interface VoterContext {
@@ -89,8 +90,8 @@ export const recentReport = (
 };
 
 /**
- * Chooses the target of a leadership transfer among the live voters: one that has all entries, or
- * else the one with the longest log.
+ * Chooses the target of a leadership transfer among the live voters that can write: one that has
+ * all entries, or else the one with the longest log.
  */
 export const chooseSuccessor = (
   context: LeaderContext & Pick<VoterContext, 'voters'>,
@@ -102,7 +103,7 @@ export const chooseSuccessor = (
       const report = recentReport(context, voter, now);
       const isCaughtUp = caughtUp.includes(voter.node);
       const index = isCaughtUp ? Number.POSITIVE_INFINITY : (report?.index ?? 0);
-      return report ? [{ node: voter.node, index }] : [];
+      return report && !report.cannotWrite ? [{ node: voter.node, index }] : [];
     })
     .sort((a, b) => (a.index === b.index ? (a.node < b.node ? -1 : 1) : b.index - a.index))[0]
     ?.node;

@@ -29,19 +29,20 @@ export const dropPartialSnapshot = (replica: Replica): Replica =>
  * entries are known to match its log.
  */
 export const followLeader = (replica: Replica, term: number, leader: string): Replica =>
-  term === replica.term && leader === replica.leader
+  (term === replica.term && leader === replica.leader) || replica.staleLeaders?.includes(leader)
     ? replica
     : { ...replica, term, leader, matched: replica.commit, serving: null };
 
 /**
- * True if the sender is not this replica's leader: either the sender's term is stale, or the
- * current term has a different leader.
+ * True if the sender is not this replica's leader: its term is stale, the current term has a
+ * different leader, or it lacks committed entries.
  */
 export const isFromOtherLeader = (
   replica: Replica,
   { term, from }: { term: number; from: string },
 ): boolean =>
   term < replica.term ||
+  replica.staleLeaders?.includes(from) === true ||
   (term === replica.term && replica.leader !== null && replica.leader !== from);
 
 /**

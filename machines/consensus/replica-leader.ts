@@ -6,6 +6,7 @@
  * Only entries of the leader's own term are committed by counting replicas (Raft section 5.4.2).
  */
 
+import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
 import {
   ALL,
   CHUNK_CHARS_MAX,
@@ -108,6 +109,8 @@ const reject = (problems: readonly string[]): ProposalResult => ({ problems, tra
 
 export const validateProposal = (replica: Replica, command: Command): ProposalResult => {
   const { log, commit, term } = replica;
+  const malformations = checkCommandFormat(command);
+  if (malformations.length > 0) return reject(malformations);
   if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader can open a term']);

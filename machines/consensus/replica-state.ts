@@ -84,8 +84,9 @@ export interface Replica {
   readonly serving: { readonly index: number; readonly term: number; readonly text: string } | null;
   /** Follower only: the snapshot data received so far. */
   readonly fetched: { readonly index: number; readonly text: string };
-  /** Follower only: the last term in which this node reported lost committed entries. */
-  readonly lossIn?: number;
+  /** The nodes that have led without entries that this node knows to be committed. */
+  readonly staleLeaders?: readonly string[];
+  readonly isObserver?: boolean;
 }
 
 /** The result of a replica transition: the next state and the events to emit. */

@@ -6,6 +6,7 @@
  *
  * Safety:
  * - A follower accepts entries only if the preceding entry matches.
+ * - A follower never overwrites an entry that it knows to be committed (`lost-entries.ts`).
  * - A follower acknowledges only entries that are on its disk and match the leader's log.
  * - An acknowledgement never has a lower term than the node's last vote. The replica receives
  *   `election.advanced` before the vote is sent and, after a restart, before the first message.
@@ -23,6 +24,7 @@
  */
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
 import type {
   AppendRequest,
   Emitted,
@@ -34,7 +36,12 @@ import type { Timing } from '../../protocol/district/timing.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
 import { lastIndexOf } from './log.ts';
-import { buildLossReport, detectLostEntries } from './lost-entries.ts';
+import {
+  detectFork,
+  forgetStaleLeader,
+  handleLossReport,
+  refuseStaleLeader,
+} from './lost-entries.ts';
 import {
   acknowledge,
   appendEntries,
@@ -76,6 +83,8 @@ export interface ReplicaInput {
   readonly stored: StoredLog;
   /** The plans that a proposed timetable may name. If absent, it may name any plan. */
   readonly planIds?: readonly string[];
+  /** True if the node follows the cluster without becoming a member. */
+  readonly isObserver?: boolean;
 }
 
 export type Events =
@@ -85,9 +94,11 @@ export type Events =
   | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat' | 'merge.offer'>
   | FactOf<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
   | FactOf<'storage.written' | 'node.stopping' | 'contract.changed' | 'enrolment.replanned'>
+  | FactOf<'membership.joined' | 'membership.left'>
   | Stamped<AppendRequest>;
 
-const createInitialContext = ({ id, store, timing, stored, planIds }: ReplicaInput): Replica => {
+const createInitialContext = (input: ReplicaInput): Replica => {
+  const { id, store, timing, stored, planIds, isObserver } = input;
   const base = stored.base ?? { index: 0, term: 0, state: initialState([]) };
   const entries = stored.entries.slice(Math.max(0, base.index + 1 - stored.first));
   const log = { offset: base.index, offsetTerm: base.term, entries };
@@ -96,6 +107,7 @@ const createInitialContext = ({ id, store, timing, stored, planIds }: ReplicaInp
     store,
     timing,
     ...(planIds && { planIds }),
+    ...(isObserver && { isObserver }),
     term: entries.at(-1)?.term ?? base.term,
     leader: null,
     base,
@@ -174,6 +186,12 @@ const forwardRequest = (
   { owner, ticket, command }: Stamped<AppendRequest>,
 ): Step => {
   const { leader, id } = replica;
+  // The leader would drop a malformed message without a response.
+  const problems = checkCommandFormat(command);
+  if (problems.length > 0) {
+    const refusal = { problems, transient: false };
+    return { next: replica, emits: [{ type: 'replica.answered', owner, ticket, ...refusal }] };
+  }
   if (leader === null || leader === id) {
     const noLeader = { problems: ['no leader is known'], transient: true };
     return { next: replica, emits: [{ type: 'replica.answered', owner, ticket, ...noLeader }] };
@@ -253,6 +271,10 @@ export const replicaMachine = setup({
       assertEvent(event, 'replica.chunk');
       return event.from === context.leader && event.term === context.term;
     },
+    isAboutStaleLeader: ({ context, event }) => {
+      assertEvent(event, ['membership.joined', 'membership.left']);
+      return context.staleLeaders?.includes(event.peer) === true;
+    },
     isDrained: ({ context }) => isDrained(context),
     isSnapshotInstalled: ({ context }) => context.fetched.text === '' && hasBase(context),
     isLeaderSnapshotAhead: and(['isFromLeader', 'isSnapshotAhead']),
@@ -292,7 +314,11 @@ export const replicaMachine = setup({
     }),
     appendEntries: replicaAction((replica, event) => {
       assertEvent(event, 'replica.prepare');
-      return detectLostEntries(replica, event, appendEntries(replica, event));
+      return refuseStaleLeader(replica, event) ?? appendEntries(replica, event);
+    }),
+    forgetStaleLeader: replicaAction((replica, event) => {
+      assertEvent(event, ['membership.joined', 'membership.left']);
+      return forgetStaleLeader(replica, event.peer);
     }),
     handleLeaderHeartbeat: replicaAction((replica, event) => {
       assertEvent(event, 'detector.beat');
@@ -300,7 +326,7 @@ export const replicaMachine = setup({
     }),
     handleFollowerHeartbeat: replicaAction((replica, event) => {
       assertEvent(event, 'detector.beat');
-      return handleFollowerHeartbeat(replica, event);
+      return detectFork(replica, event) ?? handleFollowerHeartbeat(replica, event);
     }),
     handleAck: replicaAction((replica, event) => {
       assertEvent(event, 'replica.ack');
@@ -308,9 +334,7 @@ export const replicaMachine = setup({
     }),
     handleNack: replicaAction((replica, event) => {
       assertEvent(event, 'replica.nack');
-      const { from, index, lost } = event;
-      if (lost === undefined) return resendAfter(replica, from, index);
-      return { next: replica, emits: [buildLossReport(lost, from, replica.id)] };
+      return handleLossReport(replica, event) ?? resendAfter(replica, event.from, event.index);
     }),
     sendChunk: replicaAction((replica, event) => {
       assertEvent(event, 'replica.fetch');
@@ -401,6 +425,16 @@ export const replicaMachine = setup({
       actions: 'rejectAsFollower',
     },
     'election.advanced': { description: 'Adopts a higher term.', actions: 'advanceTerm' },
+    'membership.joined': {
+      description: 'A stale leader has returned, possibly with another store.',
+      guard: 'isAboutStaleLeader',
+      actions: 'forgetStaleLeader',
+    },
+    'membership.left': {
+      description: 'A stale leader has left the cluster.',
+      guard: 'isAboutStaleLeader',
+      actions: 'forgetStaleLeader',
+    },
   },
   states: {
     alone: {

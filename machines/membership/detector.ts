@@ -28,6 +28,9 @@
  * heartbeats use TCP, because a monitor receives few of them, packet loss then shows up as a delay,
  * and a connection reset is the earliest evidence of a crash.
  *
+ * The heartbeat also states whether the sender's store can write. A node that cannot stays in the
+ * view, so that commands still reach its lamps, and `detector.storeChanged` reports its lost vote.
+ *
  * Rejected alternatives:
  * - Empty `replica.prepare` messages with acknowledgements, which cost each node an extra message.
  * - Sending every heartbeat to all monitors. That takes four times the bandwidth. It would only
@@ -111,6 +114,10 @@ export interface Context extends DetectorInput, MonitoringState {
   readonly commit: number;
   /** The incarnation of each peer that has failed because of a refused connection. */
   readonly refusedBy?: Pairs<number>;
+  /** Whether this node's store is stalled. Absent if it has never been. */
+  readonly cannotWrite?: boolean;
+  /** The peers whose last heartbeat reported a stalled store. */
+  readonly stalledPeers?: readonly string[];
 }
 
 type LivenessEvent = InboundMessageOf<(typeof LIVENESS_EVENTS)[number]>;
@@ -127,7 +134,8 @@ export type Events =
   | FactOf<'clock.due' | 'wire.lost' | 'genesis.formed' | 'node.stopping' | 'enrolment.refused'>
   | FactOf<'membership.joined' | 'membership.left' | 'membership.doubted'>
   | FactOf<'election.advanced' | 'election.elected' | 'election.lost'>
-  | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>;
+  | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>
+  | FactOf<'storage.stalled' | 'storage.resumed'>;
 
 /**
  * Returns the peer whose liveness this event proves, if this node monitors that incarnation of the
@@ -215,6 +223,9 @@ const checkTimeouts = (
   return { peers, outputs };
 };
 
+const withoutStalledPeer = ({ stalledPeers }: Context, peer: string) =>
+  stalledPeers && { stalledPeers: stalledPeers.filter((other) => other !== peer) };
+
 const buildHeartbeat = (to: string, context: Context): Send => {
   const { id, term, leader, store, index, commit, ring } = context;
   const view = () => computeChecksum(ring.filter((entry) => entry.id !== id));
@@ -229,6 +240,7 @@ const buildHeartbeat = (to: string, context: Context): Send => {
       index,
       commit,
       ...(leader === id && { view: view() }),
+      ...(context.cannotWrite && { cannotWrite: true }),
     },
   };
 };
@@ -248,6 +260,13 @@ export const detectorMachine = setup({
     isMonitored: ({ context, event }) => {
       assertEvent(event, ['detector.beat', 'detector.pulse']);
       return findMonitoredPeer(context, event) !== undefined;
+    },
+    hasStoreChanged: ({ context: { stalledPeers, ring }, event }) => {
+      assertEvent(event, 'detector.beat');
+      const wasStalled = stalledPeers?.includes(event.from) ?? false;
+      return (
+        (event.cannotWrite ?? false) !== wasStalled && findEntry(ring, event.from) !== undefined
+      );
     },
     isSuspected: ({ context, event }) => {
       assertEvent(event, LIVENESS_EVENTS);
@@ -270,7 +289,9 @@ export const detectorMachine = setup({
         enqueue.emit(buildHeartbeat(ALL, context));
         return;
       }
-      const sendsToLeader = leader !== null && isVoter(context);
+      // The leader must also know whether it may promote a learner whose store has stalled.
+      const sendsToLeader =
+        leader !== null && (isVoter(context) || context.cannotWrite !== undefined);
       if (sendsToLeader) enqueue.emit(buildHeartbeat(leader, context));
       const monitors = monitorsOf(ring, id);
       const monitor = monitors[nextMonitorIndex % monitors.length] as string;
@@ -289,7 +310,7 @@ export const detectorMachine = setup({
         { ...context, ring, peers: withoutKey(context.peers, peer) },
         now,
       );
-      enqueue.assign({ ring, peers });
+      enqueue.assign({ ring, peers, ...withoutStalledPeer(context, peer) });
       for (const output of outputs) enqueue.emit(output);
     }),
     removePeer: enqueueActions(({ context, event, enqueue }) => {
@@ -297,8 +318,21 @@ export const detectorMachine = setup({
       const ring = withoutEntry(context.ring, event.peer);
       const remaining = { ...context, ring, peers: withoutKey(context.peers, event.peer) };
       const { peers, outputs } = reassignMonitoredPeers(remaining, event.at);
-      enqueue.assign({ ring, peers });
+      enqueue.assign({ ring, peers, ...withoutStalledPeer(context, event.peer) });
       for (const output of outputs) enqueue.emit(output);
+    }),
+    recordOwnStore: enqueueActions(({ context: { id: peer, store }, event, enqueue }) => {
+      assertEvent(event, ['storage.stalled', 'storage.resumed']);
+      const canWrite = event.type === 'storage.resumed';
+      enqueue.assign({ cannotWrite: !canWrite });
+      enqueue.emit({ type: 'detector.storeChanged', peer, store, canWrite });
+    }),
+    recordPeerStore: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'detector.beat');
+      const { from: peer, store, cannotWrite } = event;
+      const others = withoutStalledPeer(context, peer)?.stalledPeers ?? [];
+      enqueue.assign({ stalledPeers: cannotWrite ? [...others, peer] : others });
+      enqueue.emit({ type: 'detector.storeChanged', peer, store, canWrite: !cannotWrite });
     }),
     /**
      * Applies new timing parameters, and recomputes every peer's heartbeat interval and deadline.
@@ -475,6 +509,11 @@ export const detectorMachine = setup({
         actions: ['clearSuspicion', 'recordAlive'],
       },
       {
+        description: "Heartbeat: the peer's store has stalled or resumed.",
+        guard: 'hasStoreChanged',
+        actions: ['recordAlive', 'recordPeerStore'],
+      },
+      {
         description: 'Heartbeat: records its arrival time.',
         guard: 'isMonitored',
         actions: 'recordAlive',
@@ -536,6 +575,11 @@ export const detectorMachine = setup({
       guard: 'isCheckDue',
       actions: 'checkTimeouts',
     },
+    'storage.stalled': {
+      description: 'Reports in heartbeats that this node cannot write.',
+      actions: 'recordOwnStore',
+    },
+    'storage.resumed': { description: 'This node can write again.', actions: 'recordOwnStore' },
     'election.advanced': {
       description: 'Records the term for the heartbeats.',
       actions: assign({ term: ({ event }) => event.term }),

@@ -19,6 +19,9 @@
  * promise, because those nodes can both send and receive. Nodes that discover an existing cluster
  * join it as learners.
  *
+ * A sole voter whose log has forked from that of its cluster (`consensus/lost-entries.ts`) keeps its
+ * store, but restarts under a new cluster name. The two logs then merge like any two clusters.
+ *
  * Departures from the paper:
  * - Proposers take turns in a fixed order instead of at random. The node with the lowest id
  *   proposes first, as soon as all expected nodes are present or after one discovery window. Each
@@ -32,8 +35,8 @@
  *   their own voters, or split promises could leave nodes in a cluster that was never created.
  * - A separate service that issues cluster ids.
  */
-import { and, assertEvent, assign, enqueueActions, not, setup } from 'xstate';
-import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
+import { and, assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
+import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
 import {
   ALL,
   type Ballot,
@@ -108,7 +111,7 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
 export type Events =
   | InboundMessageOf<'genesis.prepare' | 'genesis.promise' | 'genesis.propose' | 'genesis.accept'>
   | FactOf<'membership.sighted' | 'membership.settled' | 'storage.written'>
-  | FactOf<'contract.changed'>;
+  | FactOf<'contract.changed' | 'replica.forked'>;
 
 /** Number of missed announcements after which a discovered node is considered offline. */
 const MISSED_ANNOUNCEMENTS_MAX = 2;
@@ -325,6 +328,13 @@ export const genesisMachine = setup({
       const isKnown = accepted?.genesis === event.group;
       return { group: event.group, voters: isKnown ? accepted.voters : [] };
     }),
+    /** With no founders, the name ranks below that of every cluster that was bootstrapped. */
+    renameCluster: assign(({ context, event }) => {
+      const { generation } = parseClusterRank(context.group);
+      const origin = { generation, founders: 0, ...selfAsVoter(context), round: event.at };
+      return { group: createClusterName(origin) };
+    }),
+    requestRestart: emit(({ context: { group } }) => ({ type: 'merge.yielded' as const, group })),
     persistBallot: enqueueActions(({ context: { promised, accepted, ticket }, enqueue }) => {
       const puts = [{ key: 'genesis', value: { promised, accepted } }];
       enqueue.assign({ ticket: ticket + 1 });
@@ -668,6 +678,28 @@ export const genesisMachine = setup({
         },
       },
     },
-    formed: { description: 'The node belongs to a cluster.', entry: 'reportCluster' },
+    formed: {
+      description: 'The node belongs to a cluster.',
+      entry: 'reportCluster',
+      on: {
+        'replica.forked': {
+          description: "This sole voter's log has forked from that of the cluster.",
+          target: 'renaming',
+          actions: 'renameCluster',
+        },
+      },
+    },
+    renaming: {
+      description: 'Persists a new cluster name for the forked log.',
+      entry: 'persistCluster',
+      on: {
+        'storage.written': {
+          description: 'The new name is on disk.',
+          guard: 'isOwnWrite',
+          target: 'renamed',
+        },
+      },
+    },
+    renamed: { description: 'The node must restart under the new name.', entry: 'requestRestart' },
   },
 });

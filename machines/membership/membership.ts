@@ -209,7 +209,7 @@ const buildAnnouncement = (
     host: context.address?.host ?? '',
     port: context.address?.port ?? 0,
     store: context.store,
-    phase: phase === 'member' && context.isObserver ? 'observer' : phase,
+    phase: context.isObserver ? 'observer' : phase,
     asks,
     versions: [...context.versions],
     ...(context.features && { features: [...context.features] }),
@@ -470,12 +470,14 @@ export const membershipMachine = setup({
         );
         return;
       }
-      const leaderField = leader !== undefined && { leader };
+      // An observer may outlive the cluster that it follows, so it is no evidence of a cluster.
+      const isObserver = phase === 'observer';
+      const leaderField = leader !== undefined && !isObserver && { leader };
       enqueue.emit({
         type: 'membership.sighted',
         peer,
         store,
-        group,
+        group: isObserver ? '' : group,
         phase,
         ...leaderField,
         host,

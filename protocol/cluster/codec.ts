@@ -17,7 +17,7 @@ export const PROTOCOL_VERSION = 1;
  * Maximum nesting depth of a message. Valid messages are at most half as deep. The limit bounds the
  * recursion depth of all code that processes a message.
  */
-const DEPTH_MAX = 32;
+export const DEPTH_MAX = 32;
 
 /**
  * Invalid messages above this size are rejected without a detailed validation error. TypeBox needs
@@ -198,7 +198,7 @@ export const decode = (bytes: Uint8Array): Decoded => {
 /** Returns true if messages of this type are accepted from other clusters of the district. */
 export const hasOpenScope = (type: MessageType): boolean => messages[type].scope === 'open';
 
-const UNSAFE_STRUCTURES = {
+export const UNSAFE_STRUCTURES = {
   'too deep': `nested deeper than ${DEPTH_MAX} levels`,
   prototype: 'contains a __proto__ key',
 };
@@ -209,7 +209,10 @@ type UnsafeStructure = keyof typeof UNSAFE_STRUCTURES;
  * an own property, but copying the object would turn its value into a prototype with unvalidated
  * fields.
  */
-const findUnsafeStructure = (value: unknown, levels: number): UnsafeStructure | undefined => {
+export const findUnsafeStructure = (
+  value: unknown,
+  levels: number,
+): UnsafeStructure | undefined => {
   if (value === null || typeof value !== 'object') return undefined;
   if (levels === 0) return 'too deep';
   if (Object.hasOwn(value, '__proto__')) return 'prototype';

@@ -445,6 +445,7 @@ export const messages = {
       index: count,
       commit: count,
       view: Type.Optional(count),
+      cannotWrite: Type.Optional(Type.Boolean()),
     }),
   },
   /**
@@ -532,6 +533,7 @@ export const messages = {
       index: count,
       /** Index of the last committed entry that the sender has but the leader lacks. */
       lost: Type.Optional(count),
+      isMember: Type.Optional(Type.Boolean()),
     }),
   },
   /** Request from a lagging node for the snapshot at `index`, starting at character `offset`. */
@@ -723,6 +725,10 @@ export const facts = {
   }),
   /** The write batch with this request id (`ticket`) is durable. */
   'storage.written': Type.Object({ owner: text, ticket: count }),
+  /** The store has failed or hangs, so this node can neither vote nor acknowledge entries. */
+  'storage.stalled': Type.Object({ reason }),
+  /** A store that hung has completed a write. */
+  'storage.resumed': Type.Object({}),
   /** A timer set with `clock.wake` has fired. */
   'clock.due': Type.Object({ id: text, atMs: milliseconds }),
   /**
@@ -871,7 +877,8 @@ export const facts = {
   'node.stopping': Type.Object({}),
   /**
    * An announcement was received from a node that belongs to this district and has a compatible
-   * cluster configuration. The announcing node may be in a different cluster.
+   * cluster configuration. The announcing node may be in a different cluster. An observer is
+   * reported without a cluster and a leader.
    */
   'membership.sighted': Type.Object({
     peer,
@@ -929,7 +936,8 @@ export const facts = {
   }),
   /**
    * This node has left its cluster to join another one. The event contains the name of the new
-   * cluster (`group`). The node must now restart and reload its store.
+   * cluster (`group`). The node must now restart and reload its store. A sole voter whose log has
+   * forked also emits this event, with the new name of its own cluster.
    */
   'merge.yielded': Type.Object({ group: nameSchema }),
   /** This node stays apart from the cluster `group`, because moving would discard commands. */
@@ -974,6 +982,8 @@ export const facts = {
   'detector.cleared': Type.Object({ peer }),
   /** The failure detector has declared a peer failed. */
   'detector.failed': Type.Object({ peer, reason }),
+  /** The store of `peer`, which may be this node, has stopped or resumed writing. */
+  'detector.storeChanged': Type.Object({ peer, store: nameSchema, canWrite: Type.Boolean() }),
   /** The node has advanced to a new term. */
   'election.advanced': Type.Object({ term: count }),
   /** `leader` was elected leader in `term`. */
@@ -1013,9 +1023,14 @@ export const facts = {
     reason,
     code: Type.Optional(Type.Enum(['entriesLost'])),
   }),
+  /** This node does not follow these `leaders`, because they lack committed entries. */
+  'replica.diverged': Type.Object({ leaders: Type.Array(nameSchema) }),
+  /** This node is the only voter in its log, but other nodes of the cluster have another log. */
+  'replica.forked': Type.Object({}),
   /**
    * The leader is shutting down and accepts no more commands. The event lists the voters whose logs
-   * are fully up to date (`holders`). A retired leader lists the voters that may succeed it.
+   * are fully up to date (`holders`). A leader that is retired or cannot write lists the voters that
+   * may succeed it.
    */
   'replica.drained': Type.Object({ holders: Type.Array(nameSchema) }),
   /**

@@ -326,6 +326,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       index: 'Last index at which the sender’s log matches the leader’s.',
       commit: 'Commit index of the sender.',
       view: 'Checksum of the leader’s membership list, excluding the leader itself. Only the leader includes this checksum.',
+      cannotWrite:
+        'True while the sender’s store has failed or hangs. The leader then treats its vote like that of a crashed node. In a cluster of more than 16 nodes, such a learner also sends heartbeats to the leader.',
     },
   },
   'detector.pulse': {
@@ -470,6 +472,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       index:
         'Last index at which the sender’s log may match the leader’s. The sender reports its last log index if entries are missing, or its commit index if entries conflict.',
       lost: 'Index of the last committed entry that the sender has but the leader lacks, if any. If `lost` is set, the leader reports the data loss and sends no entries in response.',
+      isMember:
+        'Set together with `lost` by a sender that is not an observer. A leader that is the only voter then continues under a new cluster name.',
     },
   },
   'replica.fetch': {

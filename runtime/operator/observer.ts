@@ -8,8 +8,7 @@
 
 import { realClock } from '../../actors/bus/clock.ts';
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/command-submitter.ts';
-import { createNode, type GreenwaveNode } from '../../actors/node.ts';
-import { volatileStore } from '../../actors/storage.ts';
+import type { GreenwaveNode } from '../../actors/node.ts';
 import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
 import { applyEventToState } from '../../machines/replicated-state/apply-command.ts';
@@ -35,8 +34,9 @@ import { warnIfInsecure } from '../keys/insecure-warning.ts';
 import { assertOperator, loadKeyring } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
-import { newIncarnation, newStoreId } from '../store/level-store.ts';
+import { newStoreId } from '../store/level-store.ts';
 import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
+import { createObserverNode } from './observer-node.ts';
 import { remedyFor } from './status-listener.ts';
 
 /** Timeout for finding a district and receiving its state. */
@@ -109,17 +109,14 @@ const startObserver = async (
     fail = reject;
   });
   failed.catch(() => {});
-  const node = createNode({
+  const node = createObserverNode({
     decode,
     id: `operator-${newStoreId()}`,
     // An observer node controls no intersection, and reads the district's description from the
     // replicated log.
     district: { ...district, intersections: [], links: [], plans: [] },
-    store: volatileStore({ id: newStoreId(), incarnation: newIncarnation() }),
     transport: udpTcp({ discovery: district.discovery, interface: address, peers, keys: keyring }),
     seal: keyring,
-    lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),
-    isObserver: true,
     failed: (reason) => fail(new OperatorError(reason)),
   });
   let hasJoined = false;
@@ -195,7 +192,7 @@ class JoinedObserver implements Observer {
     const rejections = new RejectionReasons();
     const peers = new Set<string>();
     this.#watchers.push(rejections.record, (event) => {
-      if (event.type === 'membership.sighted') peers.add(event.peer);
+      if (event.type === 'membership.sighted' && event.phase !== 'observer') peers.add(event.peer);
     });
     const notFound = `no leader of the district ${name} was found within ${JOIN_TIMEOUT_MS / 1000} s`;
     const cycling = fallbackCycle

@@ -35,16 +35,17 @@ const describeLowTolerance = ({ voters = [], failuresTolerated }: ClusterStatus)
   if (failuresTolerated === undefined || failuresTolerated > 0) return [];
   const listNames = (some: typeof voters) => some.map(({ node }) => node).join(', ');
   const down = listNames(voters.filter(({ isLive }) => !isLive));
+  const remedy = voters.some(({ cannotWrite }) => cannotWrite) ? 'Repair' : 'Start';
   if (failuresTolerated < 0) {
     return [
-      `A majority of the voters is down, so no command can be committed. Start ${down}. ` +
+      `A majority of the voters is down, so no command can be committed. ${remedy} ${down}. ` +
         'If their stores are lost for good, see "greenwave recover --help".',
     ];
   }
   return [
     down === ''
       ? `The district tolerates no failure of ${listNames(voters)}: it has no other voter. Fault tolerance needs three running nodes.`
-      : `The district tolerates no further failure. Start ${down} before you stop another voter.`,
+      : `The district tolerates no further failure. ${remedy} ${down} before you stop another voter.`,
   ];
 };
 

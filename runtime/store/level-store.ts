@@ -154,7 +154,7 @@ const open = async (directory: string, report: StoreReporter, known?: number): P
       id,
       incarnation,
       recovered: contents.recovered,
-      write: (batch, done) => writer.write(batch, done),
+      write: (batch, done, onFailed) => writer.write(batch, done, onFailed),
       reset: (puts, done) => {
         const newMeta = { id: newStoreId(), incarnation };
         const all = [{ key: 'meta', value: newMeta }, ...puts(newMeta.id)];
@@ -273,11 +273,19 @@ interface Disk {
   readonly report: StoreReporter;
 }
 
+interface QueuedWrite {
+  readonly batch: Batch;
+  readonly done: () => void;
+  readonly onFailed: ((reason: string) => void) | undefined;
+}
+
 class Writer {
   readonly #disk: Disk;
   readonly #index: RecordIndex;
   #lastWrite: number;
-  #queue: { batch: Batch; done: () => void }[] = [];
+  #queue: QueuedWrite[] = [];
+  /** The message about the write that failed, if one has. */
+  #failure: string | undefined;
   #isWriting = false;
   #isClosed = false;
 
@@ -295,8 +303,12 @@ class Writer {
     return this.#put([{ puts: [{ key: 'meta', value: meta }], removes: [] }]);
   }
 
-  write(batch: Batch, done: () => void): void {
-    this.#queue.push({ batch, done });
+  write(batch: Batch, done: () => void, onFailed?: (reason: string) => void): void {
+    if (this.#failure !== undefined) {
+      onFailed?.(this.#failure);
+      return;
+    }
+    this.#queue.push({ batch, done, onFailed });
     if (!this.#isWriting) void this.#drain();
   }
 
@@ -318,7 +330,7 @@ class Writer {
         await this.#put(pending.map(({ batch }) => batch));
         for (const { done } of pending) if (!this.#isClosed) done();
       } catch (error) {
-        if (!this.#isClosed) this.#fail(error);
+        if (!this.#isClosed) this.#fail(error, [...pending, ...this.#queue]);
       }
     }
     this.#isWriting = false;
@@ -329,13 +341,14 @@ class Writer {
    * later write follows the failed one. Pending writes never complete, so the node stops voting and
    * acknowledging entries.
    */
-  #fail(error: unknown): void {
+  #fail(error: unknown, writes: readonly QueuedWrite[]): void {
     this.#isClosed = true;
-    this.#disk.report(
+    const reason =
       `the store cannot be written, so this node has stopped voting: ${describeStoreError(error)}; ` +
-        'free up space or repair the disk, then restart the node',
-      'storeFailed',
-    );
+      'free up space or repair the disk, then restart the node';
+    this.#failure = reason;
+    this.#disk.report(reason, 'storeFailed');
+    for (const { onFailed } of writes) onFailed?.(reason);
   }
 
   async #put(batches: readonly Batch[]): Promise<void> {

@@ -65,13 +65,14 @@ export const monitorWrites = (store: Store, { clock, onChange }: WriteMonitorOpt
     elapsedMs = 0;
     schedule();
   };
-  const write: Store['write'] = (batch, done) => {
+  const write: Store['write'] = (batch, done, onFailed) => {
     outstandingCount += 1;
     if (outstandingCount === 1) schedule();
-    store.write(batch, () => {
+    const onWritten = () => {
       finishWrite();
       done();
-    });
+    };
+    store.write(batch, onWritten, onFailed);
   };
   const probe = () => write({ puts: [], removes: [] }, () => {});
   const end = () => {

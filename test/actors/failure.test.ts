@@ -37,7 +37,7 @@ describe('component failures', () => {
       write: () => void requests.push('write'),
       reset: () => void requests.push('reset'),
     };
-    const actor = createActor(storageActor(store, () => {})).start();
+    const actor = createActor(storageActor(store, clock, () => {})).start();
     const write = { type: 'storage.write' as const, owner: 'election', ticket: 1, puts: [] };
     actor.send({ ...write, removes: [], at: clock.now() });
     actor.send({ ...write, type: 'storage.reset', owner: 'merge', at: clock.now() });

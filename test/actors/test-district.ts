@@ -70,6 +70,8 @@ export interface TestNodeOptions {
   readonly inspector?: InspectorFeed;
   readonly feed?: LiveFeed;
   readonly hasContents?: boolean;
+  /** Called when the node must restart in another cluster. */
+  readonly yielded?: () => void;
 }
 
 export class TestDistrict {
@@ -106,6 +108,7 @@ export class TestDistrict {
       failed: (reason) => failures.push(reason),
       isObserver,
       hasContents,
+      ...(options.yielded && { yielded: options.yielded }),
       ...(inspector && { inspect: inspector.inspect }),
       ...(feed && { onSupervisorCreated: feed.attach }),
     });

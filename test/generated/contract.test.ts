@@ -24,6 +24,9 @@ const starts = {
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
   'clock.due': { type: 'clock.due', id: 'contract:stranger', atMs: 1 },
+  'detector.storeChanged': {
+    type: 'detector.storeChanged', peer: 'a', store: 'sa', canWrite: true,
+  },
   'election.elected': { type: 'election.elected', leader: 'b', term: 1 },
   'election.lost': { type: 'election.lost', term: 2, reason: 'a reason' },
   'genesis.formed': {
@@ -61,6 +64,7 @@ const usual = {
 const events = {
   ...usual,
   'clock.due, atMs 0': { ...usual['clock.due'], atMs: 0 },
+  'detector.storeChanged, canWrite false': { ...usual['detector.storeChanged'], canWrite: false },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.lost, term 1': { ...usual['election.lost'], term: 1 },
@@ -122,6 +126,8 @@ given('a node', `
   membership.joined → stays; peers = [[a, sa]]
   membership.joined, store other → stays; peers = [[a, other]]
   membership.left → stays
+  detector.storeChanged → stays; peers = [[a, sa]]
+  detector.storeChanged, canWrite false → stays
   storage.written → stays
   storage.written, owner other → stays
   election.elected → office.leading.quiet
@@ -171,6 +177,7 @@ given('a node; election.elected', `
   in part.resting & office.leading.quiet
   genesis.formed, voters a → stays; group = g
   membership.joined, store other → stays; peers = [[a, other]]
+  detector.storeChanged, canWrite false → stays
   storage.written, owner other → stays
   election.elected → stays
   election.elected, term 2 → stays
@@ -231,6 +238,7 @@ given('a node; election.elected; replica.committed', `
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
   membership.joined, store other → stays; peers = [[a, other]]
+  detector.storeChanged, canWrite false → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
   election.elected, term 2 → stays
@@ -272,6 +280,7 @@ given('a node; election.elected; replica.restored; replica.committed; storage.wr
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
   membership.joined, store other → stays; peers = [[a, other]]
+  detector.storeChanged, canWrite false → stays
   storage.written → part.resting; writtenTicket = 0; no retry of part.telling
   storage.written, owner other, ticket 1 → stays
   election.elected, term 2 → stays
@@ -303,6 +312,7 @@ given('a node; election.elected; replica.restored; replica.committed; storage.wr
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
   membership.joined, store other → stays; peers = [[a, other]]
+  detector.storeChanged, canWrite false → stays
   storage.written → part.resting; writtenTicket = 0; no retry of part.telling
   storage.written, owner other, ticket 1 → stays
   election.elected, term 2 → office.leading.changing; says clock.wake {id: contract:look, atMs: 600}
@@ -339,6 +349,7 @@ given('a node; election.elected; replica.restored; replica.committed; storage.wr
     says contract.changed of 938 characters, digest 6552943389fa1183
     group = g
   membership.joined, store other → stays; peers = [[a, other]]
+  detector.storeChanged, canWrite false → stays
   storage.written → part.resting; writtenTicket = 0; no retry of part.telling
   storage.written, owner other, ticket 1 → stays
   election.elected, term 2 → stays

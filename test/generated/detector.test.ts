@@ -80,6 +80,8 @@ const usual = {
     voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
     index: 0,
   },
+  'storage.resumed': { type: 'storage.resumed' },
+  'storage.stalled': { type: 'storage.stalled', reason: 'a reason' },
   'wire.lost': { type: 'wire.lost', peer: 'a', why: 'reset' },
 };
 const events = {
@@ -90,6 +92,7 @@ const events = {
   'detector.alive, no for': {
     type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
+  'detector.beat, cannotWrite true': { ...usual['detector.beat'], cannotWrite: true },
   'detector.beat, from c, store sc': { ...usual['detector.beat'], from: 'c', store: 'sc' },
   'detector.beat, incarnation 0': { ...usual['detector.beat'], incarnation: 0 },
   'detector.beat, leader a': { ...usual['detector.beat'], leader: 'a' },
@@ -169,6 +172,7 @@ const events = {
   'membership.joined, peer n9, store sn9': {
     ...usual['membership.joined'], peer: 'n9', store: 'sn9',
   },
+  'membership.joined, peerIncarnation 2': { ...usual['membership.joined'], peerIncarnation: 2 },
   'wire.lost, why refused': { ...usual['wire.lost'], why: 'refused' },
 };
 
@@ -196,6 +200,7 @@ given('a node', `
   detector.beat, incarnation 0 → stays
   detector.beat, leader a → stays
   detector.beat, store other → stays
+  detector.beat, cannotWrite true → stays
   detector.pulse → stays
   detector.pulse, incarnation 0 → stays
   detector.pulse, from c → stays
@@ -219,6 +224,12 @@ given('a node', `
   wire.lost → stays
   clock.due → stays
   clock.due, atMs 1 → stays
+  storage.stalled → stays
+    says detector.storeChanged {peer: b, store: sb, canWrite: false}
+    cannotWrite = true
+  storage.resumed → stays
+    says detector.storeChanged {peer: b, store: sb, canWrite: true}
+    cannotWrite = false
   election.advanced → stays; term = 1
   election.elected → stays; term = 1; leader = b
   election.lost → stays
@@ -243,6 +254,9 @@ given('a node; membership.joined', `
   detector.beat → stays; peers.a.intervalsMs = [0]
   detector.beat, leader a → stays; peers.a.intervalsMs = [0]
   detector.beat, store other → stays; peers.a.intervalsMs = [0]
+  detector.beat, cannotWrite true → stays
+    says detector.storeChanged {peer: a, store: sa, canWrite: false}
+    peers.a.intervalsMs = [0]; stalledPeers = [a]
   detector.pulse → stays; peers.a.intervalsMs = [0]
   detector.ask → stays; says wire.send {to: a, message: detector.probe {for: a}}
   wire.lost → stays; says wire.send {to: a, message: detector.probe}
@@ -259,10 +273,31 @@ given('a node; membership.joined', `
     peers.a.status = suspected
 `);
 
+given('a node; membership.joined, peerIncarnation 2', `
+  in quiet
+  detector.beat, cannotWrite true → stays
+    says detector.storeChanged {peer: a, store: sa, canWrite: false}
+    stalledPeers = [a]
+`);
+
 given('a node; membership.joined, peer c, store sc', `
   in quiet
   detector.beat, from c, store sc → stays; peers.c.intervalsMs = [0]
   detector.pulse, from c → stays; peers.c.intervalsMs = [0]
+`);
+
+given('a node; storage.stalled', `
+  in quiet
+  storage.stalled → stays; says detector.storeChanged {peer: b, store: sb, canWrite: false}
+  genesis.formed → beating
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
+      cannotWrite: true}}
+    beat of beating in 320 ms
+`);
+
+given('a node; storage.resumed', `
+  in quiet
+  storage.resumed → stays; says detector.storeChanged {peer: b, store: sb, canWrite: true}
 `);
 
 given('a node; election.advanced', `
@@ -314,6 +349,19 @@ given('a node; membership.joined; membership.left', `
   wait → stays
 `);
 
+given('a node; storage.stalled; genesis.formed', `
+  in beating
+  election.elected → stays
+    says wire.send {to: *, message: detector.beat {term: 1, leader: b, store: sb, index: 0, commit:
+      0, view: 0, cannotWrite: true}}
+    term = 1; leader = b
+    beat of beating in 320 ms
+  wait → stays
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
+      cannotWrite: true}}
+    beat of beating in 320 ms
+`);
+
 given('a node; election.advanced; genesis.formed', `
   in beating
   election.elected → stays
@@ -362,6 +410,11 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe
       = none
   detector.beat, store other → stays
+    says detector.cleared {peer: a}
+    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe
+      = none
+  detector.beat, cannotWrite true → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe

@@ -71,6 +71,7 @@ const usual = {
     voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
     index: 0,
   },
+  'replica.diverged': { type: 'replica.diverged', leaders: ['a'] },
   'replica.drained': { type: 'replica.drained', holders: [] },
   'replica.prepare': {
     type: 'replica.prepare', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1,
@@ -253,6 +254,7 @@ const events = {
     ...usual['replica.configured'],
     voters: [{ node: 'a', store: 'sa' }, { node: 'z', store: 'sb' }, { node: 'c', store: 'sc' }],
   },
+  'replica.diverged, leaders none': { ...usual['replica.diverged'], leaders: [] },
   'replica.drained, holders a': { ...usual['replica.drained'], holders: ['a'] },
   'replica.prepare, from b': { ...usual['replica.prepare'], from: 'b' },
   'replica.prepare, from b, term 2': { ...usual['replica.prepare'], from: 'b', term: 2 },
@@ -298,6 +300,8 @@ given('a node', `
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]; formerVoters =
       [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
     place of follower.leaderless in 150 ms
+  replica.diverged → stays; staleLeaders = [a]
+  replica.diverged, leaders none → stays; staleLeaders = []
   election.poll → stays
     says wire.send {to: a, message: election.lean {term: 2, store: sb, granted: true, lastTerm: 0,
       lastIndex: 0}}
@@ -469,6 +473,26 @@ given('a node; replica.configured, former a b c, voters a c', `
     round of prospective in 150 ms; no place of follower.leaderless
 `);
 
+given('a node; replica.diverged', `
+  in follower.waiting
+  replica.diverged → stays
+  election.claim, transfer true → stays
+    says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0}}
+  election.claim, lastTerm 1 → stays
+    says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0}}
+  election.claim, lastIndex 1 → stays
+    says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0}}
+  election.lean, granted false → stays
+  detector.beat, store other → stays
+  detector.beat, index 1 → stays
+  election.claim, term 1 → stays
+    says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
+      lastIndex: 0}}
+`);
+
 given('a node; election.claim', `
   in follower.voting
   replica.appended, term 3 → follower.leaderless
@@ -544,6 +568,10 @@ given('a node; detector.beat', `
   replica.appended, term 2 → follower.leaderless
     says election.advanced {term: 2}
     term = 2; leader = null; lastTerm = 2; lastIndex = 1
+    place of follower.leaderless in 150 ms; no leaderSilence of follower.following
+  replica.diverged → follower.leaderless
+    says election.lost {term: 1, reason: the leader lacks committed entries}
+    leader = null; lostLeader = a; staleLeaders = [a]
     place of follower.leaderless in 150 ms; no leaderSilence of follower.following
   election.poll → stays
     says wire.send {to: a, message: election.lean {term: 1, store: sb, granted: false, lastTerm: 0,
@@ -690,6 +718,7 @@ given('a node; replica.configured; wait', `
   replica.configured, former a b c → stays
     formerVoters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   replica.configured, voters a c → stays; voters = [{node: a, store: sa}, {node: c, store: sc}]
+  replica.diverged, leaders none → stays; staleLeaders = []
   election.poll, from c → stays
     says wire.send {to: c, message: election.lean {term: 2, store: sb, granted: true, lastTerm: 0,
       lastIndex: 0}}
@@ -916,6 +945,7 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
   replica.configured, former a b c → stays
     formerVoters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   replica.configured, voters a c → stays; voters = [{node: a, store: sa}, {node: c, store: sc}]
+  replica.diverged, leaders none → stays; staleLeaders = []
   election.poll, from c, term 3 → stays
     says wire.send {to: c, message: election.lean {term: 3, store: sb, granted: true, lastTerm: 0,
       lastIndex: 0}}

@@ -35,6 +35,9 @@ const usual = {
     },
     changes: ['timing.retryMs'],
   },
+  'detector.storeChanged': {
+    type: 'detector.storeChanged', peer: 'a', store: 'sa', canWrite: true,
+  },
   'election.elected': { type: 'election.elected', leader: 'b', term: 1 },
   'election.lost': { type: 'election.lost', term: 1, reason: 'a reason' },
   'membership.joined': {
@@ -61,6 +64,12 @@ const usual = {
 const events = {
   ...usual,
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
+  'detector.storeChanged, canWrite false, peer b, store sb': {
+    ...usual['detector.storeChanged'], peer: 'b', store: 'sb', canWrite: false,
+  },
+  'detector.storeChanged, peer b, store sb': {
+    ...usual['detector.storeChanged'], peer: 'b', store: 'sb',
+  },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'replica.committed, command district.admit d, index 3': {
@@ -88,6 +97,8 @@ given('a node', `
   contract.changed → stays; timing.retryMs = 500
   membership.joined → stays; peers = [[a, {store: sa, sinceAt: 0, status: here}]]
   membership.left → stays
+  detector.storeChanged → stays; peers = [[a, {store: sa, sinceAt: 0, status: here}]]
+  detector.storeChanged, peer b, store sb → stays; cannotWrite = false
   replica.configured → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   election.elected → leading; says clock.wake {id: electorate:look, atMs: 600}
@@ -104,6 +115,7 @@ given('a node; membership.joined', `
   in following
   membership.joined → stays
   membership.left → stays; peers = [[a, {store: sa, sinceAt: 0, status: departed}]]
+  detector.storeChanged → stays
 `);
 
 given('a node; replica.configured', `
@@ -138,7 +150,7 @@ given('a node; membership.joined; election.elected', `
     peers = [[a, {store: sa, sinceAt: 0, status: departed}]]
 `);
 
-given('a node; replica.configured; election.elected', `
+given('a node; detector.storeChanged, canWrite false, peer b, store sb; election.elected', `
   in leading
   wait → stays; says clock.wake {id: electorate:look, atMs: 1200}
 `);

@@ -67,6 +67,7 @@ const usual = {
     type: 'membership.sighted', peer: 'a', store: 'sa', group: '', phase: 'member',
     host: '127.0.0.1', port: 6000,
   },
+  'replica.forked': { type: 'replica.forked' },
   'storage.written': { type: 'storage.written', owner: 'other', ticket: 0 },
 };
 const events = {
@@ -319,6 +320,14 @@ given('an observer; membership.settled', `
   membership.sighted, phase observer → stays
 `);
 
+given('a node with a stored cluster; membership.settled', `
+  in formed
+  replica.forked → renaming
+    says storage.write {owner: genesis, ticket: 1, puts: [{key: group, value: {group:
+      0.0.b.898f1a43, voters: [{node: a, store: sa}, {node: b, store: sb}]}}], removes: []}
+    ticket = 1; group = 0.0.b.898f1a43
+`);
+
 given('a node; membership.sighted, peer c, store sc; membership.settled', `
   in groupless.promising
   membership.sighted, peer c, store sc → stays
@@ -446,6 +455,13 @@ given('a node; membership.settled; wait', `
       genesis: n, voters: [{node: a, store: sa}, {node: b, store: sb}], quorum: 2}; windowsWaited =
       0; ticket = 1
     no discovery of groupless.seeking
+`);
+
+given('a node with a stored cluster; membership.settled; replica.forked', `
+  in renaming
+  storage.written, owner genesis, ticket 1 → renamed; says merge.yielded {group: 0.0.b.898f1a43}
+  storage.written, owner genesis → stays
+  storage.written, ticket 1 → stays
 `);
 
 given('a node; membership.sighted; membership.sighted, peer c, store sc; membership.settled', `

@@ -38,7 +38,7 @@ const usual = {
   'contract.changed': { type: 'contract.changed', timing, former: [], changes: [] },
   'detector.beat': {
     type: 'detector.beat', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0, store: 'sa',
-    index: 0, commit: 0,
+    index: 0, commit: 0, cannotWrite: true,
   },
   'detector.failed': { type: 'detector.failed', peer: 'a', reason: 'a reason' },
   'detector.obituary': {
@@ -100,6 +100,7 @@ const events = {
       rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
     },
   },
+  'detector.beat, cannotWrite false': { ...usual['detector.beat'], cannotWrite: false },
   'detector.beat, from c, store sc': { ...usual['detector.beat'], from: 'c', store: 'sc' },
   'detector.beat, incarnation 2': { ...usual['detector.beat'], incarnation: 2 },
   'detector.beat, store other': { ...usual['detector.beat'], store: 'other' },
@@ -768,6 +769,8 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     answer of member.asking in 50 ms; no announce of member.settled
   detector.beat, view 1 → member.asking
     answer of member.asking in 50 ms; no announce of member.settled
+  detector.beat, cannotWrite false → member.asking
+    answer of member.asking in 50 ms; no announce of member.settled
   enrolment.refused → refused.saying
     says wire.send {to: *, message: membership.goodbye {district: d, why: refused}}
     repeat of refused.saying in 50 ms; no announce of member.settled
@@ -854,6 +857,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; co
   detector.beat, term 1 → stays; lastHeartbeatAt = 500
   detector.beat, store other → stays; lastHeartbeatAt = 500
   detector.beat, view 1 → stays; lastHeartbeatAt = 500
+  detector.beat, cannotWrite false → stays; lastHeartbeatAt = 500
   wait → member.settled
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: false, versions: [1, 1], contract: 3f04b27028f68d38, term: 0}}
@@ -1054,6 +1058,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
   membership.view, part 1 → stays
   membership.view, members b → stays
   detector.beat, view 1 → stays
+  detector.beat, cannotWrite false → stays
   detector.obituary, peerIncarnation 1 → stays
   membership.announce, asks false, no features, from b, phase joining, → stays
   membership.challenge, from b, presentMs 3600000, store sz → stays
@@ -1262,6 +1267,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
   detector.beat, term 1 → stays; lastHeartbeatAt = 550
   detector.beat, store other → stays; lastHeartbeatAt = 550
   detector.beat, view 1 → stays; lastHeartbeatAt = 550
+  detector.beat, cannotWrite false → stays; lastHeartbeatAt = 550
   wait → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: false, versions: [1, 1], contract: d09acf241316577d, term: 0}}

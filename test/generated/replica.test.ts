@@ -74,6 +74,11 @@ const usual = {
     type: 'genesis.formed', group: 'g',
     voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
   },
+  'membership.joined': {
+    type: 'membership.joined', peer: 'a', peerIncarnation: 1, store: 'sa', host: '127.0.0.1',
+    port: 6000,
+  },
+  'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
   'merge.offer': {
     type: 'merge.offer', district: 'd', wanted: 'g', store: 'sb', reply: { host: 'h', port: 1 },
     version: { digest: '0000000000000000', term: 1, index: 1 }, state: { voters: [], members: [] },
@@ -99,7 +104,7 @@ const usual = {
   },
   'replica.nack': {
     type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0, index: 0,
-    lost: 1,
+    lost: 1, isMember: true,
   },
   'replica.prepare': {
     type: 'replica.prepare', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0,
@@ -120,6 +125,9 @@ const events = {
   ...usual,
   'detector.beat, commit 1, from b, index 1, leader b, store sb, t': {
     ...usual['detector.beat'], from: 'b', term: 1, leader: 'b', store: 'sb', index: 1, commit: 1,
+  },
+  'detector.beat, commit 1, from b, index 1, leader b, store sb, t (2)': {
+    ...usual['detector.beat'], from: 'b', term: 2, leader: 'b', store: 'sb', index: 1, commit: 1,
   },
   'detector.beat, commit 1, index 1': { ...usual['detector.beat'], index: 1, commit: 1 },
   'detector.beat, commit 1, index 1, no leader, term 1': {
@@ -163,6 +171,7 @@ const events = {
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'enrolment.replanned, plans none': { ...usual['enrolment.replanned'], plans: [] },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
+  'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
   'replica.ack, from b, store sb': { ...usual['replica.ack'], from: 'b', store: 'sb' },
   'replica.ack, from c, store sc': { ...usual['replica.ack'], from: 'c', store: 'sc' },
   'replica.ack, index 2': { ...usual['replica.ack'], index: 2 },
@@ -201,18 +210,34 @@ const events = {
   'replica.fetch, term 1': { ...usual['replica.fetch'], term: 1 },
   'replica.nack, from c, no lost, term 1': {
     type: 'replica.nack', from: 'c', group: 'g', incarnation: 1, bytes: 100, term: 1, index: 0,
+    isMember: true,
   },
   'replica.nack, index 1, no lost, term 1': {
     type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, index: 1,
+    isMember: true,
+  },
+  'replica.nack, isMember false, no lost': {
+    type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0, index: 0,
+    isMember: false,
+  },
+  'replica.nack, isMember false, no lost, term 1': {
+    type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, index: 0,
+    isMember: false,
   },
   'replica.nack, no lost, term 1': {
     type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, index: 0,
+    isMember: true,
   },
   'replica.nack, no lost, term 2': {
     type: 'replica.nack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 2, index: 0,
+    isMember: true,
   },
   'replica.nack, term 1': { ...usual['replica.nack'], term: 1 },
   'replica.prepare, commit 1': { ...usual['replica.prepare'], commit: 1 },
+  'replica.prepare, commit 1, entries 1 term.open, from c, term 1': {
+    ...usual['replica.prepare'], term: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1, from: 'c',
+  },
   'replica.prepare, commit 1, entries 1 term.open, prevIndex 1, prev': {
     ...usual['replica.prepare'], term: 2, prevIndex: 1, prevTerm: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
@@ -228,6 +253,10 @@ const events = {
   'replica.prepare, commit 1, entries 1 term.open, term 1': {
     ...usual['replica.prepare'], term: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
+  },
+  'replica.prepare, commit 1, entries 2 term.open, term 2': {
+    ...usual['replica.prepare'], term: 2,
+    entries: [{ term: 2, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
   },
   'replica.prepare, commit 1, entries none, prevIndex 1': {
     ...usual['replica.prepare'], prevIndex: 1, entries: [], commit: 1,
@@ -306,6 +335,9 @@ given('a node', `
       leader], transient: true}}
   election.advanced → stays; term = 1
   election.advanced, term 0 → stays
+  membership.joined → stays
+  membership.joined, store other → stays
+  membership.left → stays
   genesis.formed → backup
     says replica.restored {index: 0, term: 0, state: {voters: [{node: a, store: sa}, {node: b,
       store: sb}, {node: c, store: sc}], members: []}}
@@ -410,6 +442,14 @@ given('a node; genesis.formed', `
   replica.chunk, data {"voters":[{"node":" → stays
   replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, → stays
   replica.chunk, index 0 → stays
+  replica.prepare, commit 1, entries 1 term.open, from c, term 1 → stays
+    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: a}, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    term = 1; leader = c; log.entries = [{term: 1, command: {kind: term.open, leader: a}}]; commit =
+      1; matched = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
 `);
 
 given('a node; genesis.formed, no voters', `
@@ -426,6 +466,7 @@ given('a node; genesis.formed, no voters', `
     says wire.send {to: c, message: replica.answer {ticket: 0, problems: [this node is not the
       leader], transient: true}}
   election.advanced, term 0 → stays
+  membership.joined, store other → stays
   genesis.formed, no voters → stays
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
@@ -462,6 +503,7 @@ given('a node; genesis.formed, no voters', `
   detector.beat, store other → stays
   detector.beat, index 1 → stays
   replica.nack → stays
+  replica.nack, isMember false, no lost → stays
   replica.fetch → stays
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [no leader is known], transient: true}
@@ -540,8 +582,11 @@ given('a node; genesis.formed; election.elected', `
       [], commit: 0}}
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 1 that a has
-      committed: a store was restored from an old backup. Resubmit the lost changes, and restart a
-      with an empty store once all other nodes are running", code: entriesLost}
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
+      run \\"greenwave recover\\" on its store", code: entriesLost}
+  replica.nack, isMember false, no lost, term 1 → stays
+    says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
       total: 103, data:
@@ -695,15 +740,6 @@ given('a node; genesis.formed; replica.prepare, from c', `
   election.elected, leader a, term 0 → stays
     says replica.appended {index: 1, term: 0, matched: 0, commit: 0}
     leader = a; matched = 0
-  replica.prepare, commit 1, prevIndex 1, term 1 → stays
-    says replica.appended {index: 2, term: 0, matched: 2, commit: 1}
-    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 0,
-      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
-      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
-    term = 1; leader = a; log.entries = [{term: 0, command: {kind: term.open, leader: a}}, {term: 0,
-      command: {kind: term.open, leader: a}}]; commit = 1; matched = 2; ticket = 2; writes =
-      [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
   detector.beat, commit 1, index 1, term 1 → stays
     says replica.appended {index: 1, term: 0, matched: 0, commit: 0}
     says wire.send {to: a, message: replica.nack {term: 1, index: 0}}
@@ -768,6 +804,17 @@ given('a node; genesis.formed, no voters; election.elected, leader a', `
     retry of catchingUp in 600 ms
 `);
 
+given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, from c, term 1', `
+  in backup
+  replica.prepare, commit 1, entries 2 term.open, term 2 → stays
+    says replica.refused {peer: a, reason: "the leader lacks entries up to index 1 that b has
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
+      run \\"greenwave recover\\" on its store", code: entriesLost}
+    says replica.diverged {leaders: [a]}
+    says wire.send {to: a, message: replica.nack {term: 2, index: 1, lost: 1, isMember: true}}
+    term = 2; leader = null; staleLeaders = [a]
+`);
+
 given('a node; genesis.formed; election.elected × 2', `
   in primary
   election.elected, term 2 → stays
@@ -812,6 +859,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
     term = 2; leader = null; matched = 0
     no drain of draining.waiting
   election.advanced → backup; no drain of draining.waiting
+  membership.joined, store other → stays
   genesis.formed, no voters → stays
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
@@ -884,8 +932,11 @@ given('a node; genesis.formed; election.elected; node.stopping', `
       [], commit: 0}}
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 1 that a has
-      committed: a store was restored from an old backup. Resubmit the lost changes, and restart a
-      with an empty store once all other nodes are running", code: entriesLost}
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
+      run \\"greenwave recover\\" on its store", code: entriesLost}
+  replica.nack, isMember false, no lost, term 1 → stays
+    says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
       total: 103, data:
@@ -966,8 +1017,21 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
       [], commit: 0}}
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 1 that a has
-      committed: a store was restored from an old backup. Resubmit the lost changes, and restart a
-      with an empty store once all other nodes are running", code: entriesLost}
+      committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
+      run \\"greenwave recover\\" on its store", code: entriesLost}
+  replica.nack, isMember false, no lost, term 1 → stays
+    says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
+      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+`);
+
+given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, from c, term 1; replica.prepare, commit 1, entries 2 term.open, term 2', `
+  in backup
+  membership.joined → stays; says replica.diverged {leaders: []}; staleLeaders = []
+  membership.joined, store other → stays; says replica.diverged {leaders: []}; staleLeaders = []
+  membership.left → stays; says replica.diverged {leaders: []}; staleLeaders = []
+  detector.beat, commit 1, from b, index 1, leader b, store sb, t (2) → stays
+    says replica.appended {index: 0, term: 0, matched: 0, hasUnflushed: true, commit: 1}
+    leader = b
 `);
 
 given('a node; genesis.formed; election.elected, leader a; replica.request', `

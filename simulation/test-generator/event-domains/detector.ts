@@ -26,6 +26,7 @@ export const detector: EventDomain = {
     'detector.beat leader': [undefined, 'a'],
     'detector.beat index': [1],
     'detector.beat commit': [1],
+    'detector.beat cannotWrite': [undefined, true],
     'detector.beat view': [undefined],
     'election.elected leader': ['b', 'a'],
     'election.elected term': [1, 2],

@@ -89,6 +89,8 @@ export const election: EventDomain = {
     'replica.configured index': [0],
     'replica.drained holders': [['a'], []],
     'detector.beat leader': ({ id }, { from }) => [from, id, undefined],
+    'replica.diverged leaders': [['a'], []],
+    'detector.beat cannotWrite': [undefined],
     'detector.beat view': [undefined],
     'detector.beat commit': [0],
     'detector.beat index': (context) => [logEndOf(context)[1], logEndOf(context)[1] + 1],

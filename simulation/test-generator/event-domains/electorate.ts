@@ -21,6 +21,8 @@ export const electorate: EventDomain = {
   values: {
     'election.elected leader': ['b', 'a'],
     peer: ['a', 'd'],
+    'detector.storeChanged peer': ['a', 'b'],
+    'detector.storeChanged store': (_, { peer }) => [`s${peer}`],
     'membership.joined store': (_, { peer }) => [`s${peer}`],
     'replica.configured voters': [voters, voters.slice(0, 2)],
     'replica.configured index': [0, 2],

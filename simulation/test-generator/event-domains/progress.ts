@@ -13,6 +13,7 @@ export const progress: EventDomain = {
     'detector.beat leader': ['b'],
     'detector.beat index': [0],
     'detector.beat commit': [0],
+    'detector.beat cannotWrite': [undefined],
     'detector.beat view': [undefined],
     'election.elected leader': ['b', 'a'],
     'replica.configured voters': [voters],

@@ -43,6 +43,15 @@ const handover = messageFrom('z', {
   state: { voters: [], members: [] },
   countdowns: {},
 });
+const committedEntryFrom = (leader: string, term: number) =>
+  messageFrom(leader, {
+    type: 'replica.prepare',
+    term,
+    prevIndex: 0,
+    prevTerm: 0,
+    entries: [entry(term)],
+    commit: 1,
+  });
 const snapshotJson = JSON.stringify(state);
 
 export const replica: EventDomain = {
@@ -86,6 +95,9 @@ export const replica: EventDomain = {
     'detector.beat leader': (_: Context, { from }: Fields) => [from, undefined],
     'detector.beat index': indicesNearEnd,
     'detector.beat commit': (context) => [lastIndexOf(context), 0],
+    'detector.beat cannotWrite': [undefined],
+    'membership.left how': ['goodbye'],
+    peer: ['a'],
     'detector.beat view': [undefined],
     'storage.written ticket': (context) => [numberOf(context, 'ticket'), 0],
   },
@@ -121,6 +133,8 @@ export const replica: EventDomain = {
     // Appends entries while an earlier disk write is still pending.
     [clusterFormed, electLeader('b', 1), receive(request), receive(request), receive(request)],
     [clusterFormed, electLeader('a', 1)],
+    // The leader of term 2 lacks the entry that was committed in term 1.
+    [clusterFormed, receive(committedEntryFrom('c', 1)), receive(committedEntryFrom('a', 2))],
     [clusterFormed, electLeader('a', 1), receive(request)],
     [receive({ type: 'genesis.formed', group: 'g' }), electLeader('a', 1), wait],
     [clusterFormed, electLeader('b', 1), receive({ type: 'node.stopping' })],

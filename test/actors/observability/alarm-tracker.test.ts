@@ -239,6 +239,7 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'storeFailed',
     'storeSlow',
     'leaderStalled',
+    'commitsStalled',
     'nodeUnreachable',
     'mergeBlocked',
     'mergeConflict',

@@ -69,6 +69,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   MergeIncomplete: [`greenwave_alarm{${node}, alarm="mergeBlocked"}`],
   NodeRetired: [`greenwave_alarm{${node}, alarm="nodeRetired"}`],
   Leaderless: [`1 greenwave_node_up{${node}}`],
+  CommitsStalled: [`greenwave_alarm{${node}, alarm="commitsStalled"}`],
   ClockDiffers: [`greenwave_alarm{${node}, alarm="clockDiffers", about="n3"}`],
   OrderExpiryInDoubt: [`greenwave_alarm{${node}, alarm="orderExpiryInDoubt"}`],
   SensorFailed: [`greenwave_sensors_failed{${node}}`],

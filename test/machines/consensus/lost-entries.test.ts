@@ -1,12 +1,11 @@
 /**
  * Tests what the leader and a follower report when the leader lacks committed entries because
- * stores were restored from an old backup. Replication continues normally.
+ * stores were restored from an old backup. The follower keeps its log.
  */
 import { describe, expect } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { prove, sends } from '../table.ts';
 import {
-  acked,
   beat,
   elected,
   entry,
@@ -37,33 +36,34 @@ describe('a follower with three committed entries', () => {
     prove<typeof replicaMachine>(() => replica({ steps: COMMITTED }), table);
   const lost = [
     reports('c', 3, 'b'),
-    sends('c', { type: 'replica.nack', term: 2, index: 3, lost: 3 }),
+    { type: 'replica.diverged', leaders: ['c'] },
+    sends('c', { type: 'replica.nack', term: 2, index: 3, lost: 3, isMember: true }),
   ];
   const other = prepare('c', 2, [1, 1], [entry(2, 'c')]);
 
   rows(
     {
-      proves: 'reports a leader that overwrites a committed entry, and still follows that leader',
+      proves: 'reports a leader that would overwrite a committed entry, and keeps its log',
       when: other,
-      emits: [appended, ...lost, stores],
-      context: { log: { entries: [{ term: 1 }, { term: 2 }] } },
+      emits: lost,
+      context: { leader: null, log: { entries: three } },
     },
     {
-      proves: 'acknowledges the replacement entry, because the leader may need it for a majority',
+      proves: 'does not follow that leader in a later term',
       given: [other],
-      when: written(2),
-      emits: [acked('c', 2, 2)],
+      when: elected('c', 3),
+      context: { term: 2, leader: null },
     },
     {
       proves: 'reports a leader whose previous entry conflicts with a committed entry',
       when: prepare('c', 2, [2, 3], [entry(2, 'c')]),
-      emits: [...lost, sends('c', { type: 'replica.nack', index: 3 })],
+      emits: lost,
     },
     {
-      proves: 'reports lost entries only once per term',
+      proves: 'reports lost entries only once',
       given: [prepare('c', 2, [2, 2])],
       when: other,
-      emits: [appended, stores],
+      emits: [],
     },
     {
       proves: 'reports nothing when it receives entries from the leader of an earlier term',

@@ -1,6 +1,6 @@
 /**
  * Tests stores that are restored from an old backup while another node still has the lost entries.
- * Both the leader and that node report the loss, and the cluster keeps operating.
+ * Both the leader and that node report the loss, and the leader keeps committing.
  */
 import { expect, test } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
@@ -82,7 +82,8 @@ test.each(SEEDS)(
     expect(reports()).toEqual([]);
     city.restart('n1');
     await runDespiteViolations(city, 10_000);
-    expect(reports().sort()).toEqual(lost('n1', 'n2', last));
+    // The learner reports the loss again if the leader rejoins its view before the merge.
+    expect([...new Set(reports())].sort()).toEqual(lost('n1', 'n2', last));
     await expectProgress(city);
   },
 );

@@ -1,0 +1,63 @@
+/**
+ * Raises an alarm while a node sees its cluster commit nothing, whatever the cause: `leaderless` if
+ * it has had no leader in that time, and otherwise `commitsStalled`. The alarms that name a cause end
+ * with each new leader, even if that leader cannot commit either.
+ *
+ * Every leader opens its term with an entry. A cluster therefore has nothing left to commit exactly
+ * if it has a leader, and the log ends with a committed entry of that leader's term.
+ */
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import type { AlarmTracker } from './observability/alarm-tracker.ts';
+
+export const watchCommits = (
+  wiring: Pick<NodeWiring, 'watch' | 'onStop'>,
+  { clock, district }: Pick<ResolvedNodeOptions, 'clock' | 'district'>,
+  alarms: AlarmTracker,
+): void => {
+  let { timing } = district;
+  let leaderTerm: number | undefined;
+  /** The term of the last entry, if the whole log is committed. */
+  let committedTerm: number | undefined;
+  let commit = 0;
+  let timer: unknown;
+  /** Whether a leader has been known since the timer was started. */
+  let hasHadLeader = false;
+
+  const reset = () => {
+    clock.clearTimeout(timer);
+    timer = undefined;
+    alarms.end('commitsStalled');
+  };
+  const update = () => {
+    if (leaderTerm !== undefined && leaderTerm === committedTerm) return reset();
+    hasHadLeader = leaderTerm !== undefined || (hasHadLeader && timer !== undefined);
+    const timeoutMs = 2 * timing.electionTimeoutMs;
+    timer ??= clock.setTimeout(() => {
+      timer = undefined;
+      const reason = `nothing was committed for ${timeoutMs / 1000} s, so commands do not take effect; check the voters and the other alarms`;
+      alarms.raise(hasHadLeader ? 'commitsStalled' : 'leaderless', reason);
+    }, timeoutMs);
+  };
+
+  wiring.watch((event) => {
+    switch (event.type) {
+      case 'contract.changed':
+        ({ timing } = event);
+        return;
+      case 'genesis.formed':
+      case 'election.advanced':
+      case 'election.lost':
+        leaderTerm = undefined;
+        return update();
+      case 'election.elected':
+        leaderTerm = event.term;
+        return update();
+      case 'replica.appended':
+        if (event.commit > commit) reset();
+        ({ commit } = event);
+        committedTerm = commit >= event.index && !event.hasUnflushed ? event.term : undefined;
+        return update();
+    }
+  });
+  wiring.onStop(() => clock.clearTimeout(timer));
+};
