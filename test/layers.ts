@@ -46,3 +46,19 @@ export const INTEGRATION_IMPORTS: Record<string, readonly string[]> = {
   sumo: ['event-log/', 'external-controller/', 'nats/split/', 'synchro/'],
   synchro: ['intersection-design/national-flash.ts'],
 };
+
+/** The machines of the cluster layer, which must not depend on the traffic application. */
+export const CLUSTER_MACHINES = [
+  'machines/membership/membership.ts',
+  'machines/membership/detector.ts',
+  'machines/membership/genesis.ts',
+  'machines/consensus/election.ts',
+  'machines/consensus/progress.ts',
+];
+
+/**
+ * What those machines may import, directly or through other files of `machines/`. The schemas in
+ * `protocol/cluster/` declare every event, and `timing.ts` holds the cluster's timeouts.
+ */
+export const CLUSTER_IMPORTS =
+  /^(machines\/(collections|consensus|membership)\/|protocol\/(digest|district\/timing|cluster\/(cluster-name|event|incarnation|log-commands|timing-change))\.ts$)/;

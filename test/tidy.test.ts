@@ -10,7 +10,7 @@ import { storageEvents } from '../actors/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
 import { facts, messages } from '../protocol/cluster/event.ts';
-import { INTEGRATION_IMPORTS, LAYERS } from './layers.ts';
+import { CLUSTER_IMPORTS, CLUSTER_MACHINES, INTEGRATION_IMPORTS, LAYERS } from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
 /**
@@ -96,6 +96,17 @@ describe('the layers', () => {
       return ![folder, ...allowed].includes(target) && !ports.includes(to);
     });
     expect(upwards.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
+  });
+
+  test.each(CLUSTER_MACHINES)('keep traffic logic out of %s', (machine) => {
+    const reached = new Set([machine]);
+    // A set also visits the elements that are added during the iteration.
+    for (const file of reached) {
+      if (!file.startsWith('machines/')) continue;
+      for (const { from, to, isLocal } of imports) if (from === file && isLocal) reached.add(to);
+    }
+    expect(reached.size).toBeGreaterThan(1);
+    expect([...reached].filter((file) => !CLUSTER_IMPORTS.test(file))).toEqual([]);
   });
 
   test('have exactly the declared imports between integrations', () => {

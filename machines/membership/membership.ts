@@ -7,80 +7,67 @@
  * message (`membership.goodbye`) or when the failure detector marks it as failed. A node with an
  * incompatible configuration is rejected, and both sides report which keys differ.
  *
- * **Duplicate ids.** Two hosts may run the same node id, either through misconfiguration or because
- * a disk was cloned, in which case they also share the store id. The established node wins. A
- * joining node challenges any other node with its id, and becomes the *duplicate* if that node
- * responds. Two members with the same id must have missed each other's arrival, because one was
- * paused or partitioned. The lower incarnation then challenges the higher one and states how long
- * it has had a leader and peers. The node that has been connected for a much shorter time is the
- * duplicate. Only the challenged node makes this decision, so exactly one of the two continues.
+ * This file holds the statechart. Its transitions are pure functions in `membership-view.ts`,
+ * `duplicate-ids.ts`, `superseded-incarnations.ts` and `anti-entropy.ts`.
  *
- * **Superseded incarnations.** A node that lost its disk while its host's clock was set back
- * restarts with a lower incarnation than before. Its peers, its lamp driver and the log may
- * remember the higher number, in which case they reject the node and report that number. The node
- * then checks whether another node responds under its id. If none does, the process restarts the
- * node with an incarnation above the reported number. It does not rely on a supervisor, because a
- * roadside host may have none. Two nodes with the same id that cannot reach each other would raise
- * the number indefinitely, so a process restarts only a few times for this reason and then declares
- * itself a duplicate. A reported number that is further ahead than any plausible clock error is
- * ignored (`protocol/cluster/incarnation.ts`).
- *
- * **Traffic.** Traffic must not grow quadratically with the size of the district. The announcement
+ * Network traffic must not grow quadratically with the size of the district. The announcement
  * interval of established members therefore grows with the view, so that together they send only a
  * few announcements per period. In a small cluster all members respond to a new node; in a large
  * cluster only the leader does. A joining node normally repeats its announcement to tolerate packet
  * loss, but skips the repeat when many nodes start at once. A peer that misses the announcement
  * discovers the sender once it has become a member.
  *
- * **Anti-entropy.** Missed messages are repaired by comparing views. The leader's heartbeat carries
- * a checksum of its view. If a node's view differs for some time, the node sends the leader the
- * checksums of the 16 parts of its own view, and the leader returns the parts that differ. The node
- * adds the peers that only the leader has, and its failure detector probes the peers that the
- * leader lacks. A node that is itself missing from the leader's view announces itself. The leader's
- * view can also be wrong: if other nodes copy a dead peer from it, that peer's monitors mark it as
- * failed again.
- *
- * Rejected alternatives:
- * - Announcements at a fixed interval with responses from all nodes, which has quadratic cost.
- * - Sending the whole view on every mismatch.
+ * Rejected alternative: announcements at a fixed interval with responses from all nodes, which has
+ * quadratic cost.
  *
  * Views follow SWIM (Das, Gupta, Motivala, DSN 2002), and incarnation numbers follow its section
  * 4.2.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import {
-  ALL,
+  ALL_TO_ALL_MAX,
   type Emitted,
   type FactOf,
   type InboundMessageOf,
-  type Message,
-  type Only,
-  type Send,
-  VIEW_MAX,
 } from '../../protocol/cluster/event.ts';
-import { INCARNATION_BUMPS_MAX, INCARNATION_STEP_MAX } from '../../protocol/cluster/incarnation.ts';
-import type { ContractState } from '../../protocol/cluster/timing-change.ts';
+import { INCARNATION_BUMPS_MAX } from '../../protocol/cluster/incarnation.ts';
+import { contractDigest } from '../../protocol/district/timing.ts';
+import { valueAt } from '../collections/immutable-map.ts';
 import {
-  type Contract,
-  contractDifferences,
-  contractDigest,
-  type Timing,
-} from '../../protocol/district/timing.ts';
+  compareView,
+  isMissingFromLeaderView,
+  mergeView,
+  sendViewParts,
+  shouldCompareViews,
+} from './anti-entropy.ts';
+import { computeDigests } from './compatible-contracts.ts';
 import {
-  lookUp,
-  type Pairs,
-  valueAt,
-  withoutKey,
-  withoutPair,
-  withPair,
-} from '../collections/immutable-map.ts';
+  buildDuplicateReport,
+  isChallengerEstablished,
+  isContactLost,
+  isDuplicate,
+  isNewerDuplicate,
+  replyToChallenge,
+  sendChallenge,
+  winsTieBreak,
+} from './duplicate-ids.ts';
 import {
-  acceptedDigestsOf,
-  computeDigests,
-  type Digests,
-  isCompatible,
-} from './compatible-contracts.ts';
-import { ALL_TO_ALL_MAX, computePartChecksums, entryOf, jitterOf, partOf } from './monitor-ring.ts';
+  type Announce,
+  buildAnnouncement,
+  buildLeaveMessage,
+  type Context,
+  isOwnDistrict,
+  isSelf,
+  isSmall,
+  type MembershipInput,
+  type Peer,
+  type Step,
+  sizeOf,
+} from './membership-state.ts';
+import { compareContracts, handleAnnouncement, removePeer } from './membership-view.ts';
+import { recordReportedIncarnation } from './superseded-incarnations.ts';
+
+export type { Context, MembershipInput, Peer };
 
 /** Target number of announcements per `announceMs` interval, summed over all existing members. */
 const ANNOUNCEMENTS_PER_PERIOD = 4;
@@ -89,90 +76,6 @@ const ANNOUNCEMENTS_PER_PERIOD = 4;
  * of nodes are starting at once and announces itself less often.
  */
 const BURST_THRESHOLD = 2 * ALL_TO_ALL_MAX;
-/**
- * Maximum number of rejected or departed peers to remember. Remembering them prevents a repeated
- * report on every announcement.
- */
-const PEER_HISTORY_MAX = 100;
-
-export interface Peer {
-  readonly incarnation: number;
-  readonly store: string;
-  readonly host: string;
-  readonly port: number;
-}
-
-export interface MembershipInput {
-  readonly id: string;
-  readonly incarnation: number;
-  readonly outbids: number;
-  readonly store: string;
-  readonly district: string;
-  readonly contract: Contract;
-  /**
-   * The timing parameters from the district file, and any persisted changes to the cluster
-   * configuration.
-   */
-  readonly filed: Timing;
-  readonly agreed: ContractState | null;
-  readonly versions: readonly [number, number];
-  readonly features?: readonly string[];
-  readonly isObserver: boolean;
-  readonly intersection?: { readonly id: string; readonly digest: string };
-}
-
-type Announce = InboundMessageOf<'membership.announce'>;
-
-interface DepartedPeer {
-  readonly incarnation: number;
-  readonly atMs: number;
-}
-
-export interface Context extends Omit<MembershipInput, 'filed' | 'agreed'> {
-  readonly timing: Timing;
-  readonly digests: Digests;
-  readonly address?: { readonly host: string; readonly port: number };
-  readonly group: string;
-  readonly term: number;
-  readonly leader: string | null;
-  readonly view: Pairs<Peer>;
-  /** Number of announcements received since this node last sent one. */
-  readonly announcementsReceived: number;
-  /** Checksum of the node ids and incarnations in the membership view. */
-  readonly checksum: number;
-  /**
-   * Time at which the local membership view began to differ from the leader's, or at which this
-   * node last requested the differences. Null if the views match.
-   */
-  readonly mismatchSinceAt: number | null;
-  /** Incarnation of each rejected peer. */
-  readonly refused: Readonly<Record<string, number>>;
-  /** Incarnation and leave time of each peer that left gracefully. */
-  readonly departed: Readonly<Record<string, DepartedPeer>>;
-  /**
-   * The highest incarnation number that a peer, the lamp driver or the log has reported for this
-   * node. The value is -1 if none of them supersedes the current incarnation.
-   */
-  readonly reportedIncarnation: number;
-  /** The last challenger that this node told to stop. Yielding to it later would stop both. */
-  readonly answeredIncarnation?: number;
-  /**
-   * The last implausibly high incarnation number that was reported for this node. It is stored so
-   * that the report is logged only once.
-   */
-  readonly ignoredIncarnation: number;
-  /**
-   * Start of the current uninterrupted period in which this node has had a leader, or null if it
-   * has no leader.
-   */
-  readonly leaderSinceAt: number | null;
-  /**
-   * Start of the current uninterrupted period in which this node has received messages from peers.
-   */
-  readonly peersSinceAt: number;
-  /** Time of the last heartbeat received from any peer. */
-  readonly lastHeartbeatAt: number;
-}
 
 export type Events =
   | Announce
@@ -196,77 +99,15 @@ export type Events =
   | FactOf<'clock.jumped'>
   | FactOf<'node.stopping'>;
 
-const buildAnnouncement = (
-  context: Context,
-  phase: 'joining' | 'member',
-  asks: boolean,
-): Send<Only<Message, 'membership.announce'>> => ({
-  type: 'wire.send',
-  to: ALL,
-  message: {
-    type: 'membership.announce',
-    district: context.district,
-    host: context.address?.host ?? '',
-    port: context.address?.port ?? 0,
-    store: context.store,
-    phase: context.isObserver ? 'observer' : phase,
-    asks,
-    versions: [...context.versions],
-    ...(context.features && { features: [...context.features] }),
-    contract: context.digests.contract,
-    ...(context.digests.former.length > 0 && { former: [...context.digests.former] }),
-    ...(context.digests.next !== null && { next: context.digests.next }),
-    ...(context.intersection && { intersection: { ...context.intersection } }),
-    ...(context.leader !== null && { leader: context.leader }),
-    term: context.term,
-  },
-});
-
-const buildContractMessage = ({ district, contract }: Context) => ({
-  type: 'wire.send' as const,
-  to: ALL,
-  message: { type: 'membership.contract' as const, district, contract },
-});
-
-const buildLeaveMessage = ({ district }: Context, why: 'goodbye' | 'refused') => ({
-  type: 'wire.send' as const,
-  to: ALL,
-  message: { type: 'membership.goodbye' as const, district, why },
-});
-
-const isOwnDistrict = (context: Context, district: string) => district === context.district;
-const isSelf = (context: Context, from: string) => from === context.id;
-const sizeOf = ({ view }: Pick<Context, 'view'>) => view.length + 1;
-const isSmall = (context: Pick<Context, 'view'>) => sizeOf(context) <= ALL_TO_ALL_MAX;
-/**
- * True if the message comes from another running node with this node's id. That node may be running
- * on a copy of this node's store.
- */
-const isDuplicate = (
-  context: Context,
-  { from, district, store, incarnation }: Announce | InboundMessageOf<'membership.challenge'>,
-) =>
-  isSelf(context, from) &&
-  isOwnDistrict(context, district) &&
-  (store !== context.store || incarnation !== context.incarnation);
-/**
- * Returns how long this node has continuously had both a leader and reachable peers. Having a
- * leader is not enough, because the only voter of a cluster remains leader even when it is
- * partitioned.
- */
-const computePresenceMs = (context: Context, now: number) => {
-  const { leaderSinceAt, peersSinceAt, view } = context;
-  return leaderSinceAt === null || view.length === 0 || isContactLost(context, now)
-    ? 0
-    : now - Math.max(leaderSinceAt, peersSinceAt);
-};
-/**
- * True if this node has received no heartbeat for longer than the heartbeat timeout, because it was
- * partitioned or its process was paused. A resumed process may receive messages before its own
- * timers fire.
- */
-const isContactLost = ({ lastHeartbeatAt, timing }: Context, now: number) =>
-  now - lastHeartbeatAt > timing.heartbeatTimeoutMs;
+/** Wraps a pure transition as an XState action. */
+const membershipAction = (transition: (context: Context, event: Events) => Step) =>
+  enqueueActions<Context, Events, undefined, Events, never, never, never, never, Emitted>(
+    ({ context, event, enqueue }) => {
+      const { changes, emits = [] } = transition(context, event);
+      if (changes) enqueue.assign(changes);
+      for (const emitted of emits) enqueue.emit(emitted);
+    },
+  );
 
 /**
  * Discovers peers by multicast and maintains the view of live nodes. Emits `membership.joined` and
@@ -294,41 +135,17 @@ export const membershipMachine = setup({
       assertEvent(event, 'membership.announce');
       return isDuplicate(context, event);
     },
-    /**
-     * True if another member has this node's id and a higher incarnation number. This means that
-     * the duplicate id was not detected when the nodes joined. If the incarnation numbers are
-     * equal, true only on the node with the greater store id, so that only one node starts the
-     * duplicate-id check.
-     */
     isNewerDuplicate: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
-      return (
-        isDuplicate(context, event) &&
-        event.phase === 'member' &&
-        (event.incarnation > context.incarnation ||
-          (event.incarnation === context.incarnation && event.store < context.store))
-      );
+      return isNewerDuplicate(context, event);
     },
-    /**
-     * True if another node with the same id was already a cluster member while this node was
-     * paused, partitioned or not yet started.
-     */
     isChallengerEstablished: ({ context, event }) => {
       assertEvent(event, 'membership.challenge');
-      return (
-        isDuplicate(context, event) &&
-        event.incarnation !== context.answeredIncarnation &&
-        (event.presentMs ?? 0) - computePresenceMs(context, event.at) >
-          context.timing.heartbeatTimeoutMs
-      );
+      return isChallengerEstablished(context, event);
     },
-    /**
-     * Tie-break between two joining nodes with the same id: the lower store id wins, then the lower
-     * incarnation.
-     */
-    winsTieBreak: ({ context: { store, incarnation }, event }) => {
+    winsTieBreak: ({ context, event }) => {
       assertEvent(event, 'membership.challenge');
-      return store < event.store || (store === event.store && incarnation < event.incarnation);
+      return winsTieBreak(context, event);
     },
     isSuperseded: ({ context: { reportedIncarnation, incarnation } }) =>
       reportedIncarnation >= incarnation,
@@ -359,33 +176,17 @@ export const membershipMachine = setup({
         (isSmall(context) || event.leader === event.from)
       );
     },
-    /**
-     * True if the checksum of the leader's membership view differs from the local one, or if an
-     * earlier mismatch has not been cleared yet.
-     */
     shouldCompareViews: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
-      return (
-        event.view !== undefined &&
-        event.from === context.leader &&
-        event.from !== context.id &&
-        (context.mismatchSinceAt !== null || event.view !== expectedChecksum(context, event.from))
-      );
+      return shouldCompareViews(context, event);
     },
     isOwnDeadNotice: ({ context, event }) => {
       assertEvent(event, 'detector.obituary');
       return isSelf(context, event.peer) && event.peerIncarnation === context.incarnation;
     },
-    /** True if this node is missing from the leader's membership view. */
     isMissingFromLeaderView: ({ context, event }) => {
       assertEvent(event, 'membership.view');
-      return (
-        event.from === context.leader &&
-        event.part === partOf(context.id) &&
-        !event.members.some(
-          ({ node, incarnation }) => node === context.id && incarnation === context.incarnation,
-        )
-      );
+      return isMissingFromLeaderView(context, event);
     },
     hasTimingChanged: ({ context: { contract, digests }, event }) => {
       assertEvent(event, 'contract.changed');
@@ -428,192 +229,33 @@ export const membershipMachine = setup({
     reportSettled: emit({ type: 'membership.settled' as const }),
     sendLeave: emit(({ context }) => buildLeaveMessage(context, 'goodbye')),
     sendLeaveAsRejected: emit(({ context }) => buildLeaveMessage(context, 'refused')),
-    /**
-     * Handles a peer's announcement. Rejects the peer if it is incompatible. Otherwise notifies the
-     * other machines and updates the membership view.
-     */
-    handleAnnouncement: enqueueActions(({ context, event, enqueue }) => {
+    handleAnnouncement: membershipAction((context, event) => {
       assertEvent(event, 'membership.announce');
-      const { from: peer, incarnation, store, host, port, group, phase, leader } = event;
-      if (isSelf(context, peer) || !isOwnDistrict(context, event.district)) return;
-      const announcementsReceived = context.announcementsReceived + 1;
-      const [oldest, newest] = event.versions;
-      const isVersionShared = oldest <= context.versions[1] && newest >= context.versions[0];
-      if (!isVersionShared || !isCompatible(context, event)) {
-        enqueue.assign({ announcementsReceived });
-        if (lookUp(context.refused, peer) === incarnation) return;
-        enqueue.emit(buildContractMessage(context));
-        if (isVersionShared) return;
-        const reason = `incompatible protocol versions (peer: ${oldest}–${newest}, local: ${context.versions.join('–')})`;
-        enqueue.assign({ refused: addToHistory(context.refused, peer, incarnation) });
-        enqueue.emit({ type: 'membership.refused', peer, reason });
-        return;
-      }
-      const { departedIncarnation, hasDeparted } = checkDeparture(context, peer, event);
-      const viewIncarnation = valueAt(context.view, peer)?.incarnation ?? -1;
-      // A delayed message from an earlier incarnation must not restore the peer's old address.
-      const isLate = viewIncarnation > incarnation;
-      if (hasDeparted || isLate) {
-        enqueue.assign({ announcementsReceived });
-        // The sender's incarnation number may be lower because it lost its stored counter, so reply
-        // with the highest number known for that node.
-        const known = Math.max(departedIncarnation, viewIncarnation);
-        if (known <= incarnation || !(isSmall(context) || context.leader === context.id)) return;
-        enqueue.emit(
-          buildStaleIncarnationMessage(context, {
-            peer,
-            announced: incarnation,
-            known,
-            host,
-            port,
-          }),
-        );
-        return;
-      }
-      // An observer may outlive the cluster that it follows, so it is no evidence of a cluster.
-      const isObserver = phase === 'observer';
-      const leaderField = leader !== undefined && !isObserver && { leader };
-      enqueue.emit({
-        type: 'membership.sighted',
-        peer,
-        store,
-        group: isObserver ? '' : group,
-        phase,
-        ...leaderField,
-        host,
-        port,
-      });
-      // Observers are not cluster members, so they are neither added to the membership view nor
-      // monitored.
-      const isPeer = context.group !== '' && group === context.group && phase === 'member';
-      if (!isPeer) {
-        enqueue.assign({ announcementsReceived });
-        return;
-      }
-      const { changed, outputs } = addToView(context, peer, { incarnation, store, host, port });
-      const isFirst = context.view.length === 0;
-      enqueue.assign({
-        announcementsReceived,
-        ...changed,
-        ...(isFirst && { peersSinceAt: event.at }),
-      });
-      for (const output of outputs) enqueue.emit(output);
+      return handleAnnouncement(context, event);
     }),
-    /**
-     * Compares the checksum in the leader's heartbeat with the local membership view, and requests
-     * the differences if the mismatch persists.
-     */
-    compareView: enqueueActions(({ context, event, enqueue }) => {
+    compareView: membershipAction((context, event) => {
       assertEvent(event, 'detector.beat');
-      if (event.view === undefined) return;
-      const { leader, mismatchSinceAt, address } = context;
-      if (leader === null || !address) return;
-      if (event.view === expectedChecksum(context, leader)) {
-        enqueue.assign({ mismatchSinceAt: null });
-        return;
-      }
-      const isOverdue =
-        mismatchSinceAt !== null && event.at - mismatchSinceAt >= mismatchToleranceMs(context);
-      if (mismatchSinceAt === null || isOverdue) enqueue.assign({ mismatchSinceAt: event.at });
-      if (!isOverdue) return;
-      const message = {
-        type: 'membership.compare' as const,
-        prints: computePartChecksums(ringEntriesOf(context)),
-        reply: { ...address },
-      };
-      enqueue.emit({ type: 'wire.send', to: leader, message });
+      return compareView(context, event);
     }),
-    /**
-     * Leader only: sends a node the parts (hash buckets) of the member list for which that node
-     * reported a different checksum.
-     */
-    sendViewParts: enqueueActions(({ context, event, enqueue }) => {
+    sendViewParts: membershipAction((context, event) => {
       assertEvent(event, 'membership.compare');
-      if (context.leader !== context.id) return;
-      const members = membersOf(context);
-      for (const [part, checksum] of computePartChecksums(ringEntriesOf(context)).entries()) {
-        if (checksum === event.prints[part]) continue;
-        const partMembers = members.filter(({ node }) => partOf(node) === part);
-        const message = { type: 'membership.view' as const, part, members: partMembers };
-        enqueue.emit({ type: 'wire.send', to: event.reply, message });
-      }
+      return sendViewParts(context, event);
     }),
-    /**
-     * Merges one part (hash bucket) of the leader's member list into the local list. Adds unknown
-     * nodes, and asks the failure detector to probe the nodes that the leader does not list.
-     */
-    mergeView: enqueueActions(({ context, event, enqueue }) => {
+    mergeView: membershipAction((context, event) => {
       assertEvent(event, 'membership.view');
-      if (event.from !== context.leader) return;
-      let { view, checksum } = context;
-      for (const { node, ...peer } of event.members) {
-        const { hasDeparted } = checkDeparture(context, node, { ...peer, at: event.at });
-        const isKnown = (valueAt(view, node)?.incarnation ?? -1) >= peer.incarnation;
-        if (isSelf(context, node) || hasDeparted || isKnown) continue;
-        const { changed, outputs } = addToView({ view, checksum }, node, peer);
-        ({ view, checksum } = changed);
-        for (const output of outputs) enqueue.emit(output);
-      }
-      enqueue.assign({ view, checksum });
-      const leaderNodes = new Set(event.members.map(({ node }) => node));
-      for (const [peer] of context.view) {
-        if (partOf(peer) !== event.part || leaderNodes.has(peer)) continue;
-        enqueue.emit({ type: 'membership.doubted', peer });
-      }
+      return mergeView(context, event);
     }),
-    compareContracts: enqueueActions(({ context, event, enqueue }) => {
+    compareContracts: membershipAction((context, event) => {
       assertEvent(event, 'membership.contract');
-      if (!isOwnDistrict(context, event.district)) return;
-      const { from: peer, incarnation } = event;
-      if (isSelf(context, peer) || lookUp(context.refused, peer) === incarnation) return;
-      const differences = contractDifferences(context.contract, event.contract);
-      if (differences.length === 0) return;
-      if (acceptedDigestsOf(context.digests).includes(contractDigest(event.contract))) return;
-      enqueue.assign({ refused: addToHistory(context.refused, peer, incarnation) });
-      enqueue.emit({
-        type: 'membership.refused',
-        peer,
-        reason: `a different cluster configuration: ${differences.join('; ')}`,
-        code: 'contractMismatch',
-      });
-      // Reply with the local configuration, so that the peer can also report the differing keys.
-      enqueue.emit(buildContractMessage(context));
+      return compareContracts(context, event);
     }),
-    removePeer: enqueueActions(({ context, event, enqueue }) => {
+    removePeer: membershipAction((context, event) => {
       assertEvent(event, ['membership.goodbye', 'detector.failed']);
-      if (event.type === 'membership.goodbye' && isOwnDistrict(context, event.district)) {
-        const { from, incarnation, at: atMs } = event;
-        enqueue.assign({ departed: addToHistory(context.departed, from, { incarnation, atMs }) });
-      }
-      const leaving = departureOf(context, event);
-      if (!leaving || valueAt(context.view, leaving.peer) === undefined) return;
-      enqueue.assign({
-        view: withoutPair(context.view, leaving.peer),
-        checksum: checksumWithout(context, leaving.peer),
-      });
-      enqueue.emit({ type: 'membership.left', ...leaving });
+      return removePeer(context, event);
     }),
-    /** Records a report that a higher incarnation of this node exists. */
-    recordReportedIncarnation: enqueueActions(({ context, event, enqueue }) => {
+    recordReportedIncarnation: membershipAction((context, event) => {
       assertEvent(event, ['membership.life', 'lamps.outlived', 'holder.outlived']);
-      const { id, incarnation, reportedIncarnation, ignoredIncarnation, isObserver } = context;
-      const report = extractIncarnationReport(context, event);
-      if (
-        !report ||
-        isObserver ||
-        report.number < incarnation ||
-        report.number <= reportedIncarnation
-      )
-        return;
-      if (report.number - incarnation <= INCARNATION_STEP_MAX) {
-        enqueue.assign({ reportedIncarnation: report.number });
-        return;
-      }
-      if (report.number === ignoredIncarnation) return;
-      enqueue.assign({ ignoredIncarnation: report.number });
-      const reportText = `${report.source} reports incarnation ${report.number} of ${id}`;
-      const reason = `${reportText}, which is implausibly far ahead of the current incarnation ${incarnation}; ignored`;
-      enqueue.emit({ type: 'membership.refused', peer: report.from, reason });
+      return recordReportedIncarnation(context, event);
     }),
     reportSuperseded: emit(({ context }) => ({
       type: 'membership.outlived' as const,
@@ -623,40 +265,17 @@ export const membershipMachine = setup({
       type: 'membership.duplicate' as const,
       reason: `another node with the id ${id} is unreachable from this host but keeps raising the incarnation (now ${reportedIncarnation})`,
     })),
-    sendChallenge: enqueueActions(({ context, event, enqueue }) => {
+    sendChallenge: membershipAction((context, event) => {
       assertEvent(event, 'membership.announce');
-      if (!context.address) return;
-      enqueue.emit({
-        type: 'wire.send',
-        to: { host: event.host, port: event.port },
-        message: {
-          type: 'membership.challenge',
-          district: context.district,
-          store: context.store,
-          reply: { ...context.address },
-          presentMs: computePresenceMs(context, event.at),
-        },
-      });
+      return sendChallenge(context, event);
     }),
-    /** Responds to another node that is checking whether this node's id is already in use. */
-    replyToChallenge: enqueueActions(({ context, event, enqueue }) => {
+    replyToChallenge: membershipAction((context, event) => {
       assertEvent(event, 'membership.challenge');
-      if (!isDuplicate(context, event)) return;
-      enqueue.assign({ answeredIncarnation: event.incarnation });
-      enqueue.emit({
-        type: 'wire.send',
-        to: event.reply,
-        message: { type: 'membership.present', store: context.store },
-      });
+      return replyToChallenge(context, event);
     }),
-    reportDuplicate: emit(({ context: { id, store }, event }) => {
+    reportDuplicate: emit(({ context, event }) => {
       assertEvent(event, ['membership.present', 'membership.challenge']);
-      const evidence = event.type === 'membership.challenge' ? 'joined first' : 'is running';
-      const storeText = event.store === store ? 'a copy of the local store' : event.store;
-      return {
-        type: 'membership.duplicate' as const,
-        reason: `another node with the id ${id} ${evidence} (its store is ${storeText}); give each host its own id and its own store`,
-      };
+      return buildDuplicateReport(context, event);
     }),
     recordHeartbeat: assign(({ context, event }) => {
       assertEvent(event, 'detector.beat');
@@ -1109,151 +728,3 @@ export const membershipMachine = setup({
     left: { description: 'The node has left the cluster.' },
   },
 });
-
-const buildStaleIncarnationMessage = (
-  { district }: Context,
-  {
-    host,
-    port,
-    ...fields
-  }: Omit<Only<Message, 'membership.life'>, 'type' | 'district'> & {
-    readonly host: string;
-    readonly port: number;
-  },
-): Send => ({
-  type: 'wire.send',
-  to: { host, port },
-  message: { type: 'membership.life', district, ...fields },
-});
-
-/**
- * Returns the incarnation number that a peer, the lamp driver or the log has recorded for this
- * node, and which of them reported it. Returns undefined if the event is addressed to another node
- * or incarnation.
- */
-const extractIncarnationReport = (
-  context: Context,
-  event: InboundMessageOf<'membership.life'> | FactOf<'lamps.outlived' | 'holder.outlived'>,
-) => {
-  const { id, incarnation } = context;
-  if (event.type === 'lamps.outlived')
-    return { number: event.by, from: id, source: 'the lamp driver' };
-  if (event.type === 'holder.outlived') return { number: event.by, from: id, source: 'the log' };
-  if (!isOwnDistrict(context, event.district)) return undefined;
-  if (event.peer !== id || event.announced !== incarnation) return undefined;
-  return { number: event.known, from: event.from, source: event.from };
-};
-
-/**
- * Returns the peer that this event removes from the membership view, and the reason for the
- * removal.
- */
-const departureOf = (
-  context: Context,
-  event: InboundMessageOf<'membership.goodbye'> | FactOf<'detector.failed'>,
-) => {
-  if (event.type === 'detector.failed') {
-    return { peer: event.peer, how: 'failed' as const, reason: event.reason };
-  }
-  if (!isOwnDistrict(context, event.district)) return undefined;
-  const { from: peer, why } = event;
-  if (valueAt(context.view, peer)?.incarnation !== event.incarnation) return undefined;
-  const reason = why === 'goodbye' ? 'graceful shutdown' : 'rejected by the district';
-  return { peer, how: why, reason };
-};
-
-const addToHistory = <T>(
-  history: Readonly<Record<string, T>>,
-  peer: string,
-  value: T,
-): Record<string, T> => {
-  const retained = Object.entries(withoutKey(history, peer)).slice(-PEER_HISTORY_MAX + 1);
-  return { ...Object.fromEntries(retained), [peer]: value };
-};
-
-/**
- * Returns the incarnation number in a peer's last leave message, and whether the peer sent the
- * given message before leaving. This prevents a delayed announcement from adding a departed peer
- * again. If the same incarnation still sends messages after the heartbeat timeout, the leave
- * message is treated as forged.
- */
-const checkDeparture = (
-  { departed, timing }: Pick<Context, 'departed' | 'timing'>,
-  peer: string,
-  { incarnation, at: nowMs }: { readonly incarnation: number; readonly at: number },
-) => {
-  const { incarnation: departedIncarnation, atMs } = lookUp(departed, peer) ?? {
-    incarnation: -1,
-    atMs: 0,
-  };
-  const isLate = departedIncarnation === incarnation && nowMs - atMs <= timing.heartbeatTimeoutMs;
-  return { departedIncarnation, hasDeparted: departedIncarnation > incarnation || isLate };
-};
-
-type ViewState = Pick<Context, 'view' | 'checksum'>;
-
-interface ViewUpdate {
-  readonly changed: ViewState;
-  readonly outputs: Only<Emitted, 'membership.joined' | 'membership.left'>[];
-}
-
-/**
- * Returns the updated membership view and the events to emit after a peer has joined, restarted or
- * changed its address.
- */
-const addToView = ({ view, checksum }: ViewState, peer: string, entry: Peer): ViewUpdate => {
-  const { incarnation, store, host, port } = entry;
-  const existing = valueAt(view, peer);
-  const isSame = existing?.incarnation === incarnation && existing.store === store;
-  const isKnown = isSame && existing.host === host && existing.port === port;
-  const outputs: ViewUpdate['outputs'] = [];
-  if (isKnown || (!existing && view.length >= VIEW_MAX)) {
-    return { changed: { view, checksum }, outputs };
-  }
-  if (existing && !isSame) {
-    const reason = `restarted as incarnation ${incarnation}`;
-    outputs.push({ type: 'membership.left', peer, how: 'restarted', reason });
-  }
-  const joined = { peer, peerIncarnation: incarnation, store, host, port };
-  outputs.push({ type: 'membership.joined', ...joined });
-  const before = existing ? entryOf(peer, existing.incarnation).checksum : 0;
-  const after = entryOf(peer, incarnation).checksum;
-  return {
-    changed: { view: withPair(view, peer, entry), checksum: (checksum - before + after) >>> 0 },
-    outputs,
-  };
-};
-
-/** Returns the checksum of the membership view without `peer`. */
-const checksumWithout = ({ view, checksum }: ViewState, peer: string): number => {
-  const existing = valueAt(view, peer);
-  return existing ? (checksum - entryOf(peer, existing.incarnation).checksum) >>> 0 : checksum;
-};
-
-/**
- * Returns the checksum that the leader would send if its membership view matched the local one.
- * Each node's checksum excludes the node itself, so the leader's entry is removed and this node's
- * entry is added.
- */
-const expectedChecksum = (context: Context, leader: string): number =>
-  (checksumWithout(context, leader) + entryOf(context.id, context.incarnation).checksum) >>> 0;
-
-/** Returns all nodes in the membership view, including this node. */
-const membersOf = ({ id: node, incarnation, store, address, view }: Context) => {
-  const { host = '', port = 0 } = address ?? {};
-  const others = view.map(([name, peer]) => ({ node: name, ...peer }));
-  return [{ node, incarnation, store, host, port }, ...others];
-};
-
-const ringEntriesOf = (context: Context) =>
-  membersOf(context).map(({ node, incarnation }) => entryOf(node, incarnation));
-
-/**
- * Returns how long a membership view mismatch is tolerated before the node queries the leader,
- * since updates may still be in flight. The delay has per-node jitter, so that nodes do not all
- * query at once.
- */
-const mismatchToleranceMs = (context: Context): number => {
-  const { retryMs, announceMs } = context.timing;
-  return retryMs + announceMs * jitterOf(context.id) * (sizeOf(context) / VIEW_MAX);
-};

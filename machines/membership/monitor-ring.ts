@@ -17,10 +17,8 @@
  * monitors.
  */
 
-import { VIEW_PARTS } from '../../protocol/cluster/event.ts';
+import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../protocol/cluster/event.ts';
 
-/** Maximum number of live nodes, including this node, for which heartbeats are sent all-to-all. */
-export const ALL_TO_ALL_MAX = 16;
 /** Number of peers that monitor each node when there are more than `ALL_TO_ALL_MAX` live nodes. */
 export const MONITORS = 4;
 

@@ -53,6 +53,8 @@ const logEnd = { lastTerm: count, lastIndex: count };
 
 /** Maximum number of peers in a node's membership list. */
 export const VIEW_MAX = 1000;
+/** Maximum number of live nodes, including this node, for which heartbeats are sent all-to-all. */
+export const ALL_TO_ALL_MAX = 16;
 /**
  * Number of buckets into which the membership list is split for comparison, so that only buckets
  * that differ are sent.

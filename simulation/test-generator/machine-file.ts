@@ -2,12 +2,12 @@
 
 /** The subdirectories of `machines/` and the machines in each. */
 const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
-  consensus: ['contract', 'election', 'electorate', 'lease', 'replica', 'timekeeper'],
+  consensus: ['contract', 'election', 'electorate', 'lease', 'progress', 'replica', 'timekeeper'],
   coordination: ['coordination'],
   description: ['description', 'enrolment', 'reload', 'startup'],
   fallback: ['fallback'],
   orders: ['orders'],
-  membership: ['detector', 'genesis', 'membership', 'merge', 'progress'],
+  membership: ['detector', 'genesis', 'membership', 'merge'],
   'shared-intersection': ['demand', 'holder', 'schedule', 'witness'],
   'signal-control': ['mode', 'phases'],
   'vehicle-detection': ['arrivals'],

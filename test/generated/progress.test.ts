@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { progressMachine } from '../../machines/membership/progress.ts';
+import { progressMachine } from '../../machines/consensus/progress.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
 const starts = {

@@ -5,13 +5,18 @@
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
 import {
-  ALL_TO_ALL_MAX,
   computeChecksum,
   computePartChecksums,
   entryOf,
   partOf,
 } from '../../../machines/membership/monitor-ring.ts';
-import { ALL, type Message, type Only, VIEW_PARTS } from '../../../protocol/cluster/event.ts';
+import {
+  ALL,
+  ALL_TO_ALL_MAX,
+  type Message,
+  type Only,
+  VIEW_PARTS,
+} from '../../../protocol/cluster/event.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
 

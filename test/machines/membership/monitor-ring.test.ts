@@ -5,7 +5,6 @@
  */
 import { describe, expect, test } from 'vitest';
 import {
-  ALL_TO_ALL_MAX,
   computeChecksum,
   computePartChecksums,
   entryOf,
@@ -19,7 +18,7 @@ import {
   withEntry,
   withoutEntry,
 } from '../../../machines/membership/monitor-ring.ts';
-import { VIEW_PARTS } from '../../../protocol/cluster/event.ts';
+import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../protocol/cluster/event.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 
 const ringOf = (ids: readonly string[]): Ring =>
