@@ -25,6 +25,7 @@ import {
   parseSeconds,
   runningDistrictArgument,
 } from '../options/options.ts';
+import { fitText } from '../output/fitted-text.ts';
 import { printResult } from '../output/result.ts';
 import { formatStatusLines } from '../output/status-text.ts';
 
@@ -93,9 +94,9 @@ voters …; tolerates 2 failures
       : [];
     printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () =>
       [
-        ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
+        ...[...warnings, ...rejections].map((warning) => pc.yellow(fitText(warning))),
         ...formatStatusLines(status, { district, isRejected }),
-        ...advice,
+        ...advice.map(fitText),
       ].join('\n'),
     );
     if (status.nodes.length === 0) process.exitCode = 1;

@@ -1,30 +1,25 @@
 /** Formats the table of active overrides for `greenwave order` and `greenwave status`. */
 
-import Table from 'cli-table3';
 import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { ReportedOrder } from '../../runtime/operator/district-status.ts';
 import { formatTimeOfDay } from '../../runtime/operator/timetable-rows.ts';
+import { formatFittedTable } from './fitted-text.ts';
 
 export const formatOrdersTable = (
   orders: readonly ReportedOrder[],
   timeZone: string | undefined,
-): string => {
-  const table = new Table({
-    head: ['intersection', 'order', 'until', 'by'],
-    style: { head: [], border: [] },
-  });
-  for (const order of orders) {
-    table.push([
+): string =>
+  formatFittedTable(
+    ['intersection', 'order', 'until', 'by'],
+    orders.map((order) => [
       order.intersection,
       `${formatOverride(order)}${order.isPending ? ' (pending)' : ''}`,
       formatExpiry(order.untilMs, timeZone),
       formatAuthor(order.by),
-    ]);
-  }
-  return String(table);
-};
+    ]),
+  );
 
 /** Formats a time as `2026-12-24 17:30:05` in the district's time zone. */
 export const formatTimestamp = (atMs: number, timeZone: string | undefined): string => {

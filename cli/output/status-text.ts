@@ -1,6 +1,5 @@
 /** Formats the output of `greenwave status`. */
 
-import Table from 'cli-table3';
 import pc from 'picocolors';
 import { isUrgent, type MergedAlarm } from '../../protocol/alarm-rows.ts';
 import { formatMode } from '../../protocol/control-mode.ts';
@@ -15,6 +14,7 @@ import type {
 } from '../../runtime/operator/district-status.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
+import { fitText, formatFittedTable } from './fitted-text.ts';
 import { formatLogTime } from './journal-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
@@ -28,8 +28,8 @@ export const formatStatusLines = (
   { district, isRejected }: { district: District; isRejected: boolean },
 ): string[] => [
   ...formatClusterTables(status, { isRejected, district }),
-  ...formatModes(status.nodes),
-  ...formatForecasts(status.forecasts, district),
+  ...formatModes(status.nodes).map(fitText),
+  ...formatForecasts(status.forecasts, district).map(fitText),
   ...formatAlarms(status.alarms),
   ...formatOrders(status.orders, district),
 ];
@@ -56,25 +56,25 @@ const formatClusterTables = (
   const tables = groups
     .map((one) => {
       const { group, district, view, leader, term, commit } = one;
-      const table = new Table({
-        head: ['node', 'intersection', 'role', 'term', 'commit', 'φ', 'address'],
-        style: { head: [], border: [] },
-      });
-      for (const node of nodes.filter((one) => one.group === group)) {
-        table.push([
-          node.node,
-          formatIntersectionCell(node),
-          node.role,
-          node.term,
-          node.commit,
-          node.phi,
-          node.address ?? '?',
-        ]);
-      }
+      const table = formatFittedTable(
+        ['node', 'intersection', 'role', 'term', 'commit', 'φ', 'address'],
+        nodes
+          .filter((one) => one.group === group)
+          .map((node) => [
+            node.node,
+            formatIntersectionCell(node),
+            node.isRetired ? `${node.role} (retired)` : node.role,
+            node.term,
+            node.commit,
+            node.phi,
+            node.address ?? '?',
+          ]),
+      );
       const title =
         group === '' ? 'Nodes without a cluster' : `Cluster ${group} of ${district ?? '?'}`;
       const voters = one.voters ? `voters ${formatVoters(one.voters)}\n` : '';
-      return `${title}: ${pluralise(view.length, 'node')}, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${voters}${table}`;
+      const summary = `${title}: ${pluralise(view.length, 'node')}, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${voters}`;
+      return `${fitText(summary)}${table}`;
     })
     .join('\n\n');
   return [tables];
@@ -117,17 +117,16 @@ const formatForecasts = (forecasts: readonly NodeForecast[], district: District)
   return rows.length > 0 ? [`\nTime to green\n${rows.join('\n')}`] : [];
 };
 
-/** Formats the active alarms as a table. Returns no lines if no alarm is active. */
+/** Formats the active alarms as a table, each above its reason. Returns no lines if none is active. */
 const formatAlarms = (alarms: readonly MergedAlarm[]): string[] => {
   if (alarms.length === 0) return [];
-  const table = new Table({
-    head: ['alarm', 'about', 'since', 'reported by', 'acknowledged by', 'reason'],
-    style: { head: [], border: [] },
-  });
-  for (const { alarm, about = '', sinceMs, nodes, by = '', reason = '' } of alarms) {
+  const rows = alarms.flatMap(({ alarm, about = '', sinceMs, nodes, by = '', reason }) => {
     const name = isUrgent(alarm) ? pc.red(alarm) : alarm;
-    table.push([name, about, formatLogTime(sinceMs), nodes.join(', '), by, reason]);
-  }
+    const row = [name, about, formatLogTime(sinceMs), nodes.join(', '), by];
+    return reason ? [row, [reason]] : [row];
+  });
+  const head = ['alarm', 'about', 'since', 'reported by', 'acknowledged by'];
+  const table = formatFittedTable(head, rows);
   return [`\nActive alarms\n${table}`];
 };
 

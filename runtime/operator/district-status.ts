@@ -35,6 +35,8 @@ export interface NodeStatus {
   readonly mode?: string;
   /** Why the intersection is not under adaptive control. */
   readonly modeReason?: string;
+  /** Set if an operator has retired the node, which is still running. */
+  readonly isRetired?: true;
 }
 
 export interface NodeForecast {
@@ -123,6 +125,7 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
       const control = alarms.get(node)?.control;
+      const isRetired = alarms.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired');
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
         node,
@@ -138,6 +141,7 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
         phi: beat ? Math.max(0, Math.round(phiAfter(now - lastAt, arrivals) * 10) / 10) : 0,
         contract: announce?.contract ?? null,
         nextContract: announce?.next ?? null,
+        ...(isRetired && { isRetired }),
         ...(control && { mode: control.mode }),
         ...(control?.reason !== undefined && { modeReason: control.reason }),
       };

@@ -22,12 +22,14 @@ const expectLasting = async (town: FaultyDistrict, id: string, alarm: string) =>
 
 test('a cluster at rest and a failover raise no alarm about commits', async () => {
   const town = await startTown();
+  const { lines } = town.running('n2');
   await town.advance(12_000);
   town.kill('n1');
   await town.advance(12_000);
-  const { alarms } = town.node('n2');
-  const kinds = [...alarms.ended(), ...alarms.standing()].map(({ alarm }) => alarm);
-  expect(kinds).toEqual(['leaderless', 'nodeLost']);
+  const kinds = lines.flatMap((line) =>
+    line.kind === 'alarm' && line.standing === 'raised' ? line.alarm : [],
+  );
+  expect(kinds.sort()).toEqual(['leaderless', 'nodeLost']);
 });
 
 test('a node that restarts without a majority raises leaderless', async () => {

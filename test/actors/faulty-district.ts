@@ -86,12 +86,13 @@ export class FaultyDistrict extends TestDistrict {
     if (!fault) for (const write of host.frozenWrites.splice(0)) write();
   }
 
-  node(id: string): GreenwaveNode {
+  running(id: string): TestNode {
     const { running } = this.#host(id);
     if (!running) throw new Error(`${id} is not running`);
-    return running.node;
+    return running;
   }
 
+  node = (id: string): GreenwaveNode => this.running(id).node;
   replica = (id: string): Replica => replicaOf(this.node(id));
   alarms = (id: string): string[] =>
     this.node(id)

@@ -1,0 +1,59 @@
+import { stripVTControlCharacters } from 'node:util';
+import { expect, test } from 'vitest';
+import { formatStatusLines } from '../../../cli/output/status-text.ts';
+import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import { computeStatus } from '../../../runtime/operator/district-status.ts';
+import { ReceivedStatuses } from '../../../runtime/operator/received-statuses.ts';
+import { darkOrder, FaultyDistrict } from '../../actors/faulty-district.ts';
+
+const town = new FaultyDistrict(3);
+await town.start('n1', 'n2', 'n3', 'status');
+await town.advance(4_000);
+const received = new ReceivedStatuses();
+town.node('status').watch((event) => received.record(event as unknown as InboundMessage));
+await town.submit('n1', darkOrder('x1'));
+const retire = { nodes: ['n3'], intersections: [] };
+await town.submit('n1', { kind: 'district.dismiss', node: 'n3', retire });
+await town.advance(12_000);
+town.node('status').survey(0, { alarms: true });
+await town.advance(100);
+const status = computeStatus(received, town.district);
+
+const format = (shown: typeof status) =>
+  stripVTControlCharacters(
+    formatStatusLines(shown, { district: town.district, isRejected: false }).join('\n'),
+  );
+const widthOf = (text: string) => Math.max(...text.split('\n').map(({ length }) => length));
+
+test('status marks a retired node, and keeps its role in JSON', () => {
+  expect(status.nodes.map(({ isRetired }) => isRetired)).toEqual([undefined, undefined, true]);
+  expect(status.nodes[2]?.role).toBe('backup');
+  expect(format(status)).toMatch(/│ n3 +│ x3 +│ backup \(retired\)/);
+});
+
+test.each([2, 12, 30, 64])('status fits 100 columns with names of %i characters', (chars) => {
+  const name = 'w'.repeat(chars);
+  const names = Array.from({ length: 40 }, (_, k) => `${k}${name}`.slice(0, 64));
+  const reasons = ['z'.repeat(chars * 4), 'zzzz '.repeat(60), 'zzz'];
+  const [node] = status.nodes;
+  const text = format({
+    ...status,
+    groups: status.groups.map((group) => ({
+      ...group,
+      voters: names.slice(0, 7).map((id) => ({ node: id, isLive: false })),
+    })),
+    nodes: node ? names.map((id) => ({ ...node, node: id, intersection: id })) : [],
+    alarms: reasons.map((reason) => ({
+      alarm: 'descriptionUnchecked',
+      about: name,
+      sinceMs: 0,
+      nodes: names,
+      by: name,
+      reason,
+    })),
+    orders: status.orders.map((order) => ({ ...order, intersection: name, by: { user: name } })),
+  });
+  expect(text).toContain('Active overrides');
+  expect(widthOf(text)).toBeLessThanOrEqual(100);
+  expect(text.match(/z/g)).toHaveLength(reasons.join('').replaceAll(' ', '').length);
+});
