@@ -92,7 +92,7 @@ describe('an unauthorised peer', () => {
       for (const { node, since } of marks) expect(changesIn(node, since)).toEqual([]);
       const status = await greenwave('status', run.file, '--for', '1', ...options);
       expect(status.code).toBe(1);
-      expect(status.stdout).toMatch(remedy);
+      expect(status.stdout.replace(/\s+/g, ' ')).toMatch(remedy);
     },
     60_000,
   );

@@ -25,6 +25,7 @@ const TOPICS = [
   'Membership',
   'Description',
   'Consensus',
+  'Description',
   'Shared intersection',
   'Signal control',
   'Fallback',

@@ -1,3 +1,4 @@
+/** Tests the width of `greenwave status`, and its mark for a retired node. */
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { formatStatusLines } from '../../../cli/output/status-text.ts';
