@@ -117,12 +117,20 @@ const formatForecasts = (forecasts: readonly NodeForecast[], district: District)
   return rows.length > 0 ? [`\nTime to green\n${rows.join('\n')}`] : [];
 };
 
+/** Every node may report the same alarm. The JSON output lists them all. */
+const REPORTERS_MAX = 6;
+
+const formatReporters = (nodes: readonly string[]): string => {
+  const names = nodes.slice(0, REPORTERS_MAX).join(', ');
+  return nodes.length > REPORTERS_MAX ? `${names} and ${nodes.length - REPORTERS_MAX} more` : names;
+};
+
 /** Formats the active alarms as a table, each above its reason. Returns no lines if none is active. */
 const formatAlarms = (alarms: readonly MergedAlarm[]): string[] => {
   if (alarms.length === 0) return [];
   const rows = alarms.flatMap(({ alarm, about = '', sinceMs, nodes, by = '', reason }) => {
     const name = isUrgent(alarm) ? pc.red(alarm) : alarm;
-    const row = [name, about, formatLogTime(sinceMs), nodes.join(', '), by];
+    const row = [name, about, formatLogTime(sinceMs), formatReporters(nodes), by];
     return reason ? [row, [reason]] : [row];
   });
   const head = ['alarm', 'about', 'since', 'reported by', 'acknowledged by'];

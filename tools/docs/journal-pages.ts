@@ -25,7 +25,6 @@ const TOPICS = [
   'Membership',
   'Description',
   'Consensus',
-  'Description',
   'Shared intersection',
   'Signal control',
   'Fallback',
