@@ -12,7 +12,9 @@ import { defineConfig, type Plugin } from 'rolldown';
 
 /** Matches package names, but no relative or absolute path such as `C:\greenwave`. */
 const PACKAGE = /^(?![A-Za-z]:)[^./\\]/;
-const common = { platform: 'node', external: PACKAGE } as const;
+/** Rolldown would warn about slow plugins whenever the host is busy. */
+const checks = { bundlerTimings: false };
+const common = { platform: 'node', external: PACKAGE, checks } as const;
 const comments = { legal: true, annotation: false, jsdoc: false };
 
 rmSync('dist/bin', { recursive: true, force: true });

@@ -9,13 +9,15 @@ const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 /** Preserves the licence comments of dependencies in the bundle. */
 const output = { comments: { legal: true, annotation: false, jsdoc: false } };
+/** Rolldown would warn about slow plugins whenever the host is busy. */
+const checks = { bundlerTimings: false };
 
 export default defineConfig({
   root: at('visualizer'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   resolve: { alias: { stream: at('visualizer/sources/import/missing-stream.ts') } },
-  worker: { format: 'es', rolldownOptions: { output } },
+  worker: { format: 'es', rolldownOptions: { checks, output } },
   build: {
     outDir: at('dist/page'),
     emptyOutDir: true,
@@ -25,6 +27,10 @@ export default defineConfig({
     modulePreload: false,
     // The district's page has about 700 kB, and is usually served by the same host.
     chunkSizeWarningLimit: 1000,
-    rolldownOptions: { input: [at('visualizer/index.html'), at('visualizer/centre.html')], output },
+    rolldownOptions: {
+      input: [at('visualizer/index.html'), at('visualizer/centre.html')],
+      checks,
+      output,
+    },
   },
 });
