@@ -10,8 +10,8 @@
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
-import type { Group } from '../protocol/district/district.ts';
-import { streetOf } from '../protocol/district/queries.ts';
+import type { Group, Intersection } from '../protocol/district/district.ts';
+import { findThroughGroups, sharedFacesOf } from '../protocol/district/shared-faces.ts';
 
 /** One bulb of a signal head, identified by its colour. */
 export type Bulb = 'red' | 'amber' | 'green';
@@ -119,37 +119,36 @@ export const resolveDisplayedLamp = (
 ): Indication => {
   if (head === 'flashingYellowArrow' && lamp === 'flashingGreen' && before === 'greenPermissive')
     return before;
-  const wasArrow = before === 'green' || before === 'flashingGreenArrow' || before === 'amberArrow';
-  if (head !== 'fiveSection' || !wasArrow) return lamp;
+  if (head !== 'fiveSection' || !isArrow(before)) return lamp;
   if (lamp === 'flashingGreen') return 'flashingGreenArrow';
   return lamp === 'amber' ? 'amberArrow' : lamp;
 };
 
-/** Adds the circular red to the arrows of a five-section head while its through signal is red. */
-export const withCircularRed = (
-  groups: readonly Group[],
-  shown: Readonly<Record<string, Indication>>,
-  lit: Bulbs<ExtraBulb>,
-): Bulbs<ExtraBulb> => {
-  const added = groups.flatMap(({ id, head, movements = [] }) => {
-    if (
-      head !== 'fiveSection' ||
-      !['green', 'flashingGreenArrow', 'amberArrow'].includes(shown[id] ?? '')
-    )
-      return [];
-    const streets = movements.map(({ from }) => streetOf(from));
-    const throughs = groups.filter(
-      (one) =>
-        one.kind === 'vehicle' &&
-        one.movements?.some(
-          ({ from, direction }) => direction === 's' && streets.includes(streetOf(from)),
-        ),
-    );
-    const isRed = throughs.length > 0 && throughs.every((one) => shown[one.id] === 'red');
-    return isRed ? [[id, ['red', ...(lit[id] ?? [])]] as const] : [];
-  });
-  return added.length === 0 ? lit : { ...lit, ...Object.fromEntries(added) };
+/**
+ * Returns a function that completes the bulbs of the five-section heads. A shared face shows its own
+ * arrow with the circular bulbs of its through signal. Any other head shows its own signal group,
+ * and adds the circular red to an arrow while its through signals are red.
+ */
+export const createCircularBulbs = (intersection: Intersection) => {
+  const { groups } = intersection;
+  const faces = new Map(sharedFacesOf(intersection));
+  const heads = groups
+    .filter(({ head }) => head === 'fiveSection')
+    .map((turn) => ({ id: turn.id, throughs: findThroughGroups(groups, turn) }));
+  return (shown: Readonly<Record<string, Indication>>, lit: Bulbs<ExtraBulb>): Bulbs<ExtraBulb> => {
+    const completed = heads.map(({ id, throughs }) => {
+      const [own, through] = [lit[id] ?? [], faces.get(id)];
+      const hasArrow = isArrow(shown[id]);
+      if (through !== undefined) return [id, [...(lit[through] ?? []), ...(hasArrow ? own : [])]];
+      const isRed = throughs.length > 0 && throughs.every((one) => shown[one.id] === 'red');
+      return [id, hasArrow && isRed ? ['red', ...own] : own];
+    });
+    return { ...lit, ...Object.fromEntries(completed) };
+  };
 };
+
+const isArrow = (lamp: Indication | undefined): boolean =>
+  lamp === 'green' || lamp === 'flashingGreenArrow' || lamp === 'amberArrow';
 
 /** Returns true if this is a flashing signal state. */
 export const isFlashing = (lamp: Indication, group: Head): boolean =>

@@ -3,10 +3,10 @@
  * changeover or a shutdown. Starts that road users have not seen are cancelled. A green that a
  * red-amber has announced runs for its minimum, because drivers are already moving off.
  *
- * While a green is permissive, the accepted schedules of all vehicles are cut at the same instant.
- * That keeps the order of their ends, so it creates no yellow trap and leaves no turn beside a red
- * through signal, even if the file states neither rule. No green is held beyond its schedule, which
- * at a shared intersection ends with its lease.
+ * The accepted schedules of all vehicles are cut at the same instant, because any circular green may
+ * serve a turn that yields. That keeps the order of their ends, so it creates no yellow trap and
+ * leaves no turn beside a red through signal, even if the file states neither rule. No green is held
+ * beyond its schedule, which at a shared intersection ends with its lease.
  */
 
 import type { Lamp } from '../protocol/cabinet/lamp.ts';
@@ -45,22 +45,18 @@ export const scheduleGreenEnds = (
   const greens = [...heads].flatMap(
     ([id, head]) => findRunningGreen(head, accepted.get(id), nowMs) ?? [],
   );
-  const vehicles = greens.filter(({ group }) => group.kind !== 'pedestrian');
-  const tied = vehicles.some(isPermissive) ? vehicles : [];
+  const tied = greens.filter(({ group }) => group.kind !== 'pedestrian');
   const cutMs = computeCutMs(tied);
   const cutEnds = greens.map((green) => {
     const { group, earliestEndMs, scheduledEndMs } = green;
     const tiedEndMs = tied.includes(green) ? Math.min(cutMs, scheduledEndMs) : earliestEndMs;
     return [group.id, Math.max(earliestEndMs, tiedEndMs)] as const;
   });
-  const ends = avoidYellowTraps(rules.opposing, heads, new Map(cutEnds));
+  const ends = avoidYellowTraps([...rules.opposing, ...rules.circular], heads, new Map(cutEnds));
   return new Map(
     greens.map((one) => [one.group.id, buildTimeline(one, ends.get(one.group.id) ?? nowMs)]),
   );
 };
-
-const isPermissive = ({ lamp, shown }: RunningGreen): boolean =>
-  lamp === 'flashingGreen' ? shown.claim === 'yielding' : lamp === 'greenPermissive';
 
 const findRunningGreen = (
   { group, shown }: ShownGroup,

@@ -45,9 +45,9 @@ export const avoidYellowTraps = (
   ends: ReadonlyMap<string, number>,
 ): Map<string, number> => {
   const safeEnds = new Map(ends);
-  const pairs = opposing.filter(({ turn }) => {
+  const pairs = opposing.filter(({ turn, isCircular }) => {
     const shown = heads.get(turn)?.shown;
-    return shown?.claim === 'yielding' && isGreen(shown.lamp);
+    return shown && isGreen(shown.lamp) && (isCircular || shown.claim === 'yielding');
   });
   // An oncoming group can be a permissive turn itself. Each pass resolves one link of such a chain.
   for (let pass = 0; pass < pairs.length; pass += 1) {

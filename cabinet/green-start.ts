@@ -79,4 +79,6 @@ const computeWalkOrderMs = (id: string, { rules, heads, isStartPending }: StartC
 
 /** An oncoming green that started now would keep an overdue permissive turn from ending. */
 const wouldTrapTurn = (id: string, { rules, isEndPending }: StartContext): boolean =>
-  rules.opposing.some(({ turn, oncoming }) => oncoming === id && isEndPending(turn));
+  [...rules.opposing, ...rules.circular].some(
+    ({ turn, oncoming }) => oncoming === id && isEndPending(turn),
+  );

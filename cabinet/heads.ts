@@ -273,9 +273,9 @@ export class SignalHeads {
     };
     const lit = this.#startOrder.filter(({ shown }) => isGreen(shown.lamp));
     const ends = new Map(lit.map((head) => [head.group.id, computeEndMs(head)]));
-    const { opposing, unstatedOpposing } = this.rules;
+    const { opposing, circular, unstatedOpposing } = this.rules;
     const overdue = unstatedOpposing.filter(({ oncoming }) => Number.isFinite(ends.get(oncoming)));
-    return avoidYellowTraps([...opposing, ...overdue], this.#heads, ends);
+    return avoidYellowTraps([...opposing, ...circular, ...overdue], this.#heads, ends);
   }
 
   /** Advances a green to flashing green or amber, or from protected to permissive. */

@@ -9,13 +9,13 @@ import type { Intersection } from '../protocol/district/district.ts';
 import {
   type Bulbs,
   bulbsFor,
+  createCircularBulbs,
   describeMismatch,
   type ExtraBulb,
   type Indication,
   isFlashing,
   perceiveLamp,
   resolveDisplayedLamp,
-  withCircularRed,
 } from './bulbs.ts';
 import { type DriverClock, readClock } from './driver-timer.ts';
 import type { AnyHardware } from './hardware.ts';
@@ -56,6 +56,7 @@ interface Fault {
 export class LampOutput {
   readonly #options: LampOutputOptions;
   readonly #watchdog: WatchdogPulse | undefined;
+  #addCircularBulbs: ReturnType<typeof createCircularBulbs>;
   #lamps: Lamps = {};
   /** The lamp states that select the bulbs. See `resolveDisplayedLamp`. */
   #displayed: Readonly<Record<string, Indication>> = {};
@@ -73,6 +74,7 @@ export class LampOutput {
 
   constructor(options: LampOutputOptions) {
     this.#options = options;
+    this.#addCircularBulbs = createCircularBulbs(options.intersection);
     const { hardware } = options;
     if (hardware.setWatchdog)
       this.#watchdog = new WatchdogPulse(hardware.setWatchdog.bind(hardware));
@@ -92,6 +94,11 @@ export class LampOutput {
     if (!isLatched && Object.values(lamps).every((lamp) => lamp === 'red' || lamp === 'amber'))
       this.#watchdog?.rearm();
     this.#update(nowMs);
+  }
+
+  /** Follows a changeover. The wiring is the same, but other five-section heads may be shared. */
+  redescribe(intersection: Intersection): void {
+    this.#addCircularBulbs = createCircularBulbs(intersection);
   }
 
   /** Counts a host suspension as a gap in the watchdog pulse. */
@@ -215,7 +222,7 @@ export class LampOutput {
         bulbsFor(this.#displayed[group.id] ?? 'red', group, isOnPhase),
       ]),
     );
-    this.#lit = withCircularRed(this.#options.intersection.groups, this.#displayed, own);
+    this.#lit = this.#addCircularBulbs(this.#displayed, own);
     this.#options.hardware.light(this.#lit);
   }
 

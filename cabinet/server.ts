@@ -223,6 +223,7 @@ class CabinetServer implements Cabinet {
           report({ kind: 'error', intersection: id, message });
         },
         onLoaded: () => {
+          this.#outputs.get(id)?.redescribe(driver.intersection);
           this.#disconnectNodes(id);
           this.#options.onLoaded?.(driver.intersection);
         },

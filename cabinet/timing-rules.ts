@@ -2,10 +2,12 @@
  * The lamp driver's tables for the optional timing rules of an intersection: intergreens, yellow
  * traps and leading pedestrian intervals. A rule applies only where the district file states it, so
  * the driver never rejects the sequences of a node that predates the rule. The tables deliberately
- * share no code with `protocol/district/signal-rules.ts` or the machines.
+ * share no code with `protocol/district/signal-rules.ts` or the machines, except the choice of the
+ * five-section heads that repeat their through signal.
  */
 
 import type { Group, Intersection } from '../protocol/district/district.ts';
+import { circularPairsOf } from '../protocol/district/shared-faces.ts';
 import { commanderOf } from './command-fence.ts';
 import type { Claim } from './conflict-table.ts';
 
@@ -13,6 +15,8 @@ import type { Claim } from './conflict-table.ts';
 export interface OpposingPair {
   readonly turn: string;
   readonly oncoming: string;
+  /** True if `turn` is a through group, whose every green a five-section head repeats to a turn. */
+  readonly isCircular?: boolean;
 }
 
 /** A crossing whose walk must start at least `leadMs` before a turn that yields to it. */
@@ -39,6 +43,8 @@ export interface TimingRules {
    * an oncoming green that is overdue, so that a late timer does not trap it.
    */
   readonly unstatedOpposing: readonly OpposingPair[];
+  /** The pairs of `opposing` again, for the circular greens of shared faces. */
+  readonly circular: readonly OpposingPair[];
   readonly leadingIntervals: readonly LeadingInterval[];
 }
 
@@ -53,16 +59,27 @@ export const createTimingRules = (intersection: Intersection): TimingRules => {
   const hasOneCommander = (a: string, b: string) =>
     commanderOf(intersection, a) === commanderOf(intersection, b);
   const isVehicle = (id: string) => groups.some((one) => one.id === id && one.kind === 'vehicle');
+  const enforced = opposing
+    .filter(([turn, oncoming]) => !yellowTraps.some(([a, b]) => a === turn && b === oncoming))
+    .filter(([turn, oncoming]) => hasOneCommander(turn, oncoming));
+  const unstated = (intersection.opposing || intersection.nodes ? [] : yields).filter((pair) =>
+    pair.every(isVehicle),
+  );
+  const listCircular = (pairs: typeof enforced) =>
+    circularPairsOf(intersection, pairs).map(([turn, oncoming]) => ({
+      turn,
+      oncoming,
+      isCircular: true,
+    }));
   return {
     intergreenMs: (ending, starting) => matrix.get(ending)?.get(starting),
     longestIntergreenMs: (ending) => Math.max(0, ...(matrix.get(ending)?.values() ?? [])),
-    opposing: opposing
-      .filter(([turn, oncoming]) => !yellowTraps.some(([a, b]) => a === turn && b === oncoming))
-      .filter(([turn, oncoming]) => hasOneCommander(turn, oncoming))
-      .map(([turn, oncoming]) => ({ turn, oncoming })),
-    unstatedOpposing: (intersection.opposing || intersection.nodes ? [] : yields)
-      .filter((pair) => pair.every(isVehicle))
-      .map(([turn, oncoming]) => ({ turn, oncoming })),
+    opposing: enforced.map(([turn, oncoming]) => ({ turn, oncoming })),
+    unstatedOpposing: [
+      ...unstated.map(([turn, oncoming]) => ({ turn, oncoming })),
+      ...listCircular(unstated),
+    ],
+    circular: listCircular(enforced),
     leadingIntervals: yields.flatMap(([turn, crossing]) => {
       const leadS = groups.find(({ id }) => id === crossing)?.leadingIntervalS;
       if (leadS === undefined) return [];
@@ -114,7 +131,7 @@ export const computeChangeoverRedMs = (intersection: Intersection): number =>
 
 /**
  * Returns the maximum time that a lamp driver needs to shut down: a red-amber, a minimum green and
- * the longest clearance. Beside a permissive turn, vehicles wait for each other's minimum greens.
+ * the longest clearance. Vehicles wait for each other's minimum greens.
  */
 export const computeMaxShutdownMs = (intersection: Intersection): number => {
   const { groups } = intersection;
@@ -124,8 +141,7 @@ export const computeMaxShutdownMs = (intersection: Intersection): number => {
   return Math.max(
     (intersection.flashSequence?.exitAmberS ?? 0) * 1000,
     ...groups.map((group) => {
-      const awaited =
-        intersection.yields.length > 0 && group.kind !== 'pedestrian' ? groups : [group];
+      const awaited = group.kind === 'pedestrian' ? [group] : groups;
       return Math.max(...awaited.map(shortestGreenMs)) + computeLongestClearanceMs(rules, group);
     }),
   );

@@ -10,8 +10,8 @@ services:
       lamps /etc/greenwave/town.json x1 --driver files:/var/lib/greenwave/bulbs
       --latch /var/lib/greenwave/latch --crashes /var/lib/greenwave/crashes
       --key-file /etc/greenwave/town.key --json --quiet
-    # The lamp driver ends all greens before it exits. The grace period must exceed the longest sum
-    # of minimum green, amber and red clearance of any signal group. Without this setting (or
+    # The lamp driver ends all greens before it exits. The grace period must exceed the longest
+    # minimum green plus the longest amber and red clearance. Without this setting (or
     # `docker stop --time`), Docker kills the driver after ten seconds, which can leave greens lit.
     stop_grace_period: 60s
     restart: always

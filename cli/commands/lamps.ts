@@ -110,8 +110,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       'On SIGTERM or SIGINT, the driver ends each green after its minimum time, shows amber, ' +
         'and then exits. Further signals have no effect, except SIGKILL. The process manager must ' +
         'wait for this sequence, or greens stay lit. At startup, the driver prints the maximum ' +
-        'shutdown time: the largest sum of minimum green, amber and red clearance of any ' +
-        'signal group. Set the timeout with `TimeoutStopSec` in systemd, `stop_grace_period` ' +
+        'shutdown time: the longest minimum green plus the longest amber and red ' +
+        'clearance. Set the timeout with `TimeoutStopSec` in systemd, `stop_grace_period` ' +
         'or `docker stop --time` in Docker (10 seconds by default), or ' +
         '`terminationGracePeriodSeconds` in Kubernetes (30 seconds by default).',
       'If the district file or the key file cannot be used, a driver that has driven these pins ' +

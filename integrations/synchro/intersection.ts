@@ -12,6 +12,7 @@ import {
 } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { findShortWindows } from '../../protocol/district/plan-windows.ts';
+import { findThroughGroups } from '../../protocol/district/shared-faces.ts';
 import {
   DEFAULT_MAX_WAIT_S,
   findStageTraps,
@@ -126,9 +127,19 @@ const deriveRules = (
     findLateWalks({ groups: plain, yields }, timetable),
   );
   // A leading interval of 0 s states that walk starts no later than the turns that yield to it.
+  // The circular green of a five-section head follows its through signal, and waits for no walk.
+  const faces = yields.filter(([turn]) =>
+    plain.some(
+      (one) =>
+        one.id === turn && one.head === 'fiveSection' && findThroughGroups(plain, one).length === 1,
+    ),
+  );
   const groups = plain.map((group) => {
     const isTarget = ([, to]: readonly [string, string]) => to === group.id;
-    const leads = group.kind === 'pedestrian' && yields.some(isTarget) && !lateWalks.some(isTarget);
+    const leads =
+      group.kind === 'pedestrian' &&
+      yields.some(isTarget) &&
+      ![...lateWalks, ...faces].some(isTarget);
     return leads ? { ...group, leadingIntervalS: 0 } : group;
   });
   return {

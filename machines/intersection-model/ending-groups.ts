@@ -3,11 +3,13 @@
  * a wanted group is *interrupted* (it gets amber and red, and starts again) in four cases:
  *
  * - Its green changes from protected to permissive beside a movement that it must yield to.
- *   Vehicles that entered on the protected green may still be in the intersection.
+ *   Vehicles that entered on the protected green may still be in the intersection. A green arrow is
+ *   interrupted even without such a movement, because a yellow arrow must follow it (MUTCD 4F.17).
  * - It is a turn that yields to a crossing whose walk starts. Walk never starts later than the turn.
  * - It is the oncoming traffic of a permissive turn that ends. Otherwise the turning driver, who
  *   sees amber, would assume that oncoming traffic stops too (yellow trap). A flashing yellow arrow
- *   stays on instead, if the new stage allows it.
+ *   stays on instead, if the new stage allows it. A through green that a five-section head repeats
+ *   counts as such a turn.
  * - It is a permissive turn whose adjacent through signal turns red, and it has no flashing yellow
  *   arrow.
  */
@@ -31,6 +33,10 @@ export const guardedPairsOf = (
   { keepsFiledTraps }: EndingOptions,
 ) => (keepsFiledTraps ? opposing.filter((pair) => !acceptedTraps.includes(pair)) : opposing);
 
+/** The same for the circular greens of five-section heads, as pairs [through, oncoming]. */
+export const guardedCircularOf = (table: TimingTable, { keepsFiledTraps }: EndingOptions) =>
+  keepsFiledTraps ? table.unacceptedCircular : table.circular;
+
 /** Returns the signal groups whose open green ends in a change to `wanted`. */
 export const findEndingGroups = (
   intersection: Intersection,
@@ -50,9 +56,13 @@ export const findEndingGroups = (
       if (lamp !== 'green' || untilMs === null) return lamp === 'green';
       return greens[k + 1]?.fromMs === untilMs && untilMs >= options.atMs;
     });
+  const losesArrow = (id: string) =>
+    table.groups.get(id)?.group.head !== undefined &&
+    openGreenOf(times, id)?.lamp === 'green' &&
+    lampIn(wanted, id) === 'greenPermissive';
   const ending = new Set([
     ...(options.interrupted ?? []),
-    ...lit.filter((id) => !lampIn(wanted, id) || yieldsToNewWalk(id)),
+    ...lit.filter((id) => !lampIn(wanted, id) || yieldsToNewWalk(id) || losesArrow(id)),
     ...findGroupsLosingProtection(
       intersection,
       { id: '', green: lit.filter(wasProtected), permissive: lit.filter(isPermissive) },
@@ -75,6 +85,9 @@ export const findEndingGroups = (
     );
     if (trapping.length > 0 && canStayFlashing(id)) held.push(id);
     else for (const other of trapping) ending.add(other);
+    for (const [through, oncoming] of guardedCircularOf(table, options)) {
+      if (through === id && lit.includes(oncoming)) ending.add(oncoming);
+    }
     for (const [turn, through] of table.adjacent) {
       if (through === id && isPermissive(turn) && outlastsThrough(table, wanted, [turn, through]))
         ending.add(turn);

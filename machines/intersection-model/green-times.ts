@@ -103,7 +103,7 @@ export const cancelChangesAfter = (
   times: GreenTimes,
   atMs: number,
 ): GreenTimes => {
-  const { groups, opposing, adjacent } = timingTableOf(intersection);
+  const { groups, opposing, circular, adjacent } = timingTableOf(intersection);
   const started = mapGreenTimes(times, (greens, id) =>
     greens.filter((_, k) => noticeMs(greens, k, groups.get(id)?.redAmberMs ?? 0) < atMs),
   );
@@ -116,7 +116,7 @@ export const cancelChangesAfter = (
   );
   // Iterating a set also visits the members that the loop adds.
   for (const id of kept) {
-    for (const [turn, oncoming] of opposing) {
+    for (const [turn, oncoming] of circular.length > 0 ? [...opposing, ...circular] : opposing) {
       if (turn === id && endOf(turn) >= atMs && endOf(oncoming) <= endOf(turn)) kept.add(oncoming);
     }
     const redMs = endOf(id) + (groups.get(id)?.amberMs ?? 0);

@@ -5,6 +5,7 @@
 import { conflictsOf } from '../../protocol/district/check-intersection.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { circularPairsOf } from '../../protocol/district/shared-faces.ts';
 import {
   acceptedTrapsOf,
   adjacentPairsOf,
@@ -46,6 +47,10 @@ export interface TimingTable {
   readonly opposing: readonly GroupPair[];
   /** The pairs of `opposing` that may be trapped in the configured sequence. */
   readonly acceptedTraps: readonly GroupPair[];
+  /** Pairs [through, oncoming]: a five-section head repeats the through green to a turn. */
+  readonly circular: readonly GroupPair[];
+  /** The pairs of `circular` that may not be trapped even in the configured sequence. */
+  readonly unacceptedCircular: readonly GroupPair[];
   /** Pairs [turn, through] in which the turn's permissive green needs the through green. */
   readonly adjacent: readonly GroupPair[];
   /** Pairs [turn, crossing] in which the turn yields to pedestrians. */
@@ -106,6 +111,11 @@ const buildTimingTable = (intersection: Intersection): TimingTable => {
     conflicts,
     opposing,
     acceptedTraps: opposing.filter(([turn, oncoming]) => hasPair(accepted, turn, oncoming)),
+    circular: circularPairsOf(intersection, opposing),
+    unacceptedCircular: circularPairsOf(
+      intersection,
+      opposing.filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming)),
+    ),
     adjacent: adjacentPairsOf(intersection),
     crossings: yields.filter(([turn, other]) => crossings.has(other) && !crossings.has(turn)),
   };

@@ -16,8 +16,13 @@
  * A change may begin before the previous one is complete, as the changes of two rings do.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
-import { statedIntergreenS } from '../../protocol/district/signal-rules.ts';
-import { type EndingOptions, findEndingGroups, guardedPairsOf } from './ending-groups.ts';
+import { hasPair, statedIntergreenS } from '../../protocol/district/signal-rules.ts';
+import {
+  type EndingOptions,
+  findEndingGroups,
+  guardedCircularOf,
+  guardedPairsOf,
+} from './ending-groups.ts';
 import {
   type GreenLamp,
   type GreenTime,
@@ -161,6 +166,9 @@ interface EndOrder {
 /** A permissive turn ends after its oncoming green, and before its through signal turns red. */
 const findEndOrders = (change: Change): EndOrder[] => [
   ...findEndingTurns(change).map(([second, first]) => ({ first, second, slackMs: 0 })),
+  ...guardedCircularOf(change.table, change)
+    .filter(([through]) => change.ending.has(through))
+    .map(([second, first]) => ({ first, second, slackMs: 0 })),
   ...change.table.adjacent
     .filter(([turn, through]) => isEndingPermissive(change, turn) && change.ending.has(through))
     .map(([first, second]) => {
@@ -219,14 +227,20 @@ const computeStarts = (change: Change, ends: Instants): Instants => {
 
 /** Returns the time from the end of a green to the start of `starting`, if that has to wait. */
 const gapMs = (
-  { table, times }: Change,
+  change: Change,
   id: string,
   starting: GroupTiming,
-  green = lastGreenOf(times, id),
+  green = lastGreenOf(change.times, id),
 ): number | undefined => {
-  const ending = timingAfter(table.groups.get(id) as GroupTiming, green);
-  return id === starting.id ? ending.restartMs : ending.intergreensMs.get(starting.id);
+  const ending = timingAfter(change.table.groups.get(id) as GroupTiming, green);
+  if (id === starting.id) return ending.restartMs;
+  const waitMs = ending.intergreensMs.get(starting.id);
+  return waitMs ?? (isEndingCircular(change, id, starting.id) ? ending.amberMs : undefined);
 };
+
+/** True if `oncoming` would trap a turn by starting before the circular green of `id` is red. */
+const isEndingCircular = (change: Change, id: string, oncoming: string): boolean =>
+  change.ending.has(id) && hasPair(guardedCircularOf(change.table, change), id, oncoming);
 
 const computeEarliestStart = (change: Change, starting: GroupTiming, ends: Instants): number => {
   const { table, times, ending, atMs } = change;
@@ -234,7 +248,9 @@ const computeEarliestStart = (change: Change, starting: GroupTiming, ends: Insta
   let startMs = open ? Math.max(atMs, open.fromMs) : atMs + starting.redAmberMs;
   for (const timing of table.groups.values()) {
     const { id } = timing;
-    if (id === starting.id ? open : !timing.intergreensMs.has(starting.id)) continue;
+    const isSeparated =
+      timing.intergreensMs.has(starting.id) || isEndingCircular(change, id, starting.id);
+    if (id === starting.id ? open : !isSeparated) continue;
     const greens = times[id] ?? [];
     greens.forEach((green, k) => {
       const isLast = k === greens.length - 1;

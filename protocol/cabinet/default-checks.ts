@@ -8,7 +8,7 @@
 import type { Intersection } from '../district/district.ts';
 import { acceptedTrapsOf, hasPair, opposingPairsOf } from '../district/signal-rules.ts';
 import { GREEN_TOLERANCE_MS, type GroupHistory, TIMESTAMP_TOLERANCE_MS } from './lamp-history.ts';
-import { createTrapCheck, type LampCheck, resolvePairs } from './turn-checks.ts';
+import { createTrapChecks, type LampCheck, resolvePairs } from './turn-checks.ts';
 
 export const createDefaultChecks = (
   intersection: Intersection,
@@ -27,7 +27,7 @@ export const createDefaultChecks = (
   const mutual = yields.filter(([a, b]) => hasPair(yields, b, a) && !runsBeside(a, b));
   return [
     ...[...histories.values()].filter(({ group }) => group.redAmberS).map(createRedAmberCheck),
-    ...resolvePairs(guarded, histories).map(({ turn, other }) => createTrapCheck(turn, other)),
+    ...createTrapChecks(intersection, guarded, histories),
     ...resolvePairs(mutual, histories).map(({ turn, other }) =>
       createClearanceCheck(turn, other, intergreensS?.[turn.group.id]?.[other.group.id]),
     ),

@@ -3,6 +3,7 @@
  * interval. Each rule applies only where the intersection states it.
  */
 import type { Intersection } from '../district/district.ts';
+import { circularPairsOf } from '../district/shared-faces.ts';
 import { GREEN_TOLERANCE_MS, type GroupHistory, isGreenLamp } from './lamp-history.ts';
 
 /** Checks the histories after an observation at `atMs`, and returns the new violations. */
@@ -18,37 +19,54 @@ export const resolvePairs = (
   });
 
 export const createTurnChecks = (
-  { yields, opposing = [], yellowTraps = [] }: Intersection,
+  intersection: Intersection,
   histories: ReadonlyMap<string, GroupHistory>,
 ): LampCheck[] => {
+  const { yields, opposing = [], yellowTraps = [] } = intersection;
   const enforced = opposing.filter(([a, b]) => !yellowTraps.some(([x, y]) => x === a && y === b));
   return [
-    ...resolvePairs(enforced, histories).map(({ turn, other }) => createTrapCheck(turn, other)),
+    ...createTrapChecks(intersection, enforced, histories),
     ...resolvePairs(yields, histories)
       .filter(({ other }) => other.group.leadingIntervalS !== undefined)
       .map(({ turn, other }) => createLeadCheck(turn, other)),
   ];
 };
 
+/** Checks each pair [turn, oncoming], and the circular green of a turn that has a shared face. */
+export const createTrapChecks = (
+  intersection: Intersection,
+  pairs: readonly (readonly [string, string])[],
+  histories: ReadonlyMap<string, GroupHistory>,
+): LampCheck[] => [
+  ...resolvePairs(pairs, histories).map(({ turn, other }) => createTrapCheck(turn, other)),
+  ...resolvePairs(circularPairsOf(intersection, pairs), histories).map(({ turn, other }) =>
+    createTrapCheck(turn, other, { isCircular: true }),
+  ),
+];
+
 /**
  * Detects an oncoming green that continues after the permissive green of a turn has ended. Two
  * greens that end together may be observed a moment apart, so a trap is reported at the first
  * observation that proves it lasted longer than the tolerance.
  */
-export const createTrapCheck = (turn: GroupHistory, oncoming: GroupHistory): LampCheck => {
+const createTrapCheck = (
+  turn: GroupHistory,
+  oncoming: GroupHistory,
+  { isCircular = false } = {},
+): LampCheck => {
   let wasPermissive = false;
   let wasOncomingGreen = false;
   let trapSinceMs: number | undefined;
   return (atMs) => {
     const isOncomingGreen = isGreenLamp(oncoming.lamp);
     if (wasPermissive && turn.lamp === 'amber' && wasOncomingGreen) trapSinceMs = atMs;
-    wasPermissive = isGreenLamp(turn.lamp) && turn.wasPermissive;
+    wasPermissive = isGreenLamp(turn.lamp) && (turn.wasPermissive || isCircular);
     wasOncomingGreen = isOncomingGreen;
     const trapMs = atMs - (trapSinceMs ?? atMs);
     const isTrap = trapMs > GREEN_TOLERANCE_MS;
     if (isTrap || !isOncomingGreen) trapSinceMs = undefined;
     return isTrap
-      ? `${oncoming.group.id} was still green ${Math.round(trapMs)} ms after the permissive green of ${turn.group.id} ended (yellow trap)`
+      ? `${oncoming.group.id} was still green ${Math.round(trapMs)} ms after the ${isCircular ? 'circular' : 'permissive'} green of ${turn.group.id} ended (yellow trap)`
       : undefined;
   };
 };

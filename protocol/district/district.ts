@@ -158,7 +158,7 @@ export const groupSchema = Type.Object(
     head: Type.Optional(
       Type.Enum([...PEDESTRIAN_HEADS, 'flashingYellowArrow', 'fiveSection'], {
         description:
-          'Type of signal head. A pedestrian head displays the clearance interval as `flashingGreen` (the default), `flashingDontWalk` (United States) or `steadyRed` (Germany). A `flashingYellowArrow` head displays the permissive green of a turn on a bulb of its own, so the turn can continue while the adjacent through signal is red. A `fiveSection` head displays the protected turn with a green and an amber arrow, and the permissive turn with its circular bulbs.',
+          'Type of signal head. A pedestrian head displays the clearance interval as `flashingGreen` (the default), `flashingDontWalk` (United States) or `steadyRed` (Germany). A `flashingYellowArrow` head displays the permissive green of a turn on a bulb of its own, so the turn can continue while the adjacent through signal is red. A `fiveSection` head displays the protected turn with a green and an amber arrow, and repeats the circular bulbs of the adjacent through signal.',
       }),
     ),
     leadingIntervalS: Type.Optional(

@@ -11,6 +11,7 @@ export type TimingWarningCode =
   | 'avoidedYellowTrap'
   | 'turnBesideRed'
   | 'sharedGreen'
+  | 'unsharedFace'
   | 'implausibleValue'
   | 'noConflict'
   | 'lateWalk'

@@ -2,6 +2,7 @@
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection, Stage } from './district.ts';
 import { greenGroupsOf } from './queries.ts';
+import { classifyFiveSectionHeads, sharedFacesOf } from './shared-faces.ts';
 import {
   acceptedTrapsOf,
   adjacentPairsOf,
@@ -32,6 +33,7 @@ export const findTurnWarnings = (
   return [
     ...findTrapWarnings(intersection, orders),
     ...findHeadWarnings(intersection),
+    ...findUnsharedFaces(intersection),
     ...findSharedGreens(intersection).map(
       (group): TimingWarning => ({
         code: 'sharedGreen',
@@ -101,6 +103,14 @@ const findHeadWarnings = (intersection: Intersection): TimingWarning[] => {
   });
 };
 
+const findUnsharedFaces = (intersection: Intersection): TimingWarning[] =>
+  classifyFiveSectionHeads(intersection).flatMap((head): TimingWarning[] => {
+    if (!('obstacle' in head)) return [];
+    const g = intersection.groups.findIndex(({ id }) => id === head.turn);
+    const message = `the five-section head of ${head.turn} cannot repeat its through signal (MUTCD 4F.07), because ${head.obstacle}; correct that, or use a flashingYellowArrow head`;
+    return [{ code: 'unsharedFace', path: ['groups', g, 'head'], message }];
+  });
+
 /** Returns the pairs [turn, crossing] in which a turn yields to pedestrians. */
 const listCrossingPairs = ({ groups, yields }: Intersection): GroupPair[] =>
   yields.filter(([, other]) =>
@@ -141,6 +151,8 @@ const findUnstatedRules = (intersection: Intersection): TimingWarning[] => {
     const message = `the lamp driver does not prevent yellow traps; list pairs such as [${example.join(', ')}] in opposing`;
     warnings.push({ code: 'unstatedOpposing', path: ['yields'], message });
   }
+  // The circular green of a shared face cannot wait for a walk.
+  for (const [turn] of sharedFacesOf(intersection)) permissive.delete(turn);
   const crossingPairs = listCrossingPairs(intersection).filter(([turn]) => permissive.has(turn));
   groups.forEach(({ id, leadingIntervalS }, g) => {
     const [turn] = crossingPairs.find(([, crossing]) => crossing === id) ?? [];

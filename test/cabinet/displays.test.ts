@@ -74,6 +74,49 @@ test.each<[string, Group['head'], Lamp[], string]>([
   expect([seen.join(', '), faults]).toEqual([expected, []]);
 });
 
+/** Shows each lamp state for one second, and returns the bulbs of a group at every quarter second. */
+const sampleBulbs = (intersection: Intersection, id: string, lamps: readonly Lamp[]): string[] => {
+  const hardware = memoryHardware(intersection);
+  const { clock, output } = setUp(intersection, hardware);
+  return lamps.map((lamp) => {
+    output.show({ [id]: lamp }, clock.now());
+    const samples = [0, 1, 2, 3].map(() => {
+      const lit = hardware.sense()[id]?.join('+') || '-';
+      clock.run(clock.now() + 250);
+      return lit;
+    });
+    return samples.join(' ');
+  });
+};
+
+test('a head flashes one bulb that is not green, 60 times a minute and for half of the time', () => {
+  for (const id of ['north', 'left']) {
+    expect(sampleBulbs(ARROW, id, ['flashingAmber', 'flashingAmber', 'flashingRed'])).toEqual([
+      'amber amber - -',
+      'amber amber - -',
+      'red red - -',
+    ]);
+  }
+});
+
+test('a flashing yellow arrow head shows one arrow at a time, and ends with the steady yellow', () => {
+  expect(sampleBulbs(ARROW, 'left', ['green', 'greenPermissive', 'amber'])).toEqual([
+    'green green green green',
+    'yellowArrow yellowArrow - -',
+    'amber amber amber amber',
+  ]);
+});
+
+test('a pedestrian head flashes don’t walk after walk, and can be dark during flash', () => {
+  const intersection = timedCrossing({}, { walk: { head: 'flashingDontWalk' } });
+  expect(sampleBulbs(intersection, 'walk', ['green', 'amber', 'red', 'dark'])).toEqual([
+    'green green green green',
+    'red red - -',
+    'red red red red',
+    '- - - -',
+  ]);
+});
+
 describe('a flashing yellow arrow', () => {
   test('is switched on after the green arrow is off, and not after a failed operation', () => {
     const switches = switchesFor(ARROW.groups, { left: ['yellowArrow'] });

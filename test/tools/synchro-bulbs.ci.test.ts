@@ -32,7 +32,6 @@ test.each(CONTROLS)('the bulbs keep to the file under %s control', async (contro
 });
 
 test.each([
-  ['permissiveAmberS', '3.0 s of amber instead of 4.5 s'],
   ['head', 'has a green arrow against'],
   ['flash', 'both flash amber'],
 ])('the judge finds the fault of an import without %s', async (field, message) => {
@@ -40,4 +39,14 @@ test.each([
     JSON.parse(JSON.stringify(one, (key, value) => (key === field ? undefined : value))),
   );
   expect(violations.join()).toContain(message);
+});
+
+test('the judge finds a short permissive amber on a head that is not shared', async () => {
+  const { violations } = await judge(signal, (one) => ({
+    ...one,
+    groups: one.groups.map(({ permissiveAmberS: _, ...group }) =>
+      group.kind === 'pedestrian' ? { ...group, leadingIntervalS: 0 } : group,
+    ),
+  }));
+  expect(violations.join()).toContain('3.0 s of amber instead of 4.5 s');
 });

@@ -77,13 +77,17 @@ const arrowBulbOf = ({ group, protectedS }: Movement): string =>
 const hasColour = (change: BulbChange | undefined, { group }: Movement, colour: string) =>
   change?.lit[group.id]?.some((bulb) => bulb.startsWith(colour)) === true;
 
-const measureAmbers = (movement: Movement, changes: readonly BulbChange[]) =>
+/** Measures the amber after each green of one shape: `''` for circular bulbs, or `Arrow`. */
+const measureAmbers = (movement: Movement, changes: readonly BulbChange[], shape: string) =>
   changes.flatMap((change, k) => {
     const { group, column, protectedS, permittedS, throughS } = movement;
-    if (!hasColour(changes[k - 1], movement, 'green') || hasColour(change, movement, 'green'))
-      return [];
-    const end = changes.slice(k).find((later) => !hasColour(later, movement, 'amber'));
-    const wasArrow = changes[k - 1]?.lit[group.id]?.includes(arrowBulbOf(movement));
+    const isLit = (one: BulbChange | undefined, colour: string) =>
+      one?.lit[group.id]?.includes(colour + shape) === true;
+    if (!isLit(changes[k - 1], 'green') || isLit(change, 'green')) return [];
+    const wasArrow = `green${shape}` === arrowBulbOf(movement);
+    // A circular green may give way to a green arrow without an amber.
+    if (!wasArrow && !isLit(change, 'amber') && hasColour(change, movement, 'green')) return [];
+    const end = changes.slice(k).find((later) => !isLit(later, 'amber'));
     const filedS = [wasArrow ? protectedS : permittedS, protectedS, throughS].find(
       ({ length }) => length > 0,
     );
@@ -99,7 +103,9 @@ export const judgeBulbs = (
   changes: readonly BulbChange[],
 ) => {
   const movements = groups.flatMap((group) => listMovements(rows, id, group));
-  const ambers = movements.flatMap((movement) => measureAmbers(movement, changes));
+  const ambers = movements.flatMap((movement) =>
+    ['', 'Arrow'].flatMap((shape) => measureAmbers(movement, changes, shape)),
+  );
   const violations = ambers
     .filter(({ shownS, filedS }) => shownS < filedS - TOLERANCE_S)
     .map(

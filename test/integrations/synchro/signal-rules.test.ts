@@ -1,5 +1,6 @@
 /** The Synchro import keeps what a file says about phases, crossings and safety rules. */
 import { describe, expect, test } from 'vitest';
+import { sharedFacesOf } from '../../../protocol/district/shared-faces.ts';
 import { importNode, LEAD_LAG, mainStreet, withRows } from './utdf-fixture.ts';
 
 describe('settings', () => {
@@ -170,11 +171,17 @@ describe('turns', () => {
 
 describe('crossings', () => {
   test('a crossing has a flashing hand, a buffer and a walk that starts no later than turns', () => {
-    expect(importNode(mainStreet).group('W-ped')).toMatchObject({
-      head: 'flashingDontWalk',
-      redClearanceS: 5,
-      leadingIntervalS: 0,
-    });
+    const { intersection, group } = importNode(withRows('Phase1,1,,8,,7,4,,5,2,,1,6'));
+    expect(group('W-ped')).toMatchObject({ head: 'flashingDontWalk', redClearanceS: 5 });
+    expect(intersection?.yields).toContainEqual(['S-l', 'N-ped']);
+    expect(group('N-ped')?.leadingIntervalS).toBe(0);
+  });
+
+  test('a crossing states no leading interval for the circular green of a five-section head', () => {
+    const { intersection, group } = importNode(mainStreet);
+    expect(intersection?.yields).toContainEqual(['E-l', 'W-ped']);
+    expect(group('W-ped')?.leadingIntervalS).toBeUndefined();
+    expect(intersection && sharedFacesOf(intersection)).toContainEqual(['E-l', 'E-sr']);
   });
 
   test('a crossing with pedestrian calls has a push button, even beside a coordinated phase', () => {

@@ -37,9 +37,9 @@ export interface RandomRun {
   readonly hasLateTimers: boolean;
 }
 
-export const runRandomly = (seed: number, control: Control): RandomRun => {
+export const runRandomly = (seed: number, control: Control, layout?: Intersection): RandomRun => {
   const random = seeded(seed);
-  const { intersection, plans } = configure(random, control);
+  const { intersection, plans } = configure(random, control, layout);
   const hasLateTimers = random() < 0.5;
   const cabinet = new TestBench(intersection, () =>
     hasLateTimers ? LATE_MS_MAX * random() ** 3 : 0,
@@ -57,8 +57,7 @@ export const runRandomly = (seed: number, control: Control): RandomRun => {
 };
 
 /** Adds a control mode, plans, a program, and a waiting limit that all of them can keep. */
-export const configure = (random: Random, control: Control) => {
-  const base = randomIntersection(random);
+export const configure = (random: Random, control: Control, base = randomIntersection(random)) => {
   const plans = ['p1', 'p2'].flatMap((id) => randomPlan(random, base, id) ?? []);
   const timetable = random() < 0.5 ? randomTimetable(random, base) : undefined;
   const steps = base.stages.map(({ id }) => ({ stage: id, greenS: between(random, 1, 15) }));
