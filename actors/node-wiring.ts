@@ -5,6 +5,7 @@
 import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../machines/consensus/log.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
+import { assertDeliveryOrder } from '../machines/delivery-order.ts';
 import { concerns, type NodeMachines, nodeMachine } from '../machines/node.ts';
 import { decode } from '../protocol/cluster/codec.ts';
 import {
@@ -40,6 +41,7 @@ export interface ResolvedNodeOptions extends NodeOptions {
 
 type Publish = (event: { readonly type: string; readonly at?: number }, by?: string) => void;
 
+assertDeliveryOrder(Object.keys(concerns));
 const routingTable = createRoutingTable(concerns, {
   clock: ['clock.wake', 'clock.ask'],
   storage: storageEvents,

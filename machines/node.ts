@@ -41,7 +41,10 @@ import { phasesMachine } from './signal-control/phases.ts';
 import type { Stored } from './stored-state.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
 
-/** The child machines of a node by name, in the order in which they receive each event. */
+/**
+ * The child machines of a node by name, in the order in which they receive each event. Safety
+ * depends on that order where `delivery-order.ts` says so.
+ */
 export const concerns = {
   contract: contractMachine,
   membership: membershipMachine,
@@ -57,7 +60,6 @@ export const concerns = {
   timekeeper: timekeeperMachine,
   coordination: coordinationMachine,
   orders: ordersMachine,
-  // `description` must precede the machines that release or command the lamps.
   description: descriptionMachine,
   startup: startupMachine,
   reload: reloadMachine,
