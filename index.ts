@@ -93,7 +93,11 @@ export { witnessMachine } from './machines/shared-intersection/witness.ts';
 export { modeMachine } from './machines/signal-control/mode.ts';
 export { phasesMachine } from './machines/signal-control/phases.ts';
 export { arrivalsMachine } from './machines/vehicle-detection/arrivals.ts';
-export type { FallbackCycle } from './protocol/cabinet/lamp-driver-lines.ts';
+export type {
+  Bridge,
+  DriverSchedule,
+  FallbackCycle,
+} from './protocol/cabinet/lamp-driver-lines.ts';
 
 // Protocol types, validation and the lamp safety checker.
 

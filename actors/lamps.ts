@@ -17,7 +17,7 @@ import {
   findNeededFeatures,
 } from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
-import type { FallbackCycle } from '../protocol/cabinet/lamp-driver-lines.ts';
+import type { DriverSchedule, FallbackCycle } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { BusEvent, Fact, Flash, Only, ShowLampsRequest } from '../protocol/cluster/event.ts';
 import type { Deliver } from './bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
@@ -81,6 +81,8 @@ export interface LampHandlers {
   compared?(result: { needsReload: boolean }): void;
   /** Reports that the driver has accepted a fallback cycle, or the reason why it has not. */
   armed?(refused?: string): void;
+  /** Answers `requestSchedule`, with times on the node's clock. */
+  scheduled?(schedule: DriverSchedule | undefined): void;
 }
 
 /** A node's connection to its lamp driver, as returned by {@link OpenLamps}. */
@@ -103,6 +105,11 @@ export interface LampPort {
    * later command.
    */
   setFallback?(cycle: FallbackCycle | undefined): void;
+  /**
+   * Asks for the driver's recent and scheduled lamp states, which the `scheduled` handler receives.
+   * Returns false if the driver cannot answer. The node then starts from all-red.
+   */
+  requestSchedule?(): boolean;
   /**
    * Called once the node has confirmed that its id is unique. From then on, the connection may ask
    * a driver with another description of the intersection to load the node's. Called again for each
@@ -141,6 +148,7 @@ export type OpenLamps = (
 export const lampsEvents = [
   'lamps.show',
   'lamps.leave',
+  'lamps.scheduleRequested',
   'fallback.requested',
   'membership.settled',
   'orders.checked',
@@ -192,8 +200,11 @@ export const lampsActor = (
     };
     const armed = (reason?: string) =>
       deliver({ type: 'fallback.checked', ...(reason !== undefined && { reason }) });
+    const scheduled = (schedule?: DriverSchedule) =>
+      deliver({ type: 'lamps.scheduleReported', ...(schedule && { schedule }) });
     const port = open(identity, {
       armed,
+      scheduled,
       ready: (clockSync) => {
         const missing = describeMissingFeatures(
           intersection.id,
@@ -235,6 +246,7 @@ export const lampsActor = (
         // the lamps.
         if (event.type === 'lamps.leave' && isSettled) port.leave();
         if (event.type === 'fallback.requested') setFallback(event.cycle);
+        if (event.type === 'lamps.scheduleRequested' && !port.requestSchedule?.()) scheduled();
         if (event.type !== 'lamps.show') return;
         const { flash, ticket, boundMs } = event;
         const commandOptions = {

@@ -6,7 +6,10 @@
  */
 import type { Socket } from 'node:net';
 import {
+  type Bridge,
+  type DriverSchedule,
   type FallbackCycle,
+  LAMP_LINE_BYTES_MAX,
   type LampsAnswer,
   type LampsEntered,
   type LampsFlash,
@@ -58,6 +61,8 @@ export interface LampsClientHandlers {
   readonly onLoading?: (refused: string | undefined) => void;
   /** Called when the driver accepts or rejects a fallback cycle. */
   readonly onArmed?: (refused: string | undefined) => void;
+  /** Called with the answer to `requestSchedule`. Its times are on the node's clock. */
+  readonly onSchedule?: (schedule: DriverSchedule | undefined) => void;
   /** Called with the current lamp states after registration and on every change. */
   readonly onLampChange: (line: LampsShowing) => void;
   /**
@@ -97,6 +102,9 @@ export interface NodeSequence {
   readonly counter: number;
   readonly notAfterMs: number;
   readonly timelines: Timelines;
+  /** The following are not sent to a driver without the feature `handover`. */
+  readonly bridge?: Bridge | undefined;
+  readonly resumes?: boolean | undefined;
 }
 
 /**
@@ -125,6 +133,8 @@ export interface LampsClient {
    * lacks the feature.
    */
   setFallback(counter: number, cycle: FallbackCycle | undefined): boolean;
+  /** Asks for the driver's schedule. Returns false if it is disconnected or lacks the feature. */
+  requestSchedule(): boolean;
   /** Asks the driver to change over to the description with this digest. */
   load(digest: string): void;
   /** Notifies the lamp driver that this incarnation of the node will send no more commands. */
@@ -163,7 +173,7 @@ class LampsConnection implements LampsClient {
     this.#connect();
   }
 
-  send({ counter, notAfterMs, timelines }: NodeSequence): boolean {
+  send({ counter, notAfterMs, timelines, bridge, resumes }: NodeSequence): boolean {
     const offset = this.clockOffset();
     if (!this.#isRegistered || !offset) return false;
     const { intersection, incarnation } = this.#options;
@@ -172,22 +182,44 @@ class LampsConnection implements LampsClient {
       intersection,
       incarnation,
       counter,
-      notAfterMs: toDriverTime(notAfterMs, offset),
-      timelines: Object.fromEntries(
-        Object.entries(timelines).map(([group, steps]) => [
-          group,
-          steps.map(({ lamp, untilMs }) => ({ lamp, untilMs: toDriverTime(untilMs, offset) })),
-        ]),
-      ),
+      notAfterMs: shiftTime(notAfterMs, offset),
+      timelines: shiftTimelines(timelines, offset),
+      ...(resumes && this.#hasHandover && { resumes }),
     };
-    return this.#write(sequence);
+    if (!bridge || !this.#hasHandover) return this.#write(sequence);
+    const bridged = { ...sequence, bridge: shiftBridge(bridge, offset) };
+    const fits = Buffer.byteLength(serialiseLampLine(bridged)) <= LAMP_LINE_BYTES_MAX;
+    return this.#write(fits ? bridged : sequence);
+  }
+
+  get #hasHandover(): boolean {
+    return this.#features.includes('handover');
+  }
+
+  requestSchedule(): boolean {
+    const { intersection } = this.#options;
+    if (!this.#isRegistered || !this.#hasHandover) return false;
+    return this.#write({ type: 'lamps.schedule', intersection });
+  }
+
+  #receiveSchedule(schedule: DriverSchedule | undefined): void {
+    const offset = this.clockOffset();
+    const reverse = offset && { offsetMs: -offset.offsetMs };
+    this.#options.handlers.onSchedule?.(
+      schedule &&
+        reverse && {
+          ...schedule,
+          nowMs: shiftTime(schedule.nowMs, reverse),
+          timelines: shiftTimelines(schedule.timelines, reverse),
+        },
+    );
   }
 
   flash({ counter, lamps, untilMs }: NodeFlash): boolean {
     const offset = this.clockOffset();
     if (!this.#isRegistered || !offset) return false;
     const { intersection, incarnation } = this.#options;
-    const end = { untilMs: toDriverTime(untilMs, offset) };
+    const end = { untilMs: shiftTime(untilMs, offset) };
     return this.#write({ type: 'lamps.flash', intersection, incarnation, counter, lamps, ...end });
   }
 
@@ -199,9 +231,10 @@ class LampsConnection implements LampsClient {
     const offset = this.clockOffset();
     if (!offset) return false;
     const origin = cycle.originMs !== undefined && {
-      originMs: toDriverTime(cycle.originMs, offset),
+      originMs: shiftTime(cycle.originMs, offset),
     };
-    return this.#write({ ...line, cycle: { ...cycle, ...origin } });
+    const continues = this.#hasHandover && this.#options.handlers.onSchedule && { continues: true };
+    return this.#write({ ...line, cycle: { ...cycle, ...origin }, ...continues });
   }
 
   load(digest: string): void {
@@ -282,6 +315,7 @@ class LampsConnection implements LampsClient {
     else if (line.type === 'lamps.features')
       this.#features = [...new Set([...line.features, ...this.#features])];
     else if (line.type === 'lamps.armed') handlers.onArmed?.(line.refused);
+    else if (line.type === 'lamps.schedule') this.#receiveSchedule(line.schedule);
     else if (line.type === 'lamps.loading') handlers.onLoading?.(line.refused);
     else if (line.type === 'lamps.time') {
       this.#clocks.recordResponse(line, now());
@@ -323,6 +357,21 @@ class LampsConnection implements LampsClient {
   }
 }
 
-/** Converts a time from the node's clock to the driver's clock, rounded to the microsecond. */
-const toDriverTime = (instantMs: number, { offsetMs }: ClockOffset): number =>
+type Offset = Pick<ClockOffset, 'offsetMs'>;
+
+/** Converts a time from one clock to the other, rounded to the microsecond. */
+const shiftTime = (instantMs: number, { offsetMs }: Offset): number =>
   Math.round((instantMs + offsetMs) * 1000) / 1000;
+
+const shiftTimelines = (timelines: Timelines, offset: Offset): Timelines =>
+  Object.fromEntries(
+    Object.entries(timelines).map(([group, steps]) => [
+      group,
+      steps.map(({ lamp, untilMs }) => ({ lamp, untilMs: shiftTime(untilMs, offset) })),
+    ]),
+  );
+
+const shiftBridge = ({ timelines, originMs }: Bridge, offset: Offset): Bridge => ({
+  ...(timelines && { timelines: shiftTimelines(timelines, offset) }),
+  ...(originMs !== undefined && { originMs: shiftTime(originMs, offset) }),
+});

@@ -24,6 +24,7 @@
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type {
   DriverMode,
+  DriverSchedule,
   LampsFallback,
   LampsFlash,
   LampsSequence,
@@ -45,6 +46,7 @@ import { type DriverClock, DriverTimer, readClock } from './driver-timer.ts';
 import { FallbackPlayer } from './fallback-player.ts';
 import type { FlashPattern, OverrideDisplay } from './flash-patterns.ts';
 import { SignalHeads, type TargetLookup } from './heads.ts';
+import { LampHistory } from './lamp-history.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { hasOnlyRedLeft, isTimelineFinished, nextChangeMs, targetStateAt } from './timeline.ts';
 import { computeChangeoverRedMs, computeStartUpRedMs, createTimingRules } from './timing-rules.ts';
@@ -126,14 +128,18 @@ export interface Driver {
    */
   flash(node: string, override: FlashCommand): { refused?: string };
   /**
-   * Arms or withdraws the fallback cycle. If a cycle is playing, ends its greens so that the node
-   * can take over, unless it is in a crash loop. A cycle that breaks a rule leaves the driver
-   * without one.
+   * Arms or withdraws the fallback cycle. If a cycle is playing, ends its greens, unless the node
+   * continues from them. A cycle that breaks a rule leaves the driver without one.
    */
   setFallback(node: string, command: FallbackCommand): { refused?: string };
   /** Drops the fallback cycle, and ends its greens if it is playing. */
   dropFallback(): void;
-  /** Lets the fallback cycle start as soon as the last greens of this incarnation have cleared. */
+  /**
+   * Returns the recent and the scheduled lamp states, or undefined if a node must begin with the
+   * start-up all-red interval.
+   */
+  readSchedule(): DriverSchedule | undefined;
+  /** Stops waiting for the first sequence of this incarnation. */
   handleDisconnect(incarnation: number): void;
   /** Ends every green, and then latches the driver in flashing mode. */
   latchAfterGreens(reason: string): void;
@@ -207,6 +213,7 @@ class LampDriver implements Driver {
   readonly #fence: CommandFence;
   readonly #timer: DriverTimer;
   readonly #fallback: FallbackPlayer;
+  readonly #history = new LampHistory();
   #safetyChecker: SafetyChecker;
   #mode: DriverMode = 'steady';
   /** The fault that latched the driver in flashing mode. */
@@ -270,12 +277,13 @@ class LampDriver implements Driver {
     const refused = this.#validateSequence(command, nowMs);
     if (refused !== undefined) return { refused };
     this.#fence.recordAccepted(command);
-    this.#fallback.onSequence(command.incarnation);
+    this.#fallback.onSequence(command);
     for (const [group, timeline] of Object.entries(command.timelines)) {
       this.#timelines.set(group, timeline);
     }
     this.#override = undefined;
     if (this.#mode === 'flashing') this.#startUp(nowMs);
+    this.#history.begin();
     this.#step(nowMs);
     return {};
   }
@@ -299,18 +307,18 @@ class LampDriver implements Driver {
   setFallback(node: string, command: FallbackCommand): { refused?: string } {
     const nowMs = this.#clock.now();
     this.#step(nowMs);
-    const { cycle, incarnation } = command;
+    const { cycle } = command;
     const blocked =
       this.#checkBlocked() ??
       this.#fence.checkStale(node, command) ??
       (cycle && this.#fence.validate({ ...command, timelines: cycle.timelines }));
     if (blocked !== undefined) return { refused: blocked };
     this.#fence.advance(node, command);
-    if (cycle && this.#mode === 'steady' && this.#fallback.deferTakeover(incarnation, cycle, nowMs))
-      return {};
-    if (this.#fallback.state === 'playing')
+    const wasPlaying = this.#isPlaying();
+    const continues = command.continues === true && this.#canResume();
+    const refused = this.#fallback.replace(this.intersection, { ...command, continues });
+    if (wasPlaying && !this.#isPlaying())
       this.#timelines = this.#heads.endGreens(this.#timelines, nowMs);
-    const refused = this.#fallback.replace(this.intersection, incarnation, cycle);
     this.#step(this.#clock.now());
     return refused === undefined ? {} : { refused };
   }
@@ -318,15 +326,35 @@ class LampDriver implements Driver {
   dropFallback(): void {
     const nowMs = this.#clock.now();
     this.#step(nowMs);
-    if (this.#fallback.state === 'playing')
-      this.#timelines = this.#heads.endGreens(this.#timelines, nowMs);
+    if (this.#isPlaying()) this.#timelines = this.#heads.endGreens(this.#timelines, nowMs);
     this.#fallback.disarm();
     this.#step(nowMs);
   }
 
   handleDisconnect(incarnation: number): void {
     this.#fallback.onDisconnect(incarnation);
-    if (this.#fallback.isDue) this.#step(this.#clock.now());
+    if (this.#fallback.state === 'armed') this.#step(this.#clock.now());
+  }
+
+  readSchedule(): DriverSchedule | undefined {
+    const nowMs = this.#clock.now();
+    this.#step(nowMs);
+    if (!this.#canResume()) return undefined;
+    const timelines = this.#history.buildTimelines(this.#timelines, nowMs);
+    return { nowMs, timelines, isArmed: this.#fallback.state !== undefined };
+  }
+
+  #canResume(): boolean {
+    return this.#isInNormalOperation() && this.#history.isComplete;
+  }
+
+  /** False while the driver is on its way to flash, a latch, a changeover or a shutdown. */
+  #isInNormalOperation(): boolean {
+    return this.#mode === 'steady' && !this.#override && this.#checkBlocked() === undefined;
+  }
+
+  #isPlaying(): boolean {
+    return this.#fallback.state === 'playing';
   }
 
   latchAfterGreens(reason: string): void {
@@ -420,7 +448,6 @@ class LampDriver implements Driver {
 
   leave(node: string, incarnation: number): void {
     this.#fence.recordLeave(node, incarnation);
-    this.#fallback.onLeave(incarnation);
     this.handleDisconnect(incarnation);
   }
 
@@ -442,10 +469,10 @@ class LampDriver implements Driver {
   }
 
   isBusy(): boolean {
-    if (this.#fallback.state === 'playing') return false;
+    if (this.#isPlaying()) return false;
     const nowMs = this.#clock.now();
     const isRunning = this.#mode === 'steady' || this.#mode === 'ending';
-    return isRunning && !(this.#areTimelinesFinished(nowMs) && this.#heads.isSettled(nowMs));
+    return isRunning && !this.#isIdle(nowMs);
   }
 
   checkSensedLamps(lamps: Lamps): void {
@@ -550,7 +577,7 @@ class LampDriver implements Driver {
   }
 
   #validateSequence(command: SequenceCommand, nowMs: number): string | undefined {
-    const blockedReason = this.#checkBlocked() ?? this.#fallback.checkDeferred(command.incarnation);
+    const blockedReason = this.#checkBlocked() ?? this.#fallback.checkSequence(command);
     if (blockedReason !== undefined) return blockedReason;
     if (!(nowMs <= command.notAfterMs)) {
       return (
@@ -588,27 +615,41 @@ class LampDriver implements Driver {
     }
     if (this.#mode === 'steady')
       this.#reportSkippedGreens(this.#heads.findSkippedGreens(nowMs, getTarget));
-    if (this.#areTimelinesFinished(nowMs) && this.#heads.isSettled(nowMs)) this.#handleIdle(nowMs);
+    if (this.#startFallback(nowMs)) this.#step(nowMs);
+    else if (this.#isIdle(nowMs)) this.#handleIdle(nowMs);
     this.#scheduleTimer(nowMs);
+  }
+
+  #isIdle(nowMs: number): boolean {
+    return this.#areTimelinesFinished(nowMs) && this.#heads.isSettled(nowMs);
+  }
+
+  /** Returns true if the fallback cycle or its bridge has replaced the timelines. */
+  #startFallback(nowMs: number): boolean {
+    const isPossible = this.#fallback.holdsRed && this.#isInNormalOperation();
+    if (!isPossible || nowMs < this.#greenFromMs) return false;
+    const wasPlaying = this.#isPlaying();
+    const situation = { heads: this.#heads, timelines: this.#timelines, nowMs };
+    const timelines = this.#fallback.advance({ ...situation, isIdle: this.#isIdle(nowMs) });
+    if (!timelines) return false;
+    this.#timelines = timelines;
+    this.#history.begin();
+    if (!wasPlaying) this.#options.onFallback?.();
+    return true;
   }
 
   /**
    * Called when all lamp sequences have finished and the junction is clear. Completes a pending
-   * shutdown or changeover, or otherwise starts the fallback cycle or flashes.
+   * shutdown or changeover, or otherwise flashes unless the fallback cycle or a node is about to start.
    */
   #handleIdle(nowMs: number): void {
     if (this.#mode === 'ending') {
       this.#finish();
     } else if (this.#next) {
       this.#changeOver(this.#next, nowMs);
-    } else if (nowMs >= this.#greenFromMs) {
-      const action = this.#override ? 'flash' : this.#fallback.onIdle(this.#heads, nowMs);
-      if (action === 'play') {
-        this.#options.onFallback?.();
-        this.#step(nowMs);
-      } else if (action === 'flash' && nowMs >= this.#heads.flasher.earliestEntryMs()) {
-        this.#enterFlash(nowMs);
-      }
+    } else if (this.#override || !this.#fallback.holdsRed) {
+      const entryMs = Math.max(this.#greenFromMs, this.#heads.flasher.earliestEntryMs());
+      if (nowMs >= entryMs) this.#enterFlash(nowMs);
     }
   }
 
@@ -661,6 +702,7 @@ class LampDriver implements Driver {
   #switch(lamps: Lamps, nowMs: number): void {
     this.#show(lamps, nowMs, this.#isOverridden());
     this.#heads.recordSwitchTime(nowMs, readClock(this.#clock));
+    this.#history.record(lamps, nowMs);
     if (this.#hasShownGreen || !Object.values(lamps).some(isGreen)) return;
     this.#hasShownGreen = true;
     this.#changeoverRedMs = 0;
@@ -689,7 +731,7 @@ class LampDriver implements Driver {
   }
 
   #areTimelinesFinished(nowMs: number): boolean {
-    const isFinished = this.#fallback.isDue ? hasOnlyRedLeft : isTimelineFinished;
+    const isFinished = this.#fallback.state ? hasOnlyRedLeft : isTimelineFinished;
     return [...this.#timelines.values()].every((timeline) => isFinished(timeline, nowMs));
   }
 
@@ -697,6 +739,7 @@ class LampDriver implements Driver {
   #discardSequences(cause: string, nowMs: number): void {
     this.#report(`${cause}; discarded all sequences`);
     this.#fallback.disarm();
+    this.#history.forget();
     this.#timer.clear();
     this.#next = undefined;
     if (isShared(this.intersection) && this.#mode !== 'ended' && !this.#isLatched()) {
@@ -746,6 +789,7 @@ class LampDriver implements Driver {
   /** Leaves flash or dark through the exit sequence and the start-up all-red interval. */
   #startUp(nowMs: number): void {
     this.#mode = 'steady';
+    this.#history.forget();
     this.#heads.flasher.beginExit(nowMs);
     this.#mayBeFlashing = this.#heads.flasher.isExiting;
     this.#checkAndSwitch(nowMs);

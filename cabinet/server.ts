@@ -336,6 +336,7 @@ class CabinetServer implements Cabinet {
     else if (line.type === 'lamps.load') void this.#handleLoad(client, line, driver);
     else if (line.type === 'lamps.enter') this.#register(client, line, driver);
     else if (line.type === 'lamps.fallback') this.#handleFallback(client, line, driver);
+    else if (line.type === 'lamps.schedule') this.#sendSchedule(client, driver);
     else if (line.type === 'lamps.latch') {
       driver.latchAfterGreens(TECHNICIAN_REASON);
       this.#send(client, this.#buildStatus(nowMs));
@@ -474,6 +475,12 @@ class CabinetServer implements Cabinet {
       authoriseCommand(client, line, driver) ?? driver.setFallback(node, line).refused;
     if (line.cycle)
       this.#send(client, { type: 'lamps.armed', intersection, ...(refused && { refused }) });
+  }
+
+  #sendSchedule(client: ConnectedClient, driver: Driver): void {
+    const line = { type: 'lamps.schedule' as const, intersection: driver.intersection.id };
+    const schedule = driver.readSchedule();
+    this.#send(client, { ...line, ...(schedule && { schedule }) });
   }
 
   #handleClear(client: ConnectedClient, line: LampsClear, driver: Driver): void {

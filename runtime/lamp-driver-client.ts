@@ -98,6 +98,7 @@ export const lampsAt =
           else readiness.markMismatched(MISMATCH, 'descriptionMismatch');
         },
         onArmed: (refused) => handlers.armed?.(refused),
+        onSchedule: (schedule) => handlers.scheduled?.(schedule),
         onLoading: (refused) => {
           if (needsReload && refused !== undefined)
             readiness.markMismatched(`${MISMATCH}: ${refused}`, 'descriptionMismatch');
@@ -137,11 +138,12 @@ export const lampsAt =
       } else if (!send()) handlers.refused('the lamp driver is not connected');
     };
     return {
-      show: ({ timelines, notAfterMs, ...options }) =>
-        command(options, () => client.send({ counter, timelines, notAfterMs })),
+      show: ({ timelines, notAfterMs, bridge, resumes, ...options }) =>
+        command(options, () => client.send({ counter, timelines, notAfterMs, bridge, resumes })),
       flash: ({ lamps, untilMs, ...options }) =>
         command(options, () => client.flash({ counter, lamps, untilMs })),
       setFallback,
+      requestSchedule: () => client.requestSchedule(),
       allowReload: () => {
         if (needsReload) client.load(digest);
       },

@@ -1,4 +1,5 @@
 /** Applies a country's displays for flash and faults to the signal groups of a layout. */
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { hasPair } from '../../protocol/district/signal-rules.ts';
 import { Commented } from './commented-json.ts';
 import type { Layout, Pair, VehicleGroup } from './layout.ts';
@@ -26,6 +27,16 @@ export const chooseVehicleDisplays = (
   { layout, method }: Pick<Inputs, 'layout' | 'method'>,
 ) => chooseDisplays(method.flash, findRole(group, layout));
 
+/** Returns the first stage with the most through traffic of the main road, if there is such a road. */
+const findMainStage = ({ groups, stages }: Layout): string | undefined => {
+  const counts = stages.map((stage) => {
+    const lit = greenGroupsOf(stage);
+    return groups.filter(({ id, isMain }) => isMain && lit.includes(id)).length;
+  });
+  const most = Math.max(...counts);
+  return most > 0 ? stages[counts.indexOf(most)]?.id : undefined;
+};
+
 /** Returns the fields of the intersection itself. */
 export const buildFlashFields = (inputs: Inputs) => {
   const { layout, method } = inputs;
@@ -34,8 +45,10 @@ export const buildFlashFields = (inputs: Inputs) => {
   );
   const pairs = listStrictConflicts(layout, ambers);
   const reason = 'Both directions of the side road flash amber. Turns then yield by law.';
+  const mainStage = findMainStage(layout);
   return {
     flashYields: pairs.length > 0 ? new Commented(pairs, reason) : undefined,
     flashSequence: new Commented(method.flash.sequence, method.flash.summary),
+    stageAfterFlash: mainStage && new Commented(mainStage, 'The main road gets the first green.'),
   };
 };

@@ -12,6 +12,7 @@ import {
 } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { findShortWindows } from '../../protocol/district/plan-windows.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { findThroughGroups } from '../../protocol/district/shared-faces.ts';
 import {
   DEFAULT_MAX_WAIT_S,
@@ -78,6 +79,7 @@ export const convertController = (
     ...(rules.groups.some(({ head }) => head === 'fiveSection') && { unreviewed: true }),
     ...(control && { control }),
     ...addFlashFields(UNITED_STATES_FLASH, rules),
+    ...findStageAfterFlash(main, lamps),
     ...findYieldsByLaw(lamps, rules.conflicts),
     ...(maxWaitS > DEFAULT_MAX_WAIT_S && { maxWaitS }),
     stages,
@@ -227,6 +229,28 @@ const buildPlanPart = (
     })
     .map(({ group }) => group.id);
   return { ...part, coordinated, ...(fixedForceOffs.length > 0 && { fixedForceOffs }) };
+};
+
+/**
+ * Names the stage of the major street's through green (MUTCD 2023, 4G.04). UTDF does not name that
+ * street, so it is the one with the reference phases. Ties go to the longest split.
+ */
+const findStageAfterFlash = (timing: Timing, lamps: readonly PhasedGroup[]) => {
+  const coordinated = findCoordinatedGroups(timing, lamps);
+  const through = lamps.flatMap(({ group: { id, kind, movements = [] } }) =>
+    kind === 'vehicle' && movements.some(({ direction }) => direction === 's') ? [id] : [],
+  );
+  const major = through.filter((id) => coordinated.includes(id));
+  const count = ({ stage }: Step, ids: readonly string[]) =>
+    greenGroupsOf(stage).filter((id) => ids.includes(id)).length;
+  const [best] = timing.steps.toSorted(
+    (a, b) =>
+      count(b, major) - count(a, major) ||
+      count(b, through) - count(a, through) ||
+      count(b, coordinated) - count(a, coordinated) ||
+      b.splitS - a.splitS,
+  );
+  return best && { stageAfterFlash: best.stage.id };
 };
 
 /**

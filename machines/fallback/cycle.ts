@@ -46,30 +46,40 @@ const GREENS_PER_CYCLE_MAX = 256;
 
 type Source = Pick<ControllerState, 'plan' | 'program'>;
 
-const cache = new WeakMap<Intersection, { key: string; cycle: FallbackCycle | null }>();
+/** A cycle, and how the controller has produced it. */
+export interface Recording {
+  readonly cycle: FallbackCycle;
+  readonly source: Source;
+  /** The time in the cycle at which each stage ends. */
+  readonly stageEndsMs: ReadonlyMap<string, number>;
+}
+
+const cache = new WeakMap<Intersection, { key: string; recording: Recording | null }>();
 
 /** Returns a cycle that starts at cluster time 0, or null if no timing serves every signal group. */
 export const fallbackCycleOf = (
   intersection: Intersection,
   plan: Plan | null,
-): FallbackCycle | null => {
+): FallbackCycle | null => recordingOf(intersection, plan)?.cycle ?? null;
+
+export const recordingOf = (intersection: Intersection, plan: Plan | null): Recording | null => {
   const cached = cache.get(intersection);
   // Most new plans leave the timing of this intersection as it is.
   const key = JSON.stringify([plan?.cycleS, findPlan({ intersection, plan })]);
-  if (cached?.key === key) return cached.cycle;
-  const cycle = computeCycle(intersection, followsPlan(intersection) ? plan : null);
-  cache.set(intersection, { key, cycle });
-  return cycle;
+  if (cached?.key === key) return cached.recording;
+  const recording = computeCycle(intersection, followsPlan(intersection) ? plan : null);
+  cache.set(intersection, { key, recording });
+  return recording;
 };
 
-const computeCycle = (described: Intersection, plan: Plan | null): FallbackCycle | null => {
+const computeCycle = (described: Intersection, plan: Plan | null): Recording | null => {
   const groups = described.groups.map(({ onCall: _, ...group }) => group);
   const intersection = { ...described, groups };
   const staged = intersection.stages.flatMap(greenGroupsOf);
   // The waiting limit can reorder the stages so that they never repeat.
   const lastResort = { plan: null, intersection: { ...intersection, maxWaitS: Infinity } };
   for (const source of [...listSources(described, plan), lastResort]) {
-    const cycle = recordCycle({
+    const recorded = recordCycle({
       intersection,
       ...source,
       offsetMs: 0,
@@ -77,8 +87,9 @@ const computeCycle = (described: Intersection, plan: Plan | null): FallbackCycle
       calls: [],
       walks: [],
     });
-    const isServed = (id: string) => cycle?.timelines[id]?.some(({ lamp }) => isGreen(lamp));
-    if (staged.every(isServed)) return cycle;
+    const isServed = (id: string) =>
+      recorded?.cycle.timelines[id]?.some(({ lamp }) => isGreen(lamp));
+    if (staged.every(isServed)) return recorded && { ...recorded, source };
   }
   return null;
 };
@@ -110,20 +121,23 @@ const listStretched = (timing: SignalTiming): Source[] => {
 };
 
 /** Returns one cycle of the controller's output, or null if the output does not repeat. */
-const recordCycle = (state: ControllerState): FallbackCycle | null => {
+const recordCycle = (state: ControllerState): Omit<Recording, 'source'> | null => {
   const cycleMs = Math.round(cycleMsOf(state) || measureFreeCycleMs(state));
   if (cycleMs < FALLBACK_CYCLE_MS.minimum || cycleMs > FALLBACK_CYCLE_MS.maximum) return null;
   let green = firstGreen(state, (findPlan(state)?.offsetS ?? 0) * 1000 - cycleMs);
   let recorded = green.times;
   let previous: Timelines = {};
+  const stageEndsMs = new Map<string, number>();
   for (let fromMs = 0; fromMs < CYCLES_MAX * cycleMs; fromMs += cycleMs) {
     for (let k = 0; k < GREENS_PER_CYCLE_MAX && green.fromMs < fromMs + cycleMs; k += 1) {
       green = computeNextGreen(state, green);
       recorded = appendGreens(recorded, green.times);
+      stageEndsMs.set(green.stage.id, green.untilMs % cycleMs);
     }
     const timelines = buildCycle(state.intersection, recorded, { fromMs, cycleMs });
     if (Object.values(timelines).some(({ length }) => length > TIMELINE_STEPS_MAX)) return null;
-    if (canonicalJson(timelines) === canonicalJson(previous)) return { cycleMs, timelines };
+    if (canonicalJson(timelines) === canonicalJson(previous))
+      return { cycle: { cycleMs, timelines }, stageEndsMs };
     previous = timelines;
   }
   return null;
@@ -147,7 +161,7 @@ const measureFreeCycleMs = (state: ControllerState): number => {
   return runStages(settled).fromMs - settled.fromMs;
 };
 
-const appendGreens = (recorded: GreenTimes, recent: GreenTimes): GreenTimes =>
+export const appendGreens = (recorded: GreenTimes, recent: GreenTimes): GreenTimes =>
   mapGreenTimes(recent, (greens, id) => [
     ...(recorded[id] ?? []).filter(({ fromMs }) => fromMs < (greens[0]?.fromMs ?? Infinity)),
     ...greens,

@@ -3,13 +3,14 @@
  *
  * *Safety.* The cycle must never replace something that an operator was told is in force. It is
  * therefore withdrawn during a flash, dark or manual order, during a preemption, and while the
- * description allows no greens. This machine receives each event before `phases.ts`, and the bus is
- * a FIFO queue, so the withdrawal precedes any sequence or confirmation that the event causes. A
- * starting node withdraws too, because an earlier incarnation may have armed the driver.
+ * description allows no greens. This machine receives each event before `phases.ts`
+ * (`delivery-order.ts`), so the withdrawal precedes any sequence or confirmation that the event
+ * causes. A starting node withdraws too, because an earlier incarnation may have armed the driver.
  *
- * *Takeover.* Each request makes a driver that is playing end its greens and wait in red, from where
- * `phases.ts` starts as usual. The request is repeated with every green, because a driver disarms
- * itself after a latch or a suspension.
+ * *Takeover.* A cycle that is playing continues until `phases.ts` resumes from it. A withdrawal
+ * makes the driver end its greens and wait in red, and so does any request to a driver without the
+ * feature `handover`. The request is repeated with every green, because a driver disarms itself after
+ * a latch or a suspension.
  *
  * Rejected alternative: a neighbour that takes over the lamps. It would open the driver to the
  * network, and would not help when the host dies, because the driver dies with it.

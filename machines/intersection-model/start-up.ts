@@ -9,8 +9,9 @@ import {
   exitRedMsOf,
   orderedFlashOf,
 } from '../../protocol/district/flash-displays.ts';
+import type { GreenTimes } from './green-times.ts';
 import { clearanceMs } from './stage-sequence.ts';
-import { timingTableOf } from './timing-table.ts';
+import { timingAfter, timingTableOf } from './timing-table.ts';
 
 /** Returns the all-red before the first red-amber or green. */
 export const computeStartUpRedMs = (intersection: Intersection): number =>
@@ -44,6 +45,17 @@ export const computePowerUpMs = (intersection: Intersection): number => {
   const exitMs = flashS === undefined ? 0 : flashS * 1000 + computeExitAmberMs(intersection);
   return exitMs + computeStartUpRedMs(intersection);
 };
+
+/** Returns the time from which greens that have all ended no longer delay any green. */
+export const computeClearedMs = (intersection: Intersection, times: GreenTimes): number =>
+  Math.max(
+    ...[...timingTableOf(intersection).groups.values()].flatMap((timing) =>
+      (times[timing.id] ?? []).map((green) => {
+        const { longestMs, amberMs } = timingAfter(timing, green);
+        return (green.untilMs ?? green.fromMs) + longestMs + (green.amberMs ?? amberMs) - amberMs;
+      }),
+    ),
+  );
 
 /**
  * Returns the all-red time that completes every intergreen once all ambers have ended. The start-up

@@ -9,6 +9,7 @@
  */
 
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
+import type { Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { createGreenTimes, hasGreenAfter, lastGreenOf } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
@@ -207,13 +208,20 @@ export const planFieldOf = ({ plan, intersection }: ControllerState) =>
 /**
  * Returns the green that follows the current one, or that starts at `fromMs` after all-red. It
  * includes every change that begins too soon after its start for a separate decision.
+ *
+ * @param first - The stage after all-red. Default: the one whose windows are open.
  */
-export const nextWindowGreen = (state: ControllerState, cycle: Cycle, fromMs: number): Green => {
+export const nextWindowGreen = (
+  state: ControllerState,
+  cycle: Cycle,
+  fromMs: number,
+  first?: Stage,
+): Green => {
   const { intersection, current } = state;
   const atMs = current?.untilMs ?? fromMs;
   const start = () => {
     const allRed = { stage: { id: '', green: [] }, fromMs, times: createGreenTimes(intersection) };
-    const stage = wantedStageOf(state, allRed, choose(state, cycle, allRed, fromMs));
+    const stage = first ?? wantedStageOf(state, allRed, choose(state, cycle, allRed, fromMs));
     return withWalkEnds(state, cycle, startStage(intersection, stage, fromMs), fromMs);
   };
   const from = current ? { stage: current.stage, times: current.times, fromMs: atMs } : start();

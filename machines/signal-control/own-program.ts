@@ -16,6 +16,7 @@ import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { computeGreenRuns, type GreenRun } from '../../protocol/district/timetable.ts';
 import {
   type GreenTimes,
+  lampIn,
   lastGreenOf,
   openGreenOf,
   pruneGreenTimes,
@@ -46,6 +47,9 @@ const MIN_STEP_MS = 3000;
  * split, because a lamp sequence may only extend a limited time ahead.
  */
 const MAX_STEP_MS = 120_000;
+
+/** Longest first green after flash, which must also fit into one lamp sequence. */
+const MAX_DWELL_MS = 180_000;
 
 /**
  * Caches each intersection's compiled fixed-time program, so that it is not recompiled for every
@@ -372,12 +376,7 @@ export const nextProgramGreen = (run: ProgramRun): Green => {
     isSameStage((steps[last] as Step).stage, current.stage) &&
     isShowing(current, current.stage);
   const syncFlag = offsetMs === null && ({ isUnsynchronised: true } as const);
-  if (!followsProgram) {
-    const green = enterStep(run, step);
-    const { fromMs } = green;
-    const untilMs = fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: true });
-    return { ...green, untilMs, step: index, ...syncFlag };
-  }
+  if (!followsProgram) return { ...jumpToStep(run, index), ...syncFlag };
   const beginMs = current.untilMs + computeDelayMs(run.intersection, current, step.edges);
   const fromMs = beginMs + step.changeMs;
   const times = pruneGreenTimes(run.intersection, current.times, current.untilMs);
@@ -389,6 +388,28 @@ export const nextProgramGreen = (run: ProgramRun): Green => {
     step: index,
     ...syncFlag,
   };
+};
+
+/**
+ * Starts the program after all-red, at the first interval that shows the vehicle greens of `stage`.
+ * That interval dwells until its end in the cycle. Returns null if there is none.
+ */
+export const startProgramAt = (run: ProgramRun, stage: Stage): Green | null => {
+  const vehicles = run.intersection.groups.filter(({ kind }) => kind !== 'pedestrian');
+  const index = run.program.steps.findIndex((step) =>
+    vehicles.every(({ id }) => lampIn(step.stage, id) === lampIn(stage, id)),
+  );
+  if (index < 0) return null;
+  if (run.offsetMs === null) return { ...jumpToStep(run, index), isUnsynchronised: true };
+  const green = enterSynchronised(run, index, run.offsetMs);
+  return green.untilMs - green.fromMs > MAX_DWELL_MS ? jumpToStep(run, index) : green;
+};
+
+const jumpToStep = (run: ProgramRun, index: number): Green => {
+  const green = enterStep(run, run.program.steps[index] as Step);
+  const { fromMs } = green;
+  const untilMs = fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: true });
+  return { ...green, untilMs, step: index };
 };
 
 /** Times the change to a program interval from a green that is not the preceding interval. */
@@ -412,19 +433,23 @@ const enterStep = (
  * Chooses the interval at which the controller joins the fixed-time cycle. Of the intervals that
  * still allow a full minimum green, it picks the one that is scheduled to end first.
  */
-const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green => {
+const findEarliestSynchronisedGreen = (run: ProgramRun, offsetMs: number): Green =>
+  run.program.steps
+    .map((_, index) => enterSynchronised(run, index, offsetMs))
+    .reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
+
+/** Enters an interval, and ends it at its first scheduled end that allows a full minimum green. */
+const enterSynchronised = (run: ProgramRun, index: number, offsetMs: number): Green => {
   const { intersection, program } = run;
-  const greens = program.steps.map((step, index): Green => {
-    const green = enterStep(run, step);
-    const { fromMs } = green;
-    const minMs = minGreenMs(intersection, step.stage) + TIMER_MARGIN_MS;
-    const remainingMs = mod(
-      program.offsetMs + step.untilMs - offsetMs - fromMs - minMs,
-      program.cycleMs,
-    );
-    return { ...green, untilMs: fromMs + minMs + remainingMs, step: index };
-  });
-  return greens.reduce((best, green) => (green.untilMs < best.untilMs ? green : best));
+  const step = program.steps[index] as Step;
+  const green = enterStep(run, step);
+  const { fromMs } = green;
+  const minMs = minGreenMs(intersection, step.stage) + TIMER_MARGIN_MS;
+  const remainingMs = mod(
+    program.offsetMs + step.untilMs - offsetMs - fromMs - minMs,
+    program.cycleMs,
+  );
+  return { ...green, untilMs: fromMs + minMs + remainingMs, step: index };
 };
 
 /**

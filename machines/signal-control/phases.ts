@@ -24,7 +24,10 @@
  *
  * *Replacing a sequence.* A sequence that has been sent can be replaced until the lamps reach the
  * point where the old and new sequences differ. The lamp driver rejects a late replacement, and
- * this machine then restarts from all-red.
+ * this machine then starts again.
+ *
+ * *Handovers.* With a fallback cycle, a start continues from the driver's schedule if there is one
+ * (`resumption.ts`), and each sequence carries its way into the cycle (`fallback/bridge.ts`).
  *
  * *Deciding once.* The calls to serve are selected when a timer fires and are stored in the context
  * (`preemption`, `priority`). Guards read that decision, and actions turn it into a sequence.
@@ -44,13 +47,20 @@
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { DriverSchedule } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type {
+  Emitted,
+  FactOf,
+  InboundMessageOf,
+  ShowLampsRequest,
+} from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
+import { planBridge } from '../fallback/bridge.ts';
 import {
   findExpiredCalls,
   isCallActive,
@@ -70,6 +80,7 @@ import {
   withLateStart,
 } from '../intersection-model/stage-sequence.ts';
 import {
+  computeClearedMs,
   computeFlashExitMs,
   computeStartUpRedMs,
   computeTakeoverRedMs,
@@ -94,6 +105,7 @@ import {
   serveTransitCalls,
 } from './preemption-calls.ts';
 import { canServe, redirectChange } from './preemption-stage.ts';
+import { findRunningGreen, parseGreenTimes, RESUMPTION_LEAD_MS } from './resumption.ts';
 import { adaptGreen, advanceChange, delayForClearance, isSensorDriven } from './sensor-control.ts';
 import {
   type ControllerState,
@@ -103,7 +115,7 @@ import {
   TIMER_MARGIN_MS,
 } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
-import { applyPriority, decideNext, firstGreen } from './stage-choice.ts';
+import { applyPriority, decideNext, firstGreen, firstGreenAfterFlash } from './stage-choice.ts';
 import {
   acknowledgementOf,
   createSubscriber,
@@ -170,6 +182,8 @@ export interface Context extends PhasesInput {
   readonly connectedMs: number;
   /** Time of the last amber that the lamp driver showed before this node's first sequence. */
   readonly takeoverAmberMs?: number;
+  /** What the lamp driver's schedule means for this start. Set only between its report and its use. */
+  readonly resumption?: Resumption | undefined;
   /** Time of the first green after the last start-up. */
   readonly startedMs: number;
   /** The latest traffic estimate, or null without sensors. */
@@ -187,11 +201,17 @@ export interface Context extends PhasesInput {
   readonly subscribers: readonly Subscriber[];
 }
 
+/** The running green, or the end of all clearances if no green follows, or the need to ask again. */
+type Resumption =
+  | { readonly kind: 'running'; readonly green: Green; readonly notAfterMs: number }
+  | { readonly kind: 'cleared'; readonly atMs: number }
+  | { readonly kind: 'changing' };
+
 export type Events =
   | CallEvent
   | InboundMessageOf<'phases.ask'>
   | FactOf<'arrivals.expected' | 'arrivals.lost'>
-  | FactOf<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'clock.due'>
+  | FactOf<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'lamps.scheduleReported' | 'clock.due'>
   | FactOf<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
 
 /** Returns the signal groups that should be green, but that the lamp driver has not reported. */
@@ -282,6 +302,49 @@ const hasSeenAmbersEnd = ({
   takeoverAmberMs > connectedMs &&
   Object.values(shown ?? {}).every((lamp) => lamp === 'red');
 
+/** Returns undefined if the lamp driver has no green to continue from. */
+const assessSchedule = (
+  context: Context,
+  { nowMs, timelines, isArmed }: DriverSchedule,
+  at: number,
+): Resumption | undefined => {
+  const state = controllerStateOf({ ...context, current: null }, at);
+  if (!state) return undefined;
+  const times = parseGreenTimes(state.intersection, timelines);
+  const green = findRunningGreen(state, times, at);
+  if (green) return { kind: 'running', green, notAfterMs: nowMs + RESUMPTION_LEAD_MS };
+  const atMs = computeClearedMs(state.intersection, times);
+  if (!Number.isFinite(atMs)) return undefined;
+  const isAllRed = Object.values(timelines).every((steps) =>
+    steps.every(({ lamp, untilMs }) => lamp === 'red' || untilMs < nowMs),
+  );
+  return isAllRed && !isArmed ? { kind: 'cleared', atMs } : { kind: 'changing' };
+};
+
+/** Returns the start of the first green after all-red. The lamp driver verifies it independently. */
+const computeFirstGreenMs = (context: Context, intersection: Intersection, at: number): number => {
+  const { timing, resumption, shown, connectedMs } = context;
+  const redAmberMs = Math.max(...intersection.groups.map((group) => group.redAmberS ?? 0)) * 1000;
+  if (resumption?.kind === 'cleared')
+    return Math.max(at + RESUMPTION_LEAD_MS + redAmberMs, resumption.atMs + TIMER_MARGIN_MS);
+  // Without a schedule, traffic from any earlier green must have time to clear the intersection.
+  const computeRedMs = hasSeenAmbersEnd(context) ? computeTakeoverRedMs : computeStartUpRedMs;
+  const redMs = Math.max(timing.startUpRedMs, computeRedMs(intersection) + redAmberMs);
+  const exitMs = computeFlashExitMs(intersection, shown ?? {}, at - connectedMs);
+  return at + exitMs + (redMs + TIMER_MARGIN_MS);
+};
+
+/** Returns the request for a sequence that ends with `green`, with its bridge if it needs one. */
+const createShowRequest = (
+  context: Context,
+  { green, at }: { readonly green: Green; readonly at: number },
+  sequence: Omit<ShowLampsRequest, 'type'>,
+): ShowLampsRequest => {
+  const state = context.fallbackCycle ? controllerStateOf(context, at) : null;
+  const bridge = state && planBridge(state, { green, plan: context.plan, at });
+  return { type: 'lamps.show', ...sequence, ...(bridge && { bridge }) };
+};
+
 /** Stores a call for each of the signal groups that is neither green nor already called. */
 const addCalls = ({ walks, walkCallsMs, shown }: Context, groups: string[], at: number) => {
   const added = groups.filter((group) => !isGreen(shown?.[group]) && !walks.includes(group));
@@ -368,6 +431,10 @@ export const phasesMachine = setup({
     isAllRed: ({ context: { shown } }) =>
       shown !== null &&
       !Object.values(shown).some((lamp) => isLit(lamp) && lamp !== 'flashingAmber'),
+    hasFallbackCycle: ({ context }) => context.fallbackCycle === true,
+    isGreenRunning: ({ context }) => context.resumption?.kind === 'running',
+    isCleared: ({ context }) => context.resumption?.kind === 'cleared',
+    isChanging: ({ context }) => context.resumption?.kind === 'changing',
     isStartTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:start';
@@ -416,6 +483,7 @@ export const phasesMachine = setup({
       return isSensorDriven(state) && !activePriority(context.calls, event.at);
     },
     hasNext: ({ context }) => context.next !== null,
+    mustAskDriver: and(['isStartTimer', 'hasFallbackCycle']),
     mustExtendHold: and(['isDecisionTimer', 'isPreemptionServed']),
   },
   actions: {
@@ -569,26 +637,46 @@ export const phasesMachine = setup({
       id: 'phases:start',
       atMs: event.at + context.timing.retryMs,
     })),
+    requestSchedule: emit({ type: 'lamps.scheduleRequested' as const }),
+    assessSchedule: assign(({ context, event }) => {
+      assertEvent(event, 'lamps.scheduleReported');
+      return { resumption: event.schedule && assessSchedule(context, event.schedule, event.at) };
+    }),
+    discardSchedule: assign({ resumption: undefined }),
+    /**
+     * Repeats the driver's schedule up to the end of the running stage. The calls of an earlier
+     * incarnation are lost, so a new one calls every signal group once.
+     */
+    sendRunningStage: enqueueActions(({ context, event: { at }, enqueue }) => {
+      const { intersection, resumption } = context;
+      if (!intersection || resumption?.kind !== 'running') return;
+      const { green: next, notAfterMs } = resumption;
+      const current = { ...next, fromMs: Math.min(at, next.fromMs), untilMs: at };
+      const onCall = intersection.groups.flatMap((group) => (group.onCall ? [group.id] : []));
+      const startsMs = Object.values(next.times).flatMap((greens) => greens[0]?.fromMs ?? []);
+      const changes = {
+        current,
+        next,
+        resumption: undefined,
+        startedMs: Math.min(...startsMs),
+        ...(context.startedMs === 0 && addCalls(context, onCall, at)),
+      };
+      enqueue.assign(changes);
+      const sequence = { ...buildSequence(intersection, changes), notAfterMs, resumes: true };
+      enqueue.emit(createShowRequest({ ...context, ...changes }, { green: next, at }, sequence));
+    }),
     /** Sends the start-up sequence to the lamp driver: all-red, followed by the first stage. */
-    sendFirstStage: enqueueActions(({ context, event, enqueue }) => {
-      const { intersection, timing } = context;
-      const state = controllerStateOf(context, event.at);
-      if (!intersection || !state) return;
-      // The all-red interval at start-up must be long enough for traffic from any earlier green to
-      // clear the intersection. The lamp driver verifies this independently.
-      const redAmberS = Math.max(...intersection.groups.map((group) => group.redAmberS ?? 0));
-      const computeRedMs = hasSeenAmbersEnd(context) ? computeTakeoverRedMs : computeStartUpRedMs;
-      const clearMs = computeRedMs(intersection) + redAmberS * 1000;
-      const redMs = Math.max(timing.startUpRedMs, clearMs) + TIMER_MARGIN_MS;
-      const exitMs = computeFlashExitMs(
-        intersection,
-        context.shown ?? {},
-        event.at - context.connectedMs,
-      );
-      const fromMs = event.at + exitMs + redMs;
-      const next = firstGreen({ ...state, startedMs: fromMs }, fromMs);
-      enqueue.assign({ current: null, next, startedMs: fromMs });
-      enqueue.emit({ type: 'lamps.show', ...buildSequence(intersection, { current: null, next }) });
+    sendFirstStage: enqueueActions(({ context, event: { at }, enqueue }) => {
+      const state = controllerStateOf(context, at);
+      if (!state) return;
+      const { intersection } = state;
+      const fromMs = computeFirstGreenMs(context, intersection, at);
+      const chooseGreen = context.resumption ? firstGreen : firstGreenAfterFlash;
+      const next = chooseGreen({ ...state, startedMs: fromMs }, fromMs);
+      const changes = { current: null, next, startedMs: fromMs };
+      enqueue.assign({ ...changes, ...(context.resumption && { resumption: undefined }) });
+      const sequence = buildSequence(intersection, changes);
+      enqueue.emit(createShowRequest({ ...context, ...changes }, { green: next, at }, sequence));
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: next.fromMs });
     }),
     /**
@@ -603,10 +691,8 @@ export const phasesMachine = setup({
       const from = context.preemption ? state : { ...state, current: context.current };
       const { current, next } = decideNext(from, context.preemption, event.at);
       enqueue.assign({ current, next });
-      enqueue.emit({
-        type: 'lamps.show',
-        ...buildSequence(state.intersection, { current, next }),
-      });
+      const sequence = buildSequence(state.intersection, { current, next });
+      enqueue.emit(createShowRequest(context, { green: next, at: event.at }, sequence));
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: current.untilMs });
     }),
     /**
@@ -668,7 +754,8 @@ export const phasesMachine = setup({
       const sequence = next
         ? buildSequence(intersection, { current, next })
         : buildExtendedSequence(intersection, current, beforeMs);
-      enqueue.emit({ type: 'lamps.show', ...sequence, notAfterMs: beforeMs });
+      const last = { green: next ?? current, at: event.at };
+      enqueue.emit(createShowRequest(context, last, { ...sequence, notAfterMs: beforeMs }));
       const id = next ? 'phases:change' : 'phases:decide';
       const atMs = next ? current.untilMs : current.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id, atMs });
@@ -692,11 +779,11 @@ export const phasesMachine = setup({
         : delayForClearance(state, next, event);
       if (!adjusted) return;
       enqueue.assign({ next: adjusted });
-      enqueue.emit({
-        type: 'lamps.show',
+      const sequence = {
         ...buildSequence(state.intersection, { current, next: adjusted }),
         notAfterMs: isCoordinated ? event.at + COMMAND_LEAD_MS : next.fromMs,
-      });
+      };
+      enqueue.emit(createShowRequest(context, { green: adjusted, at: event.at }, sequence));
     }),
     /** Notifies subscribers that the stage that is already green serves a new call. */
     reportHeld: enqueueActions(({ context, event, enqueue }) => {
@@ -729,7 +816,7 @@ export const phasesMachine = setup({
         intersection.groups.some(({ id }) => endOf(adjusted, id) !== endOf(current, id));
       if (hasNewEnd) {
         const sequence = buildExtendedSequence(intersection, adjusted, current.untilMs);
-        enqueue.emit({ type: 'lamps.show', ...sequence });
+        enqueue.emit(createShowRequest(context, { green: adjusted, at: event.at }, sequence));
       }
       const atMs = adjusted.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
@@ -862,7 +949,7 @@ export const phasesMachine = setup({
       actions: ['updateCalls', { type: 'storeLampControl', params: { lampControl: 'lost' } }],
     },
     'lamps.refused': {
-      description: 'The lamp driver has rejected a sequence: restarts from all-red.',
+      description: 'The lamp driver has rejected a sequence: starts again.',
       target: '.startUp',
     },
     'orders.changed': [
@@ -945,12 +1032,63 @@ export const phasesMachine = setup({
           description: 'Waits, so that a rejected sequence is not retried immediately.',
           entry: 'scheduleStart',
           on: {
+            'clock.due': [
+              {
+                description: 'The retry delay has elapsed, and a fallback cycle may be playing.',
+                guard: 'mustAskDriver',
+                target: 'asking',
+              },
+              {
+                description: 'The retry delay has elapsed.',
+                guard: 'isStartTimer',
+                target: 'clearing',
+              },
+            ],
+          },
+        },
+        asking: {
+          description: 'Asks the lamp driver for its recent and scheduled greens.',
+          entry: ['requestSchedule', 'scheduleStart'],
+          always: {
+            description: 'An operator override requests flash or dark.',
+            guard: 'hasOrderedLamps',
+            target: '#phases.ordered',
+          },
+          on: {
+            'lamps.scheduleReported': {
+              description: 'Finds the running stage in the schedule.',
+              target: 'assessing',
+              actions: 'assessSchedule',
+            },
             'clock.due': {
-              description: 'The retry delay has elapsed.',
+              description: 'The lamp driver has not answered in time.',
               guard: 'isStartTimer',
               target: 'clearing',
             },
           },
+        },
+        assessing: {
+          description: 'Chooses between the running stage and all-red.',
+          always: [
+            {
+              description: 'A stage is green or scheduled: continues from it.',
+              guard: 'isGreenRunning',
+              target: '#phases.redClearance',
+              actions: 'sendRunningStage',
+            },
+            {
+              description: 'All greens have ended, and no cycle follows.',
+              guard: 'isCleared',
+              target: '#phases.allRed',
+            },
+            {
+              description: 'The last greens are ending, or the cycle is about to start.',
+              guard: 'isChanging',
+              target: 'waiting',
+              actions: 'discardSchedule',
+            },
+            { description: 'The lamp driver has no green to continue from.', target: 'clearing' },
+          ],
         },
         clearing: {
           description: 'Waits for the greens and ambers of an earlier sequence to end.',

@@ -6,7 +6,7 @@
  * Precedence: a preemption, the waiting limit, transit priority, and then the planned times.
  */
 
-import type { Stage } from '../../protocol/district/district.ts';
+import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { type Green, maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import {
@@ -16,7 +16,7 @@ import {
 } from '../intersection-model/walks.ts';
 import { findCycle, nextWindowGreen, planFieldOf } from './actuated-coordination.ts';
 import { keepsFiledTimetable } from './filed-timing.ts';
-import { nextProgramGreen } from './own-program.ts';
+import { nextProgramGreen, startProgramAt } from './own-program.ts';
 import { activePreemption, activePriority, type Call } from './preemption-calls.ts';
 import { canServe, firstCallGreen, preempt } from './preemption-stage.ts';
 import {
@@ -44,12 +44,50 @@ import { computeLatenessMs, findMostUrgentChange } from './waiting-limit.ts';
 /** Default green time of a stage when there is no plan. */
 const DEFAULT_GREEN_MS = 20_000;
 
-/** Returns the first green after start-up, which starts at `fromMs`. */
+/** Returns the first green after all-red, which starts at `fromMs` wherever the cycle then is. */
 export const firstGreen = (state: ControllerState, fromMs: number): Green => {
   const call = activePreemption(state.calls, fromMs);
   if (call) return firstCallGreen(state, call, fromMs);
   const starting = { ...state, current: null };
   return withPlannedWalks(starting, nextGreenInSequence(starting, fromMs), fromMs);
+};
+
+/**
+ * Returns the first green after start-up, flash or dark: that of `stageAfterFlash`, if the
+ * intersection names one. It lasts until its end in the plan, unless the waiting limit forbids that.
+ */
+export const firstGreenAfterFlash = (state: ControllerState, fromMs: number): Green => {
+  const { intersection } = state;
+  const stage = intersection.stages.find(({ id }) => id === intersection.stageAfterFlash);
+  if (!stage || activePreemption(state.calls, fromMs)) return firstGreen(state, fromMs);
+  const starting = { ...state, current: null };
+  const green = startInSequence(starting, stage, fromMs) ?? {
+    ...startStage(intersection, withoutUncalled(state, stage) ?? stage, fromMs),
+    untilMs: fromMs + plannedMinGreenMs(intersection, stage),
+  };
+  const latenessMs = computeLatenessMs(starting, green, { atMs: fromMs, untilMs: green.untilMs });
+  return withPlannedWalks(starting, shorten(intersection, green, latenessMs), fromMs);
+};
+
+/** Starts a stage after all-red. Returns null if the program or plan does not contain it. */
+const startInSequence = (state: ControllerState, stage: Stage, fromMs: number): Green | null => {
+  const { intersection, program, offsetMs } = state;
+  if (program) {
+    const green = startProgramAt({ intersection, program, offsetMs, current: null, fromMs }, stage);
+    return green && withTimetablePlan(state, green);
+  }
+  const called = withoutUncalled(state, stage) ?? stage;
+  const cycle = findCycle(state);
+  if (cycle) return nextWindowGreen(state, cycle, fromMs, called);
+  const splits = splitsOf(state);
+  const index = findSplitIndex(splits, stage.id);
+  if (index < 0) return null;
+  return withPlannedEnd(state, { splits, index }, startStage(intersection, called, fromMs));
+};
+
+const shorten = (intersection: Intersection, green: Green, byMs: number): Green => {
+  const shortestMs = green.fromMs + plannedMinGreenMs(intersection, green.stage);
+  return { ...green, untilMs: Math.min(green.untilMs, Math.max(shortestMs, green.untilMs - byMs)) };
 };
 
 /**
@@ -100,10 +138,7 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
   const whole = endingAt(planned.untilMs);
   const latenessMs = latenessOf(whole);
   if (latenessMs === 0) return whole;
-  const shortestMs = planned.fromMs + plannedMinGreenMs(intersection, planned.stage);
-  const shortened = endingAt(
-    Math.min(planned.untilMs, Math.max(shortestMs, planned.untilMs - latenessMs)),
-  );
+  const shortened = endingAt(shorten(intersection, planned, latenessMs).untilMs);
   const urgent = latenessOf(shortened) > 0 && findMostUrgentChange(state, current, at);
   if (!urgent) return shortened;
   const { stage, calls } = urgent;
@@ -124,7 +159,7 @@ const nextGreenInSequence = (state: ControllerState, fromMs: number): Green => {
   const { intersection, current, program, offsetMs } = state;
   if (program) {
     const green = nextProgramGreen({ intersection, program, offsetMs, current, fromMs });
-    return { ...green, ...(keepsFiledTimetable(intersection, state.plan) && planFieldOf(state)) };
+    return withTimetablePlan(state, green);
   }
   const cycle = findCycle(state);
   if (cycle) return nextWindowGreen(state, cycle, fromMs);
@@ -141,9 +176,23 @@ const nextGreenInSequence = (state: ControllerState, fromMs: number): Green => {
         keepsFiledTraps: splits[last]?.stage.id === current.stage.id,
       }).next
     : startStage(intersection, stage, fromMs);
-  const untilMs = plannedEndMs(state, { splits, index }, green);
-  return { ...green, untilMs, ...(split.splitMs !== null && planFieldOf(state)) };
+  return withPlannedEnd(state, { splits, index }, green);
 };
+
+const withTimetablePlan = (state: ControllerState, green: Green): Green => ({
+  ...green,
+  ...(keepsFiledTimetable(state.intersection, state.plan) && planFieldOf(state)),
+});
+
+const withPlannedEnd = (
+  state: ControllerState,
+  position: Position,
+  green: StartedGreen,
+): Green => ({
+  ...green,
+  untilMs: plannedEndMs(state, position, green),
+  ...(position.splits[position.index]?.splitMs !== null && planFieldOf(state)),
+});
 
 const findSplitIndex = (splits: readonly Split[], id: string): number =>
   splits.findIndex(({ stage }) => stage.id === id);

@@ -27,9 +27,10 @@ export type DriverFeature = (typeof DRIVER_FEATURES)[number];
 
 /**
  * The optional commands that a lamp driver announces with its features: `flash` for `lamps.flash`,
- * `fallback` for `lamps.fallback`, and `reload` if `lamps.load` can read the district file again.
+ * `fallback` for `lamps.fallback`, `reload` if `lamps.load` can read the district file again, and
+ * `handover` for `lamps.schedule` and the fields `bridge`, `resumes` and `continues`.
  */
-export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback'] as const;
+export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback', 'handover'] as const;
 
 /** Explains that a driver cannot carry out a flash or dark override. */
 export const describeOldDriver = (intersection: string): string =>

@@ -184,6 +184,30 @@ export const statusRequestSchema = Type.Object(
   },
 );
 
+const originSchema = (description: string) =>
+  Type.Number({ minimum: -1e14, maximum: 1e14, description });
+
+const bridgeSchema = Type.Object(
+  {
+    timelines: Type.Optional(
+      recordOf(timelineSchema, {
+        minProperties: 1,
+        maxProperties: GROUPS_MAX,
+        description:
+          'Schedules that replace those of the sequence once its last green has ended. The driver checks them at that time, like a sequence.',
+      }),
+    ),
+    originMs: Type.Optional(originSchema('Replaces the `originMs` of the fallback cycle.')),
+  },
+  {
+    ...closed,
+    description:
+      'The way from the end of this sequence into the fallback cycle. The driver uses it only while a cycle is armed. Needs the feature `handover`.',
+  },
+);
+/** What a lamp driver runs between a node's last sequence and the fallback cycle. */
+export type Bridge = Static<typeof bridgeSchema>;
+
 export const sequenceSchema = Type.Object(
   {
     type: Type.Literal('lamps.sequence'),
@@ -203,6 +227,13 @@ export const sequenceSchema = Type.Object(
       description:
         'The schedule of lamp states for each signal group of the sending node. If no further `lamps.sequence` arrives, the lamps flash or follow the fallback cycle after the schedules end.',
     }),
+    bridge: Type.Optional(bridgeSchema),
+    resumes: Type.Optional(
+      Type.Boolean({
+        description:
+          'True if the sequence continues from a `lamps.schedule`. While the fallback cycle plays, the driver accepts no other sequence from the incarnation that armed it. Needs the feature `handover`.',
+      }),
+    ),
   },
   { ...closed, description: 'Schedules the lamp states for the signal groups of one node.' },
 );
@@ -241,12 +272,9 @@ export const fallbackCycleSchema = Type.Object(
   {
     cycleMs: Type.Integer(FALLBACK_CYCLE_MS),
     originMs: Type.Optional(
-      Type.Number({
-        minimum: -1e14,
-        maximum: 1e14,
-        description:
-          'Any time on the driver’s clock at which the cycle starts. Default: that of the previous cycle, or 0.',
-      }),
+      originSchema(
+        'Any time on the driver’s clock at which the cycle starts. Default: that of the previous cycle, or 0.',
+      ),
     ),
     timelines: recordOf(
       Type.Array(Type.Object({ lamp: lampSchema, untilMs: Type.Integer() }, closed), {
@@ -273,14 +301,64 @@ const fallbackSchema = Type.Object(
     incarnation: incarnationSchema,
     counter: Type.Integer({ minimum: 0, description: 'The counter of `lamps.sequence`.' }),
     cycle: Type.Optional(fallbackCycleSchema),
+    continues: Type.Optional(
+      Type.Boolean({
+        description:
+          'True if the node will continue from the running stage, so that a cycle that is playing keeps playing. Has no effect on a withdrawal. Needs the feature `handover`.',
+      }),
+    ),
   },
   {
     ...closed,
     description:
-      'Arms the fallback cycle, or withdraws it if `cycle` is absent. A driver that is playing a cycle ends its greens, and waits in red for the node’s first sequence.',
+      'Arms the fallback cycle, or withdraws it if `cycle` is absent. Unless the node `continues`, a driver that is playing a cycle ends its greens, and waits in red for the node’s first sequence.',
   },
 );
 export type LampsFallback = Static<typeof fallbackSchema>;
+
+const scheduleRequestSchema = Type.Object(
+  { type: Type.Literal('lamps.schedule'), intersection: idSchema },
+  {
+    ...closed,
+    description:
+      'Request for the recent and the scheduled lamp states, from which a returning node continues. Needs the feature `handover`.',
+  },
+);
+
+export const driverScheduleSchema = Type.Object(
+  {
+    nowMs: driverTimeSchema,
+    timelines: recordOf(
+      Type.Array(Type.Object({ lamp: lampSchema, untilMs: driverTimeSchema }, closed), {
+        maxItems: TIMELINE_STEPS_MAX,
+      }),
+      {
+        maxProperties: GROUPS_MAX,
+        description:
+          'For each signal group, the last lamp states with their actual end times, followed by the next scheduled ones. They need not end in red.',
+      },
+    ),
+    isArmed: Type.Boolean({
+      description: 'True if the fallback cycle is playing, or will follow these lamp states.',
+    }),
+  },
+  {
+    ...closed,
+    description:
+      'Absent unless the driver is in normal operation and has run a sequence or a cycle since its last start-up, flash or suspension.',
+  },
+);
+/** What a lamp driver has shown recently, and what it will show without further commands. */
+export type DriverSchedule = Static<typeof driverScheduleSchema>;
+
+const scheduleSchema = Type.Object(
+  {
+    type: Type.Literal('lamps.schedule'),
+    intersection: idSchema,
+    schedule: Type.Optional(driverScheduleSchema),
+  },
+  { ...closed, description: 'Response to a node’s `lamps.schedule` request.' },
+);
 
 const armedSchema = Type.Object(
   {
@@ -486,6 +564,7 @@ export const fromNodeSchema = Type.Union([
   sequenceSchema,
   flashSchema,
   fallbackSchema,
+  scheduleRequestSchema,
   latchSchema,
   leaveSchema,
   clearSchema,
@@ -502,6 +581,7 @@ export const fromDriverSchema = Type.Union([
   statusSchema,
   answerSchema,
   armedSchema,
+  scheduleSchema,
   showingSchema,
   clearedSchema,
   refusedSchema,

@@ -102,6 +102,7 @@ const INTERSECTION_FIELDS: {
     const isKept = Object.entries(before ?? {}).every(([key, s]) => (times[key] ?? 0) >= s);
     return isKept ? 'tightening' : 'relaxing';
   },
+  stageAfterFlash: other,
   // A lower limit is a shortened time, and a higher one weakens the rule.
   maxWaitS: (before = DEFAULT_MAX_WAIT_S, after = DEFAULT_MAX_WAIT_S) =>
     before === after ? 'other' : 'relaxing',

@@ -10,7 +10,11 @@
 
 import { ALARMS_MAX, alarmSchema, ENDED_ALARMS_MAX, endedAlarmSchema } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
-import { fallbackCycleSchema } from '../cabinet/lamp-driver-lines.ts';
+import {
+  type Bridge,
+  driverScheduleSchema,
+  fallbackCycleSchema,
+} from '../cabinet/lamp-driver-lines.ts';
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
 import { modeReportSchema } from '../control-mode.ts';
 import { CONTROLS, GROUPS_MAX, intersectionSchema } from '../district/district.ts';
@@ -773,6 +777,13 @@ export const facts = {
    * sequence replaces all earlier sequences.
    */
   'lamps.accepted': Type.Object({ ticket: count }),
+  /** The lamp driver is to report its recent and scheduled lamp states. */
+  'lamps.scheduleRequested': Type.Object({}),
+  /**
+   * The lamp driver's recent and scheduled lamp states, on the node's clock. `schedule` is absent if
+   * the driver cannot report them, or if the node must start with the start-up all-red.
+   */
+  'lamps.scheduleReported': Type.Object({ schedule: Type.Optional(driverScheduleSchema) }),
   /** The lamp driver is to arm this fallback cycle, or to withdraw its cycle if `cycle` is absent. */
   'fallback.requested': Type.Object({ cycle: Type.Optional(fallbackCycleSchema) }),
   /** The lamp driver has accepted the fallback cycle, unless `reason` says why it has none. */
@@ -1293,6 +1304,10 @@ export type ShowLampsRequest = {
    * until the next lamp command.
    */
   flash?: Flash;
+  /** The way from the end of this sequence into the fallback cycle. */
+  bridge?: Bridge;
+  /** True if the sequence continues from the driver's schedule, and so replaces a fallback cycle. */
+  resumes?: boolean;
 };
 export interface Flash {
   /**

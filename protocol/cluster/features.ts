@@ -24,6 +24,7 @@ const DESCRIPTIONS = {
   intersectionChanges: 'changes of an intersection',
   flashDisplays: 'stated flash sequences and fault displays',
   turnHeads: 'five-section heads and permissive ambers',
+  stageAfterFlash: 'stated stages after flash',
   roster: 'retirements and changes of nodes',
   // The following depend on the cabinet, and are needed only where a command applies.
   lampOverrides: 'flash and dark orders',
@@ -81,6 +82,7 @@ const findDescriptionFeatures = ({ intersection }: Pick<Member, 'intersection'>)
   if (intersection && usesFlashFeatures(intersection)) features.push('flashDisplays');
   if (intersection?.groups.some((one) => one.head === 'fiveSection' || one.permissiveAmberS))
     features.push('turnHeads');
+  if (intersection?.stageAfterFlash !== undefined) features.push('stageAfterFlash');
   return features;
 };
 

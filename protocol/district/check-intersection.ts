@@ -251,6 +251,9 @@ const reportStages = (intersection: Intersection, groupIds: Set<string>, report:
     const duplicate = all[s];
     if (duplicate) report([...duplicate.at, 'id'], `duplicate id ${duplicate.stage.id}`);
   });
+  const { stageAfterFlash } = intersection;
+  if (stageAfterFlash !== undefined && !stages.some(({ id }) => id === stageAfterFlash))
+    report(['stageAfterFlash'], `no stage ${stageAfterFlash} in stages`);
   for (const { stage, at } of all) {
     const lit = [
       ...stage.green.map((id, g) => ({ id, permissive: false, path: ['green', g] as Path })),

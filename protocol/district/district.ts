@@ -447,6 +447,14 @@ export const intersectionSchema = Type.Object(
       }),
     ),
     flashSequence: Type.Optional(flashSequenceSchema),
+    stageAfterFlash: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 200,
+        description:
+          'Id of the stage in `stages` that gets the first green after start-up, flash or dark, also under a plan. In the United States, this is the major street’s through green. Preemption and manual control take precedence, and a shared intersection ignores the field. Default: the stage that the plan or program has reached, or else the first.',
+      }),
+    ),
     maxWaitS: Type.Optional(
       Type.Number({
         minimum: 10,

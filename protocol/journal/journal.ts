@@ -36,6 +36,8 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'startup.held',
   'lamps.compared',
   'reload.requested',
+  'lamps.scheduleRequested',
+  'lamps.scheduleReported',
   'fallback.requested',
   'fallback.checked',
   'orders.checked',

@@ -120,7 +120,7 @@ export class Cabinet {
           return;
         }
         this.#send(connection, () =>
-          handlers.ready({ boundMs: 0, features: [...DRIVER_FEATURES, 'fallback'] }),
+          handlers.ready({ boundMs: 0, features: [...DRIVER_FEATURES, 'fallback', 'handover'] }),
         );
         const lamps = this.#driver.lamps();
         this.#send(connection, () => handlers.shown(lamps));
@@ -129,9 +129,10 @@ export class Cabinet {
       };
       this.#clock.setTimeout(completeHandshake, HANDSHAKE_MS);
       return {
-        show: ({ timelines, notAfterMs, ticket }) => {
+        show: ({ timelines, notAfterMs, ticket, bridge, resumes }) => {
           counter += 1;
-          const sequence = { incarnation, counter, notAfterMs, timelines };
+          const handover = { ...(bridge && { bridge }), ...(resumes && { resumes }) };
+          const sequence = { incarnation, counter, notAfterMs, timelines, ...handover };
           sendCommand(() => this.#driver.accept(sequence), ticket);
         },
         flash: ({ lamps, untilMs, ticket }) => {
@@ -141,11 +142,18 @@ export class Cabinet {
         },
         setFallback: (cycle) => {
           counter += 1;
-          const command = { incarnation, counter, ...(cycle && { cycle }) };
+          const command = { incarnation, counter, ...(cycle && { cycle, continues: true }) };
           this.#clock.setTimeout(() => {
             const { refused } = this.#driver.setFallback(node, command);
             if (cycle) this.#send(connection, () => handlers.armed?.(refused));
           }, LATENCY_MS);
+        },
+        requestSchedule: () => {
+          this.#clock.setTimeout(() => {
+            const schedule = this.#driver.readSchedule();
+            this.#send(connection, () => handlers.scheduled?.(schedule));
+          }, LATENCY_MS);
+          return true;
         },
         leave: () => {
           this.#clock.setTimeout(() => this.#driver.leave(node, incarnation), LATENCY_MS);

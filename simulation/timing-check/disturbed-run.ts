@@ -6,20 +6,28 @@ import { isGreen, isOutOfService } from '../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { findBrokenRules } from './rules-oracle.ts';
+import { findBrokenRules, formatTime, listAllReds } from './rules-oracle.ts';
 import type { Setup } from './setup.ts';
 import { TestBench } from './test-bench.ts';
 
 const ORDERS = ['flash', 'dark', 'stage', 'fixed'] as const;
-/** The disturbances that last until they are ended. A dead node ends by returning. */
-export const LASTING_KINDS = ['preemption', ...ORDERS, 'node death'] as const;
+export const OUTAGES = ['node death', 'node hang'] as const;
+/** The disturbances that last until they are ended. A dead or hung node ends by returning. */
+export const LASTING_KINDS = ['preemption', ...ORDERS, ...OUTAGES] as const;
 export const KINDS = ['call', 'plan change', ...LASTING_KINDS] as const;
 export type Kind = (typeof KINDS)[number];
+
+export const isOutage = (kind: Kind): boolean => OUTAGES.some((one) => one === kind);
 
 /** The disturbances that withdraw the fallback cycle, strongest first. */
 const OVERRIDES: readonly Kind[] = ['flash', 'dark', 'preemption', 'stage'];
 /** The longest time until a disturbance, or its end, must have had its effect. */
 export const RESPONSE_MS_MAX = 60_000;
+/**
+ * The longest time by which an all-red may exceed the timing rules while a fallback cycle is armed.
+ * The promise is 5 s, but at sites with such short times a whole start-up all-red would pass for that.
+ */
+export const ALL_RED_EXCESS_MS_MAX = 2_500;
 const POLL_MS = 500;
 const ROUNDING_MS = 3;
 
@@ -81,6 +89,7 @@ export class DisturbedRun {
       ...checker.verdict().unsafe.map(({ message }) => `unsafe: ${message}`),
       ...faults,
       ...this.#findNeedlessFlash(),
+      ...this.#findLongAllReds(),
     ];
   }
 
@@ -88,7 +97,7 @@ export class DisturbedRun {
     const { driver, stages, clock } = this.bench;
     const { intersection, preempted, heldStage } = this.#setup;
     const hasGreen = () => Object.values(driver.lamps()).some(isGreen);
-    if (this.#active.has('node death')) {
+    if (this.#isNodeGone) {
       return this.#isArmed
         ? ['fallback cycle', () => driver.status().fallback === 'playing' && hasGreen()]
         : ['flash without a node', () => driver.status().mode === 'flashing'];
@@ -114,13 +123,30 @@ export class DisturbedRun {
       if (!isGreen(driver.lamps()[this.#setup.called])) this.#pressButton();
       return (stages.at(-1)?.atMs ?? 0) > fromMs && hasGreen();
     };
-    return ['normal operation', hasNewStage];
+    const isPlaying = driver.status().fallback === 'playing';
+    return [isPlaying ? 'return from the fallback cycle' : 'normal operation', hasNewStage];
+  }
+
+  get #isNodeGone(): boolean {
+    return OUTAGES.some((kind) => this.#active.has(kind));
+  }
+
+  #has = (kind: Kind): boolean => this.applied.some((one) => one.kind === kind);
+
+  #findLongAllReds(): string[] {
+    if (!this.#setup.hasFallback || this.#has('flash') || this.#has('dark')) return [];
+    return listAllReds(this.#setup.intersection, this.bench.changes)
+      .filter(({ excessMs }) => excessMs > ALL_RED_EXCESS_MS_MAX)
+      .map(
+        ({ fromMs, excessMs }) =>
+          `long all-red: from ${formatTime(fromMs)}, ${formatTime(excessMs)} more than required`,
+      );
   }
 
   #findNeedlessFlash(): string[] {
-    const has = (kind: Kind) => this.applied.some((one) => one.kind === kind);
+    const has = this.#has;
     const isCovered = this.#setup.hasFallback && !OVERRIDES.some(has);
-    if (has('flash') || has('dark') || (has('node death') && !isCovered)) return [];
+    if (has('flash') || has('dark') || (OUTAGES.some(has) && !isCovered)) return [];
     const hasFlashed = this.bench.changes.some(
       ({ atMs, lamps }) =>
         atMs > (this.applied[0]?.atMs ?? Number.POSITIVE_INFINITY) &&
@@ -141,17 +167,19 @@ export class DisturbedRun {
     if (kind === 'preemption') this.#sendPreemption();
     else if (ORDERS.some((order) => order === kind)) this.#sendOrders();
     else if (kind === 'node death' && isEnd) this.#startNode();
+    else if (kind === 'node hang' && isEnd) this.bench.resumeNode();
   }
 
   #activate(kind: Kind): void {
     const exclusive: readonly Kind[] = ['flash', 'dark', 'stage'];
     if (exclusive.includes(kind)) for (const other of exclusive) this.#active.delete(other);
     this.#active.add(kind);
-    if (kind !== 'node death') return;
+    if (!isOutage(kind)) return;
     const isFlashing = this.bench.driver.status().mode === 'flashing';
     this.#isArmed =
       this.#setup.hasFallback && !isFlashing && !OVERRIDES.some((one) => this.#active.has(one));
-    this.bench.crashNode();
+    if (kind === 'node hang') this.bench.stallNode();
+    else this.bench.crashNode();
   }
 
   #startNode(): void {

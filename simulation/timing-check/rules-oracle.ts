@@ -3,7 +3,7 @@
  * and the intersection. Unlike the safety checker, it also applies the rules that a file does not
  * state: the default intergreens and minimum red, derived opposing pairs, and walk before turn.
  */
-import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isGreen, isOutOfService, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import {
   acceptedTrapsOf,
@@ -98,6 +98,47 @@ export const findBrokenRules = (
     ...checkAdjacentSignals(observation),
     ...checkWalkOrder(observation),
   ];
+};
+
+/** An interval in which every signal is red, between two greens. */
+export interface AllRed extends Interval {
+  /** The time by which the signal groups that end the interval could have started earlier. */
+  readonly excessMs: number;
+}
+
+/** Lists the all-reds of normal operation. Those of a start-up, a flash or dark are omitted. */
+export const listAllReds = (
+  intersection: Intersection,
+  changes: readonly LampChange[],
+): AllRed[] => {
+  const { groups, conflicts, yields } = intersection;
+  const pairs = [...conflicts, ...yields];
+  const greenEndsMs = new Map<string, number>();
+  const computeEarliestMs = (starting: Group): number =>
+    Math.max(
+      ...groups.map((other) => {
+        const { id, amberS, minRedS = 1 } = other;
+        const endMs = greenEndsMs.get(id) ?? Number.NEGATIVE_INFINITY;
+        if (id === starting.id) return endMs + (amberS + minRedS) * 1000;
+        if (!hasPair(pairs, id, starting.id) && !hasPair(pairs, starting.id, id)) return 0;
+        const redAmberMs = (starting.redAmberS ?? 0) * 1000;
+        return endMs + requiredIntergreenMs(intersection, other, starting) - redAmberMs;
+      }),
+    );
+  const allReds: AllRed[] = [];
+  let fromMs: number | undefined;
+  for (const [k, { atMs, lamps }] of changes.entries()) {
+    if (Object.values(lamps).some(isOutOfService)) greenEndsMs.clear();
+    const lit = groups.filter(({ id }) => lamps[id] !== 'red');
+    if (lit.length > 0 && fromMs !== undefined && greenEndsMs.size > 0) {
+      const requiredMs = Math.max(fromMs, Math.min(...lit.map(computeEarliestMs)));
+      allReds.push({ fromMs, untilMs: atMs, excessMs: atMs - requiredMs });
+    }
+    fromMs = lit.length > 0 ? undefined : (fromMs ?? atMs);
+    for (const { id } of groups)
+      if (isGreen(changes[k - 1]?.lamps[id]) && !isGreen(lamps[id])) greenEndsMs.set(id, atMs);
+  }
+  return allReds;
 };
 
 const checkLampOrder = (

@@ -3,13 +3,16 @@
  * of the first disturbance from an undisturbed cycle, and those of the second from the lamp changes
  * that follow the first.
  */
+import { fallbackCycleOf } from '../../machines/fallback/cycle.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import {
   type Disturbance,
   DisturbedRun,
+  isOutage,
   KINDS,
   type Kind,
   LASTING_KINDS,
+  OUTAGES,
 } from './disturbed-run.ts';
 import type { Setup } from './setup.ts';
 
@@ -44,10 +47,34 @@ const observeEffect = (setup: Setup, disturbances: readonly Disturbance[]) => {
   return { changesMs: listChangesAfter(run, fromMs), settledMs: run.bench.clock.now() };
 };
 
-/** Yields the disturbances of every run. The fallback cycle matters only where the node dies. */
+/**
+ * Yields the disturbances of every run. The fallback cycle matters only where the node dies or hangs,
+ * and a hang differs from a death only in the handovers.
+ */
 export function* listSchedules(setup: Setup, bounds: ScheduleBounds): Generator<Disturbance[]> {
   for (const schedule of listPairs(setup, bounds)) {
-    if (!setup.hasFallback || schedule.some(({ kind }) => kind === 'node death')) yield schedule;
+    const outages = new Set(schedule.map(({ kind }) => kind).filter(isOutage));
+    if (setup.hasFallback ? outages.size === 1 : !outages.has('node hang')) yield schedule;
+  }
+  if (setup.hasFallback) yield* listReturns(setup, bounds);
+}
+
+/** Yields a return of the node at every lamp change of one fallback cycle. */
+function* listReturns(setup: Setup, { offsetsMs }: ScheduleBounds): Generator<Disturbance[]> {
+  const atMs = listCycleChanges(setup).at(-1) ?? 0;
+  const cycleMs = fallbackCycleOf(setup.intersection, setup.plan)?.cycleMs ?? 0;
+  for (const kind of OUTAGES) {
+    const run = new DisturbedRun(setup, [{ kind, atMs }]);
+    run.settle();
+    const fromMs = run.bench.clock.now();
+    run.bench.clock.run(fromMs + cycleMs);
+    for (const changeMs of listChangesAfter(run, fromMs)) {
+      for (const offsetMs of offsetsMs)
+        yield [
+          { kind, atMs },
+          { kind, isEnd: true, atMs: changeMs + offsetMs },
+        ];
+    }
   }
 }
 

@@ -50,7 +50,11 @@ export class TestBench {
   readonly #lateMs: () => number;
   readonly #timers = new Map<string, ReturnType<VirtualClock['setTimeout']>>();
   #actors: AnyActor[] = [];
+  /** The callbacks that wait while the node hangs. */
+  #stalled: (() => void)[] | undefined;
   #isConnected = false;
+  /** True from a hang until the node has taken up the driver's schedule. Refusals are expected. */
+  #isOutdated = false;
   #incarnation = 0;
   #counter = 0;
 
@@ -80,11 +84,31 @@ export class TestBench {
   /** Queues an event for the running node, if there is one. */
   send(event: NodeEvent | Emitted): void {
     const actors = this.#actors;
-    this.clock.setTimeout(() => {
+    this.#setNodeTimeout(() => {
       if (actors !== this.#actors) return;
       const stamped = { ...event, at: this.clock.now() };
       for (const actor of actors) actor.send(stamped);
     }, 0);
+  }
+
+  #setNodeTimeout = (fire: () => void, delayMs: number) =>
+    this.clock.setTimeout(() => (this.#stalled ? this.#stalled.push(fire) : fire()), delayMs);
+
+  /** Suspends the node, whose connection to the driver stays open. */
+  stallNode(): void {
+    this.#stalled ??= [];
+    this.#isOutdated = true;
+  }
+
+  resumeNode(): void {
+    const waiting = this.#stalled ?? [];
+    this.#stalled = undefined;
+    for (const fire of waiting) fire();
+  }
+
+  stopNode(): void {
+    this.driver.leave(this.#intersection.node ?? '', this.#incarnation);
+    this.crashNode();
   }
 
   startNode({ plan = null, hasFallback = false }: NodeOptions = {}): void {
@@ -98,9 +122,10 @@ export class TestBench {
       isEnabled: hasFallback,
       fallbackCycle: hasFallback,
     };
+    const clock = { setTimeout: this.#setNodeTimeout, clearTimeout: this.clock.clearTimeout };
     const machines: AnyStateMachine[] = [arrivals, ...(hasFallback ? [fallback] : []), phases];
     this.#actors = machines.map((machine) => {
-      const actor = createActor(machine, { input, clock: this.clock });
+      const actor = createActor(machine, { input, clock });
       actor.on('*', (event) => this.#handle(event as Emitted));
       actor.subscribe({ error: (error) => this.#addFault(`exception: ${String(error)}`) });
       return actor.start();
@@ -117,6 +142,8 @@ export class TestBench {
     for (const actor of this.#actors) actor.stop();
     for (const timer of this.#timers.values()) this.clock.clearTimeout(timer);
     this.#actors = [];
+    this.#stalled = undefined;
+    this.#isOutdated = false;
     this.#isConnected = false;
     this.driver.handleDisconnect(this.#incarnation);
   }
@@ -136,6 +163,7 @@ export class TestBench {
     if (event.type === 'clock.wake') this.#setTimer(event.id, event.atMs);
     else if (event.type === 'lamps.show') this.#command(event);
     else if (event.type === 'fallback.requested') this.#setFallback(event.cycle);
+    else if (event.type === 'lamps.scheduleRequested') this.#reportSchedule();
     else if (event.type === 'phases.changed') {
       this.stages.push({ atMs: this.clock.now(), mode: event.mode });
       this.send(event);
@@ -152,18 +180,19 @@ export class TestBench {
     );
   }
 
-  #command({ notAfterMs, timelines, flash }: ShowLampsRequest): void {
+  #command({ flash, ...sequence }: ShowLampsRequest): void {
     if (!this.#isConnected) return;
     this.#counter += 1;
     const token = { incarnation: this.#incarnation, counter: this.#counter };
     const wasAllRed = this.#isAllRed();
     const { refused } = flash
       ? this.driver.flash('n1', { ...token, ...flash })
-      : this.driver.accept({ ...token, notAfterMs, timelines });
+      : this.driver.accept({ ...token, ...sequence });
+    if (sequence.resumes) this.#isOutdated = false;
     if (refused === undefined) return;
     // A start-up sequence can cross a start that was commanded before an outage. The node retries.
     const hasCrossed = this.phases()?.value === 'allRed' && wasAllRed && !this.#isAllRed();
-    if (!hasCrossed) this.#addFault(`refused: ${refused}`);
+    if (!hasCrossed && !this.#isOutdated) this.#addFault(`refused: ${refused}`);
     this.send({ type: 'lamps.refused', reason: refused });
   }
 
@@ -171,8 +200,16 @@ export class TestBench {
     if (!this.#isConnected) return;
     this.#counter += 1;
     const token = { incarnation: this.#incarnation, counter: this.#counter };
-    const { refused } = this.driver.setFallback('n1', { ...token, ...(cycle && { cycle }) });
+    const { refused } = this.driver.setFallback('n1', {
+      ...token,
+      ...(cycle && { cycle, continues: true }),
+    });
     if (refused !== undefined) this.#addFault(`refused the fallback cycle: ${refused}`);
+  }
+
+  #reportSchedule(): void {
+    const schedule = this.#isConnected ? this.driver.readSchedule() : undefined;
+    this.send({ type: 'lamps.scheduleReported', ...(schedule && { schedule }) });
   }
 
   #isAllRed(): boolean {

@@ -12,7 +12,7 @@ import {
   type SearchClock,
   type SearchProgress,
 } from '../model-checker/run-model.ts';
-import { DisturbedRun, RESPONSE_MS_MAX } from './disturbed-run.ts';
+import { ALL_RED_EXCESS_MS_MAX, DisturbedRun, RESPONSE_MS_MAX } from './disturbed-run.ts';
 import { formatTime } from './rules-oracle.ts';
 import { listSchedules, type ScheduleBounds } from './schedules.ts';
 import { createSetup, type Setup } from './setup.ts';
@@ -35,6 +35,7 @@ const EFFECTS = [
   'ordered dark',
   'flash without a node',
   'fallback cycle',
+  'return from the fallback cycle',
   'normal operation',
 ];
 
@@ -49,7 +50,9 @@ export const createTimingModel = (scope: TimingScope): TimingModel => ({
     `disturbances occur ${scope.offsetsMs.join(' or ')} ms from a lamp change; the first at every change of one cycle`,
     `the second occurs within ${scope.followingChanges} lamp change(s); an end of the first, at every change until its effect`,
     'from one point of the cycle, the second also occurs at every change into and out of the first',
-    'runs in which the node dies are repeated with a fallback cycle',
+    'runs in which the node dies are repeated with a fallback cycle, and with a hang instead',
+    'from one point of the cycle, the node also returns at every change of the fallback cycle',
+    `with a fallback cycle, no all-red may exceed the timing rules by more than ${ALL_RED_EXCESS_MS_MAX / 1000} s`,
     `timers are exact, and every effect must show within ${RESPONSE_MS_MAX / 1000} s`,
     'a state is one whole run, and a transition is one lamp change',
   ],

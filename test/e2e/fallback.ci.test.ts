@@ -1,5 +1,5 @@
 /**
- * Kills every node in turn and then all at once, and judges the lamp driver's journal. By default the
+ * Kills every node in turn, suspends one, kills all at once, and judges the lamp driver's journal. By default the
  * district has a cycle of a few seconds. `GREENWAVE_OUTAGE_S=300` runs the bundled district instead,
  * with all nodes dead for that long.
  */
@@ -9,6 +9,7 @@ import { isFlashing, isGreen } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import { listAllReds } from '../../simulation/timing-check/rules-oracle.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
@@ -116,7 +117,15 @@ test(
       restarted.push(next);
       await waitForControl(next);
     }
-    const plan = findPlan(restarted[0] as Process);
+    const hung = restarted[0] as Process;
+    hung.signal('SIGSTOP');
+    await waitForFallbackGreen(lamps, intersections[0] as Intersection);
+    const from = hung.lines.length;
+    hung.signal('SIGCONT');
+    const isResumed = (line: Process['lines'][number]) =>
+      line.kind === 'fact' && line.event.type === 'lamps.scheduleReported';
+    await hung.until('the schedule', () => hung.lines.slice(from).some(isResumed), WAIT_MS);
+    const plan = findPlan(hung);
     if (!plan) throw new Error('the district has no plan');
 
     const killedMs = Date.now();
@@ -127,9 +136,14 @@ test(
     const spreadMs = measureOffsetSpreadMs(lamps, district, plan, thirdCycleMs);
     if (OUTAGE_S) console.log(`the offsets are within ${Math.round(spreadMs)} ms of the plan`);
     expect(spreadMs).toBeLessThan(1000);
-    for (const { id, groups } of intersections) {
+    for (const intersection of intersections) {
+      const { id, groups } = intersection;
       const shown = listLamps(lamps, id).filter(({ t }) => t > startedMs);
       expect(shown.filter((line) => Object.values(line.lamps).some(isFlashing))).toEqual([]);
+      const changes = shown.map(({ t, lamps }) => ({ atMs: t, lamps }));
+      const excessesMs = listAllReds(intersection, changes).map(({ excessMs }) => excessMs);
+      if (OUTAGE_S) console.log(`${id}: all-red is at most ${Math.max(...excessesMs)} ms too long`);
+      expect(Math.max(...excessesMs)).toBeLessThan(5_000);
       for (const group of groups)
         expect(listGreenStartsMs(lamps, id, group.id).at(-1)).toBeGreaterThan(thirdCycleMs);
     }

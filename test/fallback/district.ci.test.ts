@@ -6,6 +6,8 @@ import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
+import type { LampChange } from '../../simulation/timing-check/rules-oracle.ts';
+import { judgeLamps, LAYOUTS, OUTAGES, pickOutageMs } from './handovers.ts';
 
 const arterial = readDistrict('districts/arterial.json');
 const first = arterial.intersections[0] as Intersection;
@@ -175,3 +177,32 @@ test('a past preemption in the snapshot of a node that finds no leader causes no
   });
   expect((await runFor(40_000)).flashed).toBe(false);
 });
+
+test.each(Object.entries(LAYOUTS))(
+  'a complete node hands %s over and back without a long all-red',
+  async (_, createLayout) => {
+    const { district, intersection } = createLayout();
+    const node = intersection.node ?? '';
+    const changes: LampChange[] = [];
+    const simulation = createSimulation({
+      seed: 1,
+      district,
+      shown: ({ t, lamps }) => changes.push({ atMs: t, lamps }),
+    });
+    simulation.start();
+    await simulation.runFor(60_000);
+    for (let k = 0; k < 9; k += 1) {
+      const outage = OUTAGES[k % OUTAGES.length] ?? 'kill';
+      if (outage === 'hang') simulation.stall(node, pickOutageMs(k));
+      else simulation[outage](node);
+      await simulation.runFor(pickOutageMs(k));
+      if (outage !== 'hang') simulation.restart(node);
+      await simulation.runFor(37_000);
+    }
+    expect(simulation.violations).toEqual([]);
+    expect(judgeLamps(intersection, changes)).toEqual([]);
+    expect(simulation.place(node).stateOf('phases')?.context).toMatchObject({
+      lampControl: 'running',
+    });
+  },
+);

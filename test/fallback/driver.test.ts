@@ -127,16 +127,78 @@ test('a technician’s flash completes the green, and no node can end it', () =>
   expect(latch.read()).toBe('a technician');
 });
 
-test.each(['withdrawal', 'clean restart'])('a %s ends the wait after a crash loop', (remedy) => {
+const takeOver = { incarnation: 2, counter: 1, cycle: createCycle(), continues: true };
+
+test('the cycle keeps playing for a node that continues from it, however often it crashes', () => {
+  const { driver, runUntil, history } = setUpOrphan();
+  for (let incarnation = 2; incarnation < 40; incarnation += 1) {
+    runUntil(20 + 2 * incarnation);
+    driver.setFallback('n1', { ...takeOver, incarnation });
+    driver.handleDisconnect(incarnation);
+  }
+  runUntil(101);
+  expect(history('east')).toMatch(/amber 35, red 38, green 60, amber 75, red 78, green 100$/);
+});
+
+test('a node that continues still ends the cycle by withdrawing it', () => {
   const { driver, runUntil } = setUpOrphan();
-  const arm = (incarnation: number) =>
-    driver.setFallback('n1', { incarnation, counter: 1, cycle: createCycle() });
-  const red = { counter: 3, notAfterMs: 70_000, timelines: timelines({ east: ['red', 80] }) };
-  runUntil(59);
-  for (const incarnation of [2, 3, 4]) arm(incarnation);
-  expect(driver.accept({ ...red, incarnation: 4 }).refused).toContain('keeps crashing');
-  if (remedy === 'clean restart') driver.leave('n1', 4);
-  arm(5);
-  if (remedy === 'withdrawal') driver.setFallback('n1', { incarnation: 5, counter: 2 });
-  expect(driver.accept({ ...red, incarnation: 5 })).toEqual({});
+  runUntil(62);
+  driver.setFallback('n1', { incarnation: 2, counter: 1, continues: true });
+  runUntil(100);
+  expect(driver.status()).toEqual({ mode: 'flashing' });
+});
+
+test('the driver reports the actual and the scheduled lamp states, but none after a suspension', () => {
+  const { driver, runUntil } = setUpOrphan();
+  runUntil(62);
+  expect(driver.readSchedule()?.timelines['east']?.slice(2, 7)).toEqual([
+    { lamp: 'amber', untilMs: 38_000 },
+    { lamp: 'red', untilMs: 60_000 },
+    { lamp: 'green', untilMs: 62_000 },
+    { lamp: 'green', untilMs: 75_000 },
+    { lamp: 'amber', untilMs: 78_000 },
+  ]);
+  driver.handleSuspension(10_000);
+  expect(driver.readSchedule()).toBeUndefined();
+});
+
+test.each<[string, boolean, Record<string, CompactTimeline>, string]>([
+  ['that has not seen it', false, { east: ['green', 70, 'amber', 73, 'red', 80] }, 'taken over'],
+  ['that cuts an amber', true, { east: ['green', 70, 'amber', 71, 'red', 80] }, 'shorter than'],
+])('a sequence %s does not replace the cycle', (_, resumes, steps, reason) => {
+  const { driver, runUntil } = setUpOrphan();
+  runUntil(62);
+  driver.setFallback('n1', takeOver);
+  const sequence = { incarnation: 2, counter: 2, notAfterMs: 70_000, timelines: timelines(steps) };
+  expect(driver.accept({ ...sequence, resumes }).refused).toContain(reason);
+  expect(driver.status().fallback).toBe('playing');
+});
+
+/** Returns what `east` shows after a node has sent a green for `north` with a bridge, and hangs. */
+const playBridge = (east: CompactTimeline, { isWithdrawn = false } = {}) => {
+  const { driver, clock, history, reports } = setUpDriver();
+  const north: CompactTimeline = ['red', 5, 'green', 17, 'amber', 20, 'red', 60];
+  driver.setFallback('n1', { incarnation: 1, counter: 1, cycle: createCycle() });
+  driver.accept({
+    incarnation: 1,
+    counter: 2,
+    notAfterMs: 5_000,
+    timelines: timelines({ north }),
+    bridge: { timelines: timelines({ north, east }) },
+  });
+  if (isWithdrawn) driver.setFallback('n1', { incarnation: 1, counter: 3 });
+  while (clock.step(61_000));
+  return { shown: history('east'), reports };
+};
+
+test('a bridge runs between the sequence and the cycle, and only if the cycle is armed', () => {
+  const east: CompactTimeline = ['red', 23, 'green', 40, 'amber', 43, 'red', 50];
+  expect(playBridge(east).shown).toBe('red 0, green 23, amber 40, red 43, green 60');
+  expect(playBridge(east, { isWithdrawn: true }).shown).toBe('red 0, flashingRed 60');
+});
+
+test('a bridge that breaks a rule is skipped', () => {
+  const { shown, reports } = playBridge(['red', 21, 'green', 40, 'amber', 43, 'red', 50]);
+  expect(shown).toBe('red 0, green 22, amber 35, red 38, green 60');
+  expect(reports).toEqual([expect.stringContaining('red clearance of north')]);
 });

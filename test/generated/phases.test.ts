@@ -15,22 +15,20 @@ const timing = {
   retryMs: 600, repairMs: 200, leaseMs: 1000, clockDriftPpmMax: 1000, clockBoundMsMax: 200,
   rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
 };
+const intersection = {
+  id: 'x', position: [0, 0],
+  groups: [
+    { id: 'p', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+    { id: 'q', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+    { id: 'r', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+  ],
+  conflicts: [['p', 'q'], ['p', 'r'], ['q', 'r']], yields: [],
+  stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
+  node: 'b',
+};
 
 const starts = {
-  'a node': {
-    id: 'b', timing,
-    intersection: {
-      id: 'x', position: [0, 0],
-      groups: [
-        { id: 'p', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
-        { id: 'q', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
-        { id: 'r', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
-      ],
-      conflicts: [['p', 'q'], ['p', 'r'], ['q', 'r']], yields: [],
-      stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
-      node: 'b',
-    },
-  },
+  'a node': { id: 'b', timing, intersection },
   'a node with fixed-time control': {
     id: 'b', timing,
     intersection: {
@@ -45,6 +43,7 @@ const starts = {
       node: 'b', control: 'fixed',
     },
   },
+  'a node with a fallback cycle': { id: 'b', timing, intersection, fallbackCycle: true },
   'a node with a shared intersection': {
     id: 'b', timing,
     intersection: {
@@ -86,6 +85,7 @@ const usual = {
   'lamps.lost': { type: 'lamps.lost', reason: 'a reason' },
   'lamps.ready': { type: 'lamps.ready', canOverride: true },
   'lamps.refused': { type: 'lamps.refused', reason: 'a reason' },
+  'lamps.scheduleReported': { type: 'lamps.scheduleReported' },
   'lamps.shown': { type: 'lamps.shown', lamps: { p: 'red', q: 'red' } },
   'node.stopping': { type: 'node.stopping' },
   'orders.changed': { type: 'orders.changed', orders: [] },
@@ -152,6 +152,45 @@ const events = {
   'lamps.input, input call': { ...usual['lamps.input'], input: 'call' },
   'lamps.ready, canOverride false': { ...usual['lamps.ready'], canOverride: false },
   'lamps.ready, no canOverride': { type: 'lamps.ready' },
+  'lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000': {
+    ...usual['lamps.scheduleReported'],
+    schedule: {
+      nowMs: 600,
+      timelines: {
+        p: [
+          { lamp: 'red', untilMs: -20000 }, { lamp: 'green', untilMs: -10000 },
+          { lamp: 'amber', untilMs: -7000 },
+        ],
+      },
+      isArmed: true,
+    },
+  },
+  'lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2)': {
+    ...usual['lamps.scheduleReported'],
+    schedule: {
+      nowMs: 600,
+      timelines: {
+        p: [
+          { lamp: 'red', untilMs: -20000 }, { lamp: 'green', untilMs: -10000 },
+          { lamp: 'amber', untilMs: -7000 },
+        ],
+      },
+      isArmed: false,
+    },
+  },
+  'lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000': {
+    ...usual['lamps.scheduleReported'],
+    schedule: {
+      nowMs: 600,
+      timelines: {
+        p: [
+          { lamp: 'red', untilMs: -20000 }, { lamp: 'green', untilMs: 20000 },
+          { lamp: 'amber', untilMs: 23000 },
+        ],
+      },
+      isArmed: true,
+    },
+  },
   'lamps.shown, lamps amber red': { ...usual['lamps.shown'], lamps: { p: 'amber', q: 'red' } },
   'lamps.shown, lamps flashingAmber flashingAmber': {
     ...usual['lamps.shown'], lamps: { p: 'flashingAmber', q: 'flashingAmber' },
@@ -349,6 +388,22 @@ given('a node with fixed-time control', `
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 0}; conditions.detection = good
+`);
+
+given('a node with a fallback cycle', `
+  starts in dark
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
+      = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
+      expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}; subscribers = []; orders = []
 `);
 
 given('a node with a shared intersection', `
@@ -565,6 +620,11 @@ given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
 `);
 
+given('a node; lamps.ready, no canOverride', `
+  in startUp.waiting
+  wait → startUp.clearing
+`);
+
 given('a node with fixed-time control; lamps.input', `
   in dark
   replica.committed → stays
@@ -590,6 +650,13 @@ given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q
       false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
       false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = null; hasLostSensors = true; conditions.detection = lost
+`);
+
+given('a node with a fallback cycle; lamps.ready', `
+  in startUp.waiting
+  wait → startUp.asking
+    says lamps.scheduleRequested
+    says clock.wake {id: phases:start, atMs: 1200}
 `);
 
 given('a node with a shared intersection; timekeeper.synced', `
@@ -729,6 +796,10 @@ given('a node; lamps.ready; wait', `
       startedMs = 5800
   lamps.shown, lamps green red → stays; shown = {p: green, q: red}
   lamps.shown, lamps red green → stays; shown = {p: red, q: green}
+  lamps.scheduleReported → stays
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -849,6 +920,151 @@ given('a node with fixed-time control; arrivals.lost; arrivals.expected, flows q
       false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
       false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     expected = null; conditions.detection = lost
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait', `
+  in startUp.asking
+  timekeeper.synced, isOwn false → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 7000; conditions.isSynced = true
+  lamps.input, active false → stays
+  lamps.input, group p → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: local:p, kind: local, group: p, rank: 10, fromMs: 600, untilMs: null,
+      adjustedGreenStartMs: null}]
+  lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
+  clock.due → stays
+  clock.due, atMs 1 → stays
+  phases.ask, alarmChanges false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
+  lamps.ready, canOverride false → stays
+  lamps.shown → stays; shown = {p: red, q: red}
+  lamps.shown, lamps green red → stays; shown = {p: green, q: red}
+  lamps.shown, lamps red green → stays; shown = {p: red, q: green}
+  lamps.scheduleReported → startUp.clearing
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → redClearance
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: -20000}, {lamp: green, untilMs: 20000},
+      {lamp: amber, untilMs: 23000}, {lamp: red, untilMs: 28000}], q: [{lamp: red, untilMs: 28000}],
+      r: [{lamp: red, untilMs: 28000}]}, notAfterMs: 1600, resumes: true, bridge: {originMs: 8000}}
+    says clock.wake {id: phases:change, atMs: -20000}
+    current = {stage: {id: P, green: [p]}, fromMs: -20000, untilMs: 600, times: {p: [{lamp: green,
+      fromMs: -20000, untilMs: null, sinceMs: -20000}], q: [], r: []}}; next = {stage: {id: P,
+      green: [p]}, fromMs: -20000, untilMs: 20000, times: {p: [{lamp: green, fromMs: -20000,
+      untilMs: null, sinceMs: -20000}], q: [], r: []}}; startedMs = -20000
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → startUp.waiting
+    says clock.wake {id: phases:start, atMs: 1200}
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → allRed
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 1600}, {lamp: green, untilMs: 13600},
+      {lamp: amber, untilMs: 16600}, {lamp: red, untilMs: 21600}], q: [{lamp: red, untilMs: 21600}],
+      r: [{lamp: red, untilMs: 21600}]}, notAfterMs: 1600, bridge: {originMs: 1600}}
+    says clock.wake {id: phases:change, atMs: 1600}
+    next = {stage: {id: P, green: [p]}, fromMs: 1600, times: {p: [{lamp: green, fromMs: 1600,
+      untilMs: null, sinceMs: 1600}], q: [], r: []}, untilMs: 13600}; startedMs = 1600
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
+  replica.committed, command preempt.call fire, index 5 → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 600, untilMs: 30600,
+      adjustedGreenStartMs: null}]
+  replica.committed, command preempt.call fire, index 5 (2) → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 600, untilMs: 30600,
+      adjustedGreenStartMs: null}]
+  replica.committed, command preempt.call fire, index 5 (3) → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 600, untilMs: 30600,
+      adjustedGreenStartMs: null}]
+  replica.committed, command preempt.clear fire, index 7 → stays
+  replica.committed, command priority.call bus, index 6 → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: bus, kind: transit, group: p, rank: 100, fromMs: 600, untilMs: 20600,
+      adjustedGreenStartMs: null}]
+  replica.committed, command priority.call bus, index 6 (2) → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 600, untilMs: 20600,
+      adjustedGreenStartMs: null}]
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  arrivals.expected, flows none, lanes none, sensing loops → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
+      [], barred: [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode =
+      adaptive; conditions.detection = good
+  orders.changed → stays
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+  wait → startUp.clearing
 `);
 
 given('a node with a shared intersection; timekeeper.synced; lamps.ready', `
@@ -983,6 +1199,53 @@ given('a node; lamps.ready, no canOverride; replica.committed, command preempt.c
     calls = []
 `);
 
+given('a node with a fallback cycle; timekeeper.synced; lamps.ready; wait', `
+  in startUp.asking
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+  in redClearance
+  clock.due → stays
+  clock.due, atMs 1 → stays
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: -20000}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    current = null; next = null; mode.report.mode = flash; mode.report.reason = override;
+      conditions.orderedLamps = amber; orders = [{intersection: x, order: flash}]
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: free, greenS: 40, stage: P}
+    says clock.wake {id: phases:decide, atMs: 19000}
+    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
+      conditions.lampControl = running
+`);
+
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
   in allRed
   orders.changed, orders x flash → ordered
@@ -1112,6 +1375,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
   lamps.shown, lamps red green → stays; shown.q = green
+  lamps.scheduleReported → stays
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -1250,6 +1517,86 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
       [], barred: [], overdue: [], at: 5800}; conditions.detection = good
 `);
 
+given('a node with a fallback cycle; timekeeper.synced; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: -20000}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: free, greenS: 40, stage: P}
+    says clock.wake {id: phases:decide, atMs: 19000}
+    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
+      conditions.lampControl = running
+`);
+
+given('a node with a fallback cycle; lamps.input, group p, input call; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+  in redClearance
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: free, greenS: 40, stage: P}
+    says clock.wake {id: phases:decide, atMs: 19000}
+    current.untilMs = 20000; next = null; walks = []; walkCallsMs.p = null; lampControl = running;
+      mode.report.reason = noSensors; conditions.lampControl = running
+`);
+
+given('a node with a fallback cycle; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+  in redClearance
+  arrivals.expected → stays
+    says clock.wake {id: phases:change, atMs: -20000}
+    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
+      [{group: p, perS: 0.2}]; expected.at = 600
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+  in redClearance
+  wait → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    says phases.changed {mode: free, greenS: 40, stage: P}
+    says clock.wake {id: phases:decide, atMs: 19000}
+    says lamps.show {timelines: {p: [{lamp: green, untilMs: 5800}, {lamp: amber, untilMs: 8800},
+      {lamp: red, untilMs: 24000}], q: [{lamp: red, untilMs: 10800}, {lamp: green, untilMs: 16000},
+      {lamp: amber, untilMs: 19000}, {lamp: red, untilMs: 24000}], r: [{lamp: red, untilMs:
+      24000}]}, notAfterMs: 5800}
+    says clock.wake {id: phases:change, atMs: 5800}
+    current.fromMs = 600; current.untilMs = 5800; current.times.p = [{lamp: green, fromMs: -20000,
+      untilMs: null, sinceMs: 600}]; next.stage.id = Q; next.stage.green = [q]; next.fromMs = 10800;
+      next.untilMs = 16000; next.times.p = [{lamp: green, fromMs: -20000, untilMs: 5800, sinceMs:
+      600}]; next.times.q = [{lamp: green, fromMs: 10800, untilMs: null, sinceMs: 10800}]; next.call
+      = local:q; preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs:
+      null, adjustedGreenStartMs: null}; lampControl = running; mode.report.reason = preemption;
+      conditions.lampControl = running; conditions.call = preemption
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in redClearance
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says clock.wake {id: phases:change, atMs: -20000}
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; wait', `
+  in green.undecided
+  lamps.shown, lamps green red → stays
+    current.fromMs = 600; current.times.p = [{lamp: green, fromMs: -20000, untilMs: null, sinceMs:
+      600}]; shown = {p: green, q: red}
+`);
+
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → green.sensing
@@ -1349,6 +1696,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
   lamps.shown, lamps red green → stays; shown.q = green
+  lamps.scheduleReported → stays
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
@@ -1444,6 +1795,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   lamps.shown → stays
   lamps.shown, lamps green red → stays; shown.p = green
   lamps.shown, lamps red green → stays; shown.q = green
+  lamps.scheduleReported → stays
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -1592,6 +1947,16 @@ given('a node with fixed-time control; lamps.ready; arrivals.expected, flows q 0
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   in green.undecided
   arrivals.expected → stays
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; wait', `
+  in green.decided
+  wait → stays
+`);
+
+given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5; wait', `
+  in green.undecided
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
 `);
 
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
@@ -1759,6 +2124,17 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3
       [], overdue: [], at: 17800}; conditions.detection = good
 `);
 
+given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; wait; timekeeper.synced', `
+  in green.decided
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 600}
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
+      lost; conditions.call = none
+`);
+
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 3', `
   in amber
   arrivals.expected → stays
@@ -1781,18 +2157,6 @@ given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait;
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
   in redClearance
-  clock.due → stays
-  clock.due, atMs 1 → stays
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:change, atMs: 22800}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 20800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
   wait → green.undecided
     says phases.changed {mode: free, greenS: 12, stage: Q}
     says clock.wake {id: phases:decide, atMs: 33800}
@@ -1871,6 +2235,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.shown → stays; shown.p = red
   lamps.shown, lamps green red → stays
   lamps.shown, lamps red green → stays; shown.p = red; shown.q = green
+  lamps.scheduleReported → stays
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
@@ -2215,20 +2583,6 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
       [], overdue: [], at: 20800}; conditions.detection = good
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 4', `
-  in redClearance
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:change, atMs: 22800}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 20800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
-`);
-
 given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 4', `
   in redClearance
   wait → green.undecided
@@ -2238,14 +2592,6 @@ given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 
       [{lamp: green, fromMs: 5800, untilMs: 17800, sinceMs: 5800}]; current.times.q = [{lamp: green,
       fromMs: 22800, untilMs: null, sinceMs: 22800}]; current.untilMs = 34800; next = null; walks =
       []; walkCallsMs.q = null
-`);
-
-given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait × 4', `
-  in redClearance
-  arrivals.expected → stays
-    says clock.wake {id: phases:change, atMs: 22800}
-    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: p, perS: 0.2}]; expected.at = 20800
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
@@ -2262,11 +2608,6 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
       [{lamp: green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}]; current.times.q = [{lamp: green,
       fromMs: 16000, untilMs: null, sinceMs: 16000}]; current.untilMs = 21200; current.call =
       local:q; next = null; mode.report.mode = preempted; conditions.isCallServed = true
-`);
-
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6; wait', `
-  in green.undecided
-  arrivals.expected → green.sensing
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5 (2)', `
@@ -2319,6 +2660,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.shown → stays; shown.p = red
   lamps.shown, lamps green red → stays
   lamps.shown, lamps red green → stays; shown.p = red; shown.q = green
+  lamps.scheduleReported → stays
+  lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
+  lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → stays
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
@@ -2655,13 +3000,6 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     hasLostSensors = true; conditions.detection = lost
-  lamps.lost → dark
-    says clock.wake {id: phases:call, atMs: 16000}
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,

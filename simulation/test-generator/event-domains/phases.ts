@@ -24,6 +24,15 @@ const lampsShown = (p: string, q: string): MachineEvent => ({
   type: 'lamps.shown',
   lamps: { p, q },
 });
+const scheduleReported = (driver: { greenUntilMs: number; isArmed: boolean }): MachineEvent => {
+  const { greenUntilMs, isArmed } = driver;
+  const p = [
+    { lamp: 'red', untilMs: -20_000 },
+    { lamp: 'green', untilMs: greenUntilMs },
+    { lamp: 'amber', untilMs: greenUntilMs + 3_000 },
+  ];
+  return { type: 'lamps.scheduleReported', schedule: { nowMs: 600, timelines: { p }, isArmed } };
+};
 const fixedTimeIntersection: Intersection = { ...soleIntersection, control: 'fixed' };
 const arrivalsExpected = (overrides: object): MachineEvent => ({
   type: 'arrivals.expected',
@@ -76,6 +85,11 @@ export const phases: EventDomain = {
   starts: {
     'a node': { ...input, intersection: soleIntersection },
     'a node with fixed-time control': { ...input, intersection: fixedTimeIntersection },
+    'a node with a fallback cycle': {
+      ...input,
+      intersection: soleIntersection,
+      fallbackCycle: true,
+    },
     'a node with a shared intersection': { ...input, intersection: sharedIntersection },
     'a node without lamps': { ...input, intersection: null },
   },
@@ -84,6 +98,7 @@ export const phases: EventDomain = {
     'replica.restored',
     'arrivals.expected',
     'lamps.shown',
+    'lamps.scheduleReported',
     'orders.changed',
   ],
   values: {
@@ -102,6 +117,10 @@ export const phases: EventDomain = {
     lampsShown('red', 'red'),
     lampsShown('green', 'red'),
     lampsShown('red', 'green'),
+    { type: 'lamps.scheduleReported' },
+    scheduleReported({ greenUntilMs: 20_000, isArmed: true }),
+    scheduleReported({ greenUntilMs: -10_000, isArmed: true }),
+    scheduleReported({ greenUntilMs: -10_000, isArmed: false }),
     committedEvent({ kind: 'plan.adopt', plan }, 3),
     restoredEvent({ plan }),
     preempt('p'),
@@ -120,6 +139,7 @@ export const phases: EventDomain = {
   ],
   openings: [
     firstGreen,
+    [lampsReady, wait],
     [...firstGreen, receive(preempt('p')), wait],
     [...firstGreen, receive(transitPriority('p', 20)), wait],
     greenWithTraffic,
