@@ -214,7 +214,7 @@ describe('the layers', () => {
     );
     // The header of mode.ts gives the reason for this exception.
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([
-      'machines/signal-control/phases.ts imports machines/signal-control/mode.ts',
+      'machines/signal-control/phases-mode.ts imports machines/signal-control/mode.ts',
     ]);
   });
 });
