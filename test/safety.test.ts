@@ -20,7 +20,7 @@ const listedTests = [...testIndex.matchAll(ROW)].map(([, step = '', file = '', n
 
 test('every step of the safety argument lists its tests', () => {
   const steps = [...page.matchAll(/^(\d+)\. /gm)].map(([, step]) => Number(step));
-  expect(steps).toEqual(Array.from({ length: 55 }, (_, index) => index + 1));
+  expect(steps).toEqual(Array.from({ length: 56 }, (_, index) => index + 1));
   expect([...new Set(listedTests.map(({ step }) => step))]).toEqual(steps);
   expect(listedTests.length).toBeGreaterThanOrEqual(159);
 });

@@ -1,3 +1,4 @@
+/** Keeps the control mode in the context of the `phases` machine up to date, and reports changes. */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { INITIAL_REPORT, isSameReport, type ModeDecision, selectMode } from './mode.ts';
 import { areSameConditions, assessConditions } from './mode-conditions.ts';

@@ -4,7 +4,6 @@ import { isGreen, isLit } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
-import { planBridge } from '../fallback/bridge.ts';
 import {
   findExpiredCalls,
   isCallActive,
@@ -18,6 +17,7 @@ import {
   lastAmberEndMs,
   withLateStart,
 } from '../intersection-model/stage-sequence.ts';
+import { planBridge } from './fallback-bridge.ts';
 import { checkForecast, isInFallback } from './forecast-check.ts';
 import { ownProgramOf } from './own-program.ts';
 import {

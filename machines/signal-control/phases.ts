@@ -27,7 +27,7 @@
  * this machine then starts again.
  *
  * *Handovers.* With a fallback cycle, a start continues from the driver's schedule if there is one
- * (`resumption.ts`), and each sequence carries its way into the cycle (`fallback/bridge.ts`).
+ * (`resumption.ts`), and each sequence carries its way into the cycle (`fallback-bridge.ts`).
  *
  * *Deciding once.* The calls to serve are selected when a timer fires and are stored in the context
  * (`preemption`, `priority`). Guards read that decision, and actions turn it into a sequence.

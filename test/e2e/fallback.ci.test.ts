@@ -1,7 +1,7 @@
 /**
- * Kills every node in turn, suspends one, kills all at once, and judges the lamp driver's journal. By default the
- * district has a cycle of a few seconds. `GREENWAVE_OUTAGE_S=300` runs the bundled district instead,
- * with all nodes dead for that long.
+ * Kills every node in turn, suspends one, kills all at once, and judges the lamp driver's journal.
+ * By default the district has a cycle of a few seconds. `GREENWAVE_OUTAGE_S=300` runs the bundled
+ * district instead, with all nodes dead for that long.
  */
 import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Description } from '../../integrations/intersection-design/description.ts';
 import { designIntersection } from '../../integrations/intersection-design/design.ts';
 import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
-import { fallbackCycleOf } from '../../machines/fallback/cycle.ts';
+import { fallbackCycleOf } from '../../machines/signal-control/fallback-cycle.ts';
 import { isGreen, isOutOfService, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Control, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';

@@ -3,7 +3,7 @@
  * assertion puts a node into fail-safe. These tests prove that no statechart can make such an
  * assertion fail, even on transitions that no other test takes.
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import {
@@ -72,7 +72,12 @@ const findMiswired = (machine: AnyStateMachine): string[] => [
 ];
 
 describe.each(MACHINES)('$file', ({ file, machine }) => {
-  const source = readFileSync(join(ROOT, file), 'utf8');
+  // A large machine keeps its guards and actions in a file beside its statechart.
+  const source = [file, file.replace(/\.ts$/, '-setup.ts')]
+    .map((one) => join(ROOT, one))
+    .filter(existsSync)
+    .map((path) => readFileSync(path, 'utf8'))
+    .join('\n');
 
   test('wires each action and guard only to event types that its assertion accepts', () => {
     expect(findMiswired(machine)).toEqual([]);

@@ -21,22 +21,17 @@ import {
 } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { buildTimelines } from '../intersection-model/timelines.ts';
-import { findCycle, nextWindowGreen } from '../signal-control/actuated-coordination.ts';
+import { findCycle, nextWindowGreen } from './actuated-coordination.ts';
 import {
   assemblePlan,
   filedTimingOf,
   keepsFiledTimetable,
   listTimings,
   type SignalTiming,
-} from '../signal-control/filed-timing.ts';
-import { ownProgramOf } from '../signal-control/own-program.ts';
-import {
-  type ControllerState,
-  cycleMsOf,
-  findPlan,
-  followsPlan,
-} from '../signal-control/splits.ts';
-import { decideNext, firstGreen } from '../signal-control/stage-choice.ts';
+} from './filed-timing.ts';
+import { ownProgramOf } from './own-program.ts';
+import { type ControllerState, cycleMsOf, findPlan, followsPlan } from './splits.ts';
+import { decideNext, firstGreen } from './stage-choice.ts';
 
 /** Factors for the splits of a plan that has no room to serve every crossing in every cycle. */
 const STRETCH_FACTORS = [1.1, 1.25, 1.5, 2];

@@ -23,11 +23,11 @@ import { buildSequence, type Green } from '../intersection-model/stage-sequence.
 import { computeClearedMs } from '../intersection-model/start-up.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
 import { ALL_RED, transition } from '../intersection-model/transition.ts';
-import type { ControllerState } from '../signal-control/splits.ts';
-import { cyclePositionOf } from '../signal-control/stage-change.ts';
-import { decideNext } from '../signal-control/stage-choice.ts';
-import { findDeadlines } from '../signal-control/waiting-limit.ts';
-import { appendGreens, type Recording, recordingOf } from './cycle.ts';
+import { appendGreens, type Recording, recordingOf } from './fallback-cycle.ts';
+import type { ControllerState } from './splits.ts';
+import { cyclePositionOf } from './stage-change.ts';
+import { decideNext } from './stage-choice.ts';
+import { findDeadlines } from './waiting-limit.ts';
 
 const STAGES_MAX = 10;
 /** A bridge is a lamp sequence, which must end within five minutes, clearances included. */
