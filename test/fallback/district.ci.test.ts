@@ -196,13 +196,14 @@ test.each(Object.entries(LAYOUTS))(
       if (outage === 'hang') simulation.stall(node, pickOutageMs(k));
       else simulation[outage](node);
       await simulation.runFor(pickOutageMs(k));
+      // A clean stop takes a moment.
+      if (outage === 'stop') await simulation.runFor(3_000);
       if (outage !== 'hang') simulation.restart(node);
       await simulation.runFor(37_000);
+      const phases = simulation.place(node).stateOf('phases');
+      expect(phases?.context).toMatchObject({ lampControl: 'running' });
     }
     expect(simulation.violations).toEqual([]);
     expect(judgeLamps(intersection, changes)).toEqual([]);
-    expect(simulation.place(node).stateOf('phases')?.context).toMatchObject({
-      lampControl: 'running',
-    });
   },
 );
