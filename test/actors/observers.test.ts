@@ -105,10 +105,11 @@ test('an observer that ends at once does not count towards the bootstrap quorum'
 
 test('an observer of a large cluster does not make a later cluster yield to it', async () => {
   const town = new FaultyDistrict(4, 1);
-  await town.start('n2', 'n3', 'n4');
-  await town.advance(4_000);
-  await town.start('watch');
-  await town.advance(2_000);
+  // The cluster of n1 will rank higher by its name, so its leader decides which cluster yields.
+  await town.start('n2');
+  await town.advance(3_000);
+  await town.start('n3', 'n4', 'watch');
+  await town.advance(3_000);
   const requests: BusEvent[] = [];
   town.network.partition([['n1'], ['n2', 'n3', 'n4', 'watch']]);
   await town.start('n1');
