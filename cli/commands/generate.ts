@@ -3,6 +3,7 @@
  * each statechart. Accepts Greenwave's own machines and machines exported by any module.
  */
 
+import { createProgressPrinter } from '../../integrations/generated-tests/progress.ts';
 import {
   generateTests,
   isCoverageComplete,
@@ -35,7 +36,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
   .option('--chart <file>', 'also write the coverage to this file, for the web UI')
   .option(
     '--max-steps <count>',
-    'limit of each search, in steps (default: 200000)',
+    'limit of each search, in steps (default: 200000, and less for a large statechart)',
     integerInRange(1, 100_000_000),
   )
   .option('--json', 'print the coverage as JSON lines')
@@ -61,14 +62,19 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
       1: 'a statechart element is neither covered nor declared unreachable, or a declaration is outdated',
     },
   })
-  .action((names: readonly string[], options: Options) => {
+  .action(async (names: readonly string[], options: Options) => {
     const { chart, output, check, coverage } = options;
     const isDryRun = Boolean(check || coverage);
     if (!isDryRun) {
       makeWritableFolder(output);
       if (chart !== undefined) assertWritableFile(chart);
     }
-    const { suites, files, failures, notes } = generateTests(names, { ...options, isDryRun });
+    const report = createProgressPrinter((line) => process.stderr.write(`${line}\n`));
+    const { suites, files, failures, notes } = await generateTests(names, {
+      ...options,
+      isDryRun,
+      report,
+    });
     for (const note of notes) process.stderr.write(`${note}\n`);
     if (!coverage && check) assertUpToDate(files, 'run this command without --check');
     if (!isDryRun) writeFiles(files);

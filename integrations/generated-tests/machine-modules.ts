@@ -17,6 +17,7 @@ import {
 import { assertValidAlphabet } from './alphabet-validation.ts';
 import type { MachineIdentity } from './file-choice.ts';
 import { toImportPath, withImportExtension } from './import-paths.ts';
+import type { ReportProgress } from './progress.ts';
 
 /** A machine under test, together with the import details that its generated test file needs. */
 export interface MachineSource extends SourceOptions {
@@ -110,12 +111,20 @@ export const listMachines = (
 };
 
 /** `maxSteps` overrides the machine's `stepsMax`. */
-export const generateMachineTests = (source: MachineSource, maxSteps?: number): MachineTests => {
+export const generateMachineTests = (
+  source: MachineSource,
+  maxSteps?: number,
+  report: ReportProgress = () => {},
+): MachineTests => {
   const { machine, subject, exported, path } = source;
   const domainName = path === undefined ? machine : `alphabets.${exported}`;
   const domain = { ...subject.eventDomain, ...(maxSteps !== undefined && { stepsMax: maxSteps }) };
   assertValidAlphabet(domain, domainName);
-  const { suite, coverage } = generatePaths(machine, subject.machine, domain, { domainName });
+  const { suite, coverage } = generatePaths(machine, subject.machine, domain, {
+    domainName,
+    onProgress: (steps) => report(`exploring ${machine}, ${steps.toLocaleString('en')} steps`),
+  });
+  report(`writing the tests of ${machine}`);
   return {
     machine,
     exported,

@@ -24,7 +24,9 @@ export const shiftClock = (): void => {
 export const assertReplays = (
   { machine, exported, script }: MachineTests,
   module: MachineModule,
+  onTest: (count: number) => void = () => {},
 ): void => {
+  let count = 0;
   const compare = (actual: string, expected: string) => {
     if (actual === expected) return;
     const [recorded, replayed] = [expected.split('\n'), actual.split('\n')];
@@ -36,7 +38,12 @@ export const assertReplays = (
     );
   };
   const scope = {
-    test: (_: string, body: () => void) => [body(), body()],
+    test: (_: string, body: () => void) => {
+      count += 1;
+      onTest(count);
+      body();
+      body();
+    },
     expect: (actual: string) => ({ toBe: (expected: string) => compare(actual, expected) }),
     retold,
     alphabets: module.alphabets,

@@ -13,6 +13,7 @@ import {
   generateMachineTests,
   type MachineTests,
 } from './machine-modules.ts';
+import type { ReportProgress } from './progress.ts';
 import { generateForModules } from './user-modules.ts';
 
 export interface TestFile extends MachineTests {
@@ -37,6 +38,7 @@ interface Options {
   readonly maxSteps?: number;
   /** True if the files will not be written, so that no other file is at risk. */
   readonly isDryRun: boolean;
+  readonly report: ReportProgress;
 }
 
 const isModulePath = (name: string): boolean => /[./\\]/.test(name);
@@ -58,12 +60,15 @@ const selectBuiltInMachines = (names: readonly string[]) => {
  * machine that the module exports, and an empty list selects all built-in machines. A user's
  * machine that fails does not stop the others.
  */
-export const generateTests = (names: readonly string[], options: Options): GeneratedTests => {
+export const generateTests = async (
+  names: readonly string[],
+  options: Options,
+): Promise<GeneratedTests> => {
   const { output, maxSteps, isDryRun } = options;
   const builtIn = selectBuiltInMachines(names).map((subject) =>
-    generateMachineTests(builtInMachineSource(subject, output), maxSteps),
+    generateMachineTests(builtInMachineSource(subject, output), maxSteps, options.report),
   );
-  const { tests, failures, notes } = generateForModules(names.filter(isModulePath), options);
+  const { tests, failures, notes } = await generateForModules(names.filter(isModulePath), options);
   const suites: TestFile[] = [];
   const files = new Map<string, string>();
   for (const one of [...builtIn, ...tests]) {

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SUPPORTED_XSTATE } from '../../simulation/test-generator/xstate-support.ts';
@@ -12,8 +12,15 @@ import { toRealPath } from './import-paths.ts';
 import { findProjectRoot, findVitest, runJobProcess } from './job-process.ts';
 import type { MachineTests } from './machine-modules.ts';
 import type { Job, Loader, ModuleResult } from './module-job.ts';
+import type { ReportProgress } from './progress.ts';
 
-const REPLAY_TIMEOUT_MS = 120_000;
+const DOM_ENVIRONMENTS = ['jsdom', 'happy-dom'];
+const MISSING_DOM_PATTERN =
+  /\b(window|document|navigator|location|self|\w+Storage|\w*Element) is not defined/;
+
+const LOAD_REMEDY =
+  'a test must be able to import the module: install or build what it imports, and set its ' +
+  'environment variables or mock it in a Vitest setup file';
 
 const toOneLine = (text: string): string =>
   stripVTControlCharacters(text)
@@ -49,10 +56,22 @@ const explainPatterns = (results: readonly ModuleResult[], output: string): stri
   ];
 };
 
-const generateAndReplay = (job: Job): ModuleResult[] => {
-  const generated = runJobProcess(job);
+const findDomEnvironment = (root: string): string | undefined =>
+  DOM_ENVIRONMENTS.find((name) => {
+    try {
+      return createRequire(join(root, 'package.json')).resolve(name);
+    } catch {
+      return false;
+    }
+  });
+
+const lacksDom = ({ loadError = '', failures }: ModuleResult): boolean =>
+  [loadError, ...failures].some((message) => MISSING_DOM_PATTERN.test(message));
+
+const generateAndReplay = async (job: Job, report: ReportProgress): Promise<ModuleResult[]> => {
+  const generated = await runJobProcess(job, report);
   const modules = generated.filter(({ tests }) => tests.length > 0);
-  const replayed = runJobProcess({ ...job, modules }, REPLAY_TIMEOUT_MS);
+  const replayed = await runJobProcess({ ...job, modules }, report);
   return generated.map((result) => {
     const {
       tests = [],
@@ -64,10 +83,23 @@ const generateAndReplay = (job: Job): ModuleResult[] => {
   });
 };
 
-export const generateForModules = (
+/** A module that needs a DOM gets one, as a test file does with a directive of its own. */
+const generateWithDomIfNeeded = async (
+  job: Job,
+  report: ReportProgress,
+): Promise<ModuleResult[]> => {
+  const results = await generateAndReplay(job, report);
+  const environment = job.loader === 'vitest' && findDomEnvironment(findProjectRoot(job.output));
+  if (!environment) return results;
+  const modules = results.filter(lacksDom).map(({ path }) => ({ path }));
+  const repeated = await generateAndReplay({ ...job, modules, environment }, report);
+  return results.map((result) => repeated.find(({ path }) => path === result.path) ?? result);
+};
+
+export const generateForModules = async (
   paths: readonly string[],
-  options: { readonly output: string; readonly maxSteps?: number },
-): { tests: MachineTests[]; failures: string[]; notes: string[] } => {
+  options: { readonly output: string; readonly maxSteps?: number; readonly report: ReportProgress },
+): Promise<{ tests: MachineTests[]; failures: string[]; notes: string[] }> => {
   const missing = paths.find((path) => !existsSync(path));
   if (missing !== undefined) throw new OperatorError(`${missing}: no such file`);
   const output = resolve(options.output);
@@ -80,12 +112,15 @@ export const generateForModules = (
     attempts.find((one) => one.path === path && one.loadError === undefined);
   for (const loader of loaders) {
     const pending = modules.filter(({ path }) => !findLoaded(path));
-    const results = generateAndReplay({
-      loader,
-      output,
-      maxSteps: options.maxSteps,
-      modules: pending,
-    });
+    const results = await generateWithDomIfNeeded(
+      {
+        loader,
+        output,
+        maxSteps: options.maxSteps,
+        modules: pending,
+      },
+      options.report,
+    );
     attempts.push(...results.map((result) => ({ ...result, loader })));
   }
   const reports = modules.map(({ name, path }) => {
@@ -94,7 +129,11 @@ export const generateForModules = (
     const errors = attempts
       .filter((one) => one.path === path && one.loader !== 'node' && one !== loaded)
       .map(({ loader, loadError }) => `cannot be loaded with ${loader}: ${loadError}`);
-    const failures = loaded?.failures ?? [...errors, ...explainProject(path, output)];
+    const isDomMissing = attempts.some((one) => one.path === path && lacksDom(one));
+    const failures = [
+      ...(loaded?.failures ?? [...errors, LOAD_REMEDY, ...explainProject(path, output)]),
+      ...(isDomMissing && !loaded?.tests.length ? ['needs a DOM; install vitest and jsdom'] : []),
+    ];
     const format = (text: string) => `${name}: ${toOneLine(text)}`;
     return {
       tests: loaded?.tests ?? [],

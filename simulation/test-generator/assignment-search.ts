@@ -19,14 +19,18 @@ const readField = ({ context }: RunState, field: string): string =>
   canonicalText(Object(context)[field]);
 
 const listChangedFields = ({ before, after }: ExploredStep): string[] =>
-  Object.keys(Object(after.context)).filter(
-    (field) => readField(before, field) !== readField(after, field),
-  );
+  before.context === after.context
+    ? []
+    : Object.keys(Object(after.context)).filter(
+        (field) => readField(before, field) !== readField(after, field),
+      );
 
 class AssignmentSearch {
   readonly cases: ExploredStep[] = [];
   /** The steps in which a transition changed a field for the first time. */
   readonly firstChanges: ExploredStep[] = [];
+  /** The weight of the steps so far. */
+  cost = 0;
   readonly #search: SearchContext;
   readonly #values = new Map<string, Set<string>>();
 
@@ -53,7 +57,7 @@ class AssignmentSearch {
     const arrivals = new Map([[canonicalText(first.after.snapshot.value), first]]);
     const stepLimit = this.#search.stepCount + STEPS_PER_TOUR_MAX;
     for (const previous of arrivals.values()) {
-      if (this.#search.stepCount >= stepLimit) return;
+      if (this.#search.stepCount >= stepLimit || this.cost >= this.#search.stepsMax) return;
       for (const move of this.#search.listMoves(previous.after)) {
         const step = this.#follow(previous, move);
         this.consider(step);
@@ -79,6 +83,7 @@ class AssignmentSearch {
 
   #follow({ start, given, when, after }: ExploredStep, move: Move): ExploredStep {
     const outcome = this.#search.applyWithPayload(after, move);
+    this.cost += this.#search.weigh(after, outcome.after);
     return { start, given: [...given, when], before: after, ...outcome };
   }
 
@@ -105,9 +110,8 @@ export const searchAssignments = (
     if (!seen.has(key)) assignments.consider({ ...step, ...search.applyWithPayload(before, when) });
     seen.add(key);
   }
-  const stepLimit = search.stepCount + search.stepsMax;
   for (const step of assignments.firstChanges) {
-    if (search.stepCount >= stepLimit) break;
+    if (assignments.cost >= search.stepsMax) break;
     assignments.tour(step);
     assignments.repeat(step);
   }

@@ -16,9 +16,9 @@ import type { Statement } from './effects.ts';
 import type { EventDomain } from './event-domain.ts';
 import { claimName, EventNames } from './event-names.ts';
 import type { Exploration } from './explore.ts';
+import { serialiseValue } from './large-values.ts';
 import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
 import { computeOutcome, statesOf } from './outcome.ts';
-import { serialiseValue } from './plain-value.ts';
 import type { ExploredStep } from './search-context.ts';
 import { computeShape } from './state-selection.ts';
 import {
@@ -184,6 +184,7 @@ export const buildSuite = (exploration: Exploration, domain: EventDomain): Suite
       ...(bus && { bus }),
       ...(fakeGlobals && { fakeGlobals }),
       ...(masked && { masked }),
+      ...(run.hasSummarised && { summarises: true }),
       starts,
       events: names.events(),
     },

@@ -5,8 +5,8 @@
 import type { AnyStateMachine } from 'xstate';
 import { listStateNodes } from './chart-elements.ts';
 import type { Context, EventDomain, EventMove } from './event-domain.ts';
+import { serialiseValue } from './large-values.ts';
 import type { MachineEvent, RunState } from './machine-run.ts';
-import { serialiseValue } from './plain-value.ts';
 import { type Fields, generateExamples } from './schema-examples.ts';
 
 /**

@@ -39,15 +39,22 @@ const createEmpty = (container: Container): Container => {
   return Array.isArray(container) ? [] : {};
 };
 
+/** Returns true for a value that is neither saved nor copied. */
+type IsShared = (value: unknown) => boolean;
+
 /** Copies arrays, plain objects, Sets, Maps and Dates deeply. Other objects are shared. */
-export const copyDeeply = (value: unknown, copies = new Map<unknown, unknown>()): unknown => {
-  if (!isContainer(value)) return value;
+export const copyDeeply = (
+  value: unknown,
+  isShared: IsShared,
+  copies = new Map<unknown, unknown>(),
+): unknown => {
+  if (!isContainer(value) || isShared(value)) return value;
   if (copies.has(value)) return copies.get(value);
   const copy = createEmpty(value);
   copies.set(value, copy);
   const copyEntry = ([key, child]: Entry): Entry => [
-    copyDeeply(key, copies),
-    copyDeeply(child, copies),
+    copyDeeply(key, isShared, copies),
+    copyDeeply(child, isShared, copies),
   ];
   writeEntries(copy, readEntries(value).map(copyEntry));
   return copy;
@@ -60,8 +67,10 @@ const areSame = (a: readonly Entry[], b: readonly Entry[]): boolean =>
 /** The saved contents of every container that is reachable from a value. */
 export class Checkpoint {
   readonly #saved = new Map<Container, readonly Entry[]>();
+  readonly #isShared: IsShared;
 
-  constructor(root: unknown) {
+  constructor(root: unknown, isShared: IsShared) {
+    this.#isShared = isShared;
     this.#save(root);
   }
 
@@ -79,6 +88,7 @@ export class Checkpoint {
 
   #save(value: unknown): void {
     if (typeof value !== 'object' || !isContainer(value) || this.#saved.has(value)) return;
+    if (this.#isShared(value)) return;
     const entries = readEntries(value);
     this.#saved.set(value, entries);
     for (const [, child] of entries) this.#save(child);

@@ -3,7 +3,7 @@
  * row states about them.
  */
 import type { AnyActorRef, AnyMachineSnapshot, EventObject } from 'xstate';
-import { idOfActor, toPlainValue } from './plain-value.ts';
+import { idOfActor } from './plain-value.ts';
 
 export type MachineEvent = EventObject & Readonly<Record<string, unknown>>;
 
@@ -42,7 +42,7 @@ export type Statement = readonly (readonly [keyword: string, value: unknown])[];
 /** Builds a statement from the keys of an object. Later keys without a value are omitted. */
 const state = (clauses: Readonly<Record<string, unknown>>): Statement =>
   Object.entries(clauses).flatMap(([keyword, value], k) =>
-    k > 0 && value === undefined ? [] : [[keyword, toPlainValue(value)] as const],
+    k > 0 && value === undefined ? [] : [[keyword, value] as const],
   );
 
 const isAfterTimer = (id: string | undefined): boolean => id?.startsWith('xstate.after.') ?? false;
@@ -100,7 +100,10 @@ const describeAssignedChildren = (
 const listTags = (snapshot: AnyMachineSnapshot | undefined): string[] =>
   [...(snapshot?.tags ?? [])].sort();
 
-/** Describes everything that a step makes observable, apart from states, context and delays. */
+/**
+ * Describes everything that a step makes observable, apart from states, context and delays. The
+ * caller must convert the values to plain data.
+ */
 export const describeStep = (
   actions: readonly Action[],
   before: AnyMachineSnapshot | undefined,

@@ -3,8 +3,9 @@
  * events also list the fields in which they differ from the first.
  */
 import { canonicalText } from '../canonical-text.ts';
+import { serialiseValue } from './large-values.ts';
 import type { MachineEvent } from './machine-run.ts';
-import { serialiseValue, toPlainValue } from './plain-value.ts';
+import { toPlainValue } from './plain-value.ts';
 
 /** Maximum length of the list of differing fields in an event name. Longer lists are truncated. */
 const DIFFERENCES_CHARS_MAX = 48;

@@ -9,12 +9,6 @@ import { outcomeName } from './instrumented-machine.ts';
 import type { Move, RunState } from './machine-run.ts';
 import type { ExploredStep, SearchContext, SearchRoot } from './search-context.ts';
 
-/**
- * A step counts once towards the limit for this many characters of its state. This bounds time and
- * memory if the context keeps growing.
- */
-const STATE_CHARS_PER_STEP = 500;
-
 /** The moves from a root, as a linked list, so that a step costs the same at any depth. */
 type Path = { readonly move: Move; readonly previous: Path } | undefined;
 
@@ -69,8 +63,8 @@ export const searchExhaustively = (
         if (visitedElements(after).filter((name) => missing.delete(name)).length > 0)
           result.steps.push({ start: root.start, given: listMoves(node), before, when, after });
         if (missing.size === 0) return result;
-        const key = run.serialise(after);
-        cost += Math.ceil(key.length / STATE_CHARS_PER_STEP);
+        const key = search.keyOf(after);
+        cost += search.weigh(before, after);
         if (seen.has(key)) continue;
         seen.add(key);
         nextLevel.push({ root, runState: after, path: { move: when, previous: path } });

@@ -46,12 +46,18 @@ const toMove = (item: Move | MachineEvent): Move => {
   return isMove ? (item as Move) : { type: 'receive', event: item };
 };
 
+/** A machine that modifies a large value in place needs the slower search, which undoes that. */
 export const explore = (subject: Subject): Exploration => {
+  const first = runSearches(subject, { summarises: true });
+  return first.run.restoreLargeValues() ? runSearches(subject, { summarises: false }) : first;
+};
+
+const runSearches = (subject: Subject, options: { readonly summarises: boolean }): Exploration => {
   const { name, domain, domainName } = subject;
   const { starts, openings = [] } = domain;
   if (Object.keys(starts).length === 0)
     throw new Error(`machine ${name} has no input: ${domainName}.starts needs at least one entry`);
-  const search = new SearchContext(subject);
+  const search = new SearchContext(subject, options);
   const initialStates = Object.keys(starts).map((start) => ({
     start,
     given: [],
@@ -114,6 +120,7 @@ class Sampler {
   readonly steps: ExploredStep[] = [];
   expandedCount = 0;
   depth = 0;
+  #cost = 0;
   readonly #search: SearchContext;
   readonly #selection: StateSelection;
 
@@ -128,13 +135,14 @@ class Sampler {
   }
 
   get #isAtLimit(): boolean {
-    return this.steps.length >= this.#search.stepsMax;
+    return this.#cost >= this.#search.stepsMax;
   }
 
   /** Applies a hand-written event sequence, records each transition, and returns where it ends. */
   applyOpening({ start, runState: first }: SearchRoot, opening: readonly Move[]): SearchRoot {
     const runState = opening.reduce((before, when, k) => {
       const after = this.#search.apply(before, when);
+      this.#cost += 1;
       const step = { start, given: opening.slice(0, k), before, when, after };
       this.steps.push(k === opening.length - 1 ? { ...step, isRequired: true } : step);
       return after;
@@ -148,13 +156,15 @@ class Sampler {
     const paths = new Map<RunState, readonly Move[]>([[first, root.given]]);
     const transition = (before: RunState, when: Move): RunState => {
       const after = this.#search.apply(before, when);
+      // The machines of a node have large contexts, and limits that were chosen for them.
+      this.#cost += this.#search.run.hasBus ? 1 : this.#search.weigh(before, after);
       const given = paths.get(before) ?? [];
       paths.set(after, [...given, when]);
       this.steps.push({ start, given, before, when, after });
       return after;
     };
     const isSkipped = (runState: RunState) => {
-      const isAccepted = this.#selection.accepts(runState) && !this.#isAtLimit;
+      const isAccepted = !this.#isAtLimit && this.#selection.accepts(runState);
       if (!isAccepted && runState !== first) return true;
       this.expandedCount += 1;
       this.depth = Math.max(this.depth, paths.get(runState)?.length ?? 0);
@@ -164,7 +174,7 @@ class Sampler {
     // receives the test generator's own state and input types instead.
     getAdjacencyMap({ transition, getInitialSnapshot: () => first } as unknown as Logic, {
       events: (runState) => this.#search.listMoves(runState as unknown as RunState),
-      serializeState: (runState) => this.#search.run.serialise(runState as unknown as RunState),
+      serializeState: (runState) => this.#search.keyOf(runState as unknown as RunState),
       // The steps are recorded above, so the edges of the resulting map need no keys.
       serializeEvent: () => '',
       stopWhen: (runState) => isSkipped(runState as unknown as RunState),

@@ -36,7 +36,8 @@ export interface Generated {
  * replies addressed to the machine.
  * @param machine - The XState machine to explore.
  * @param domain - The inputs and events to explore the machine with.
- * @param options - `domainName` is how messages refer to `domain`.
+ * @param options - `domainName` is how messages refer to `domain`. `onProgress` receives the
+ * number of steps so far.
  * @returns The test suite and its statechart coverage.
  * @throws If `domain.starts` is empty, if the machine throws while it starts, or if it calls
  * `Math.random` or reads the clock without `domain.fakeGlobals`.
@@ -52,9 +53,12 @@ export const generatePaths = (
   name: string,
   machine: AnyStateMachine,
   domain: EventDomain,
-  { domainName = 'alphabet' }: { readonly domainName?: string } = {},
+  {
+    domainName = 'alphabet',
+    onProgress,
+  }: { readonly domainName?: string; readonly onProgress?: (stepCount: number) => void } = {},
 ): Generated => {
-  const exploration = explore({ name, machine, domain, domainName });
+  const exploration = explore({ name, machine, domain, domainName, onProgress });
   const { run, reached, expandedCount, stepCount, depth, isExhausted, limits } = exploration;
   return {
     suite: buildSuite(exploration, domain),

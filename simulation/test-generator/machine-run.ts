@@ -17,7 +17,8 @@ import {
 } from './effects.ts';
 import { FakeGlobals } from './fake-globals.ts';
 import { InstrumentedMachine, type StepResult } from './instrumented-machine.ts';
-import { maskFields, serialiseValue, toPlainValue } from './plain-value.ts';
+import { findLargeValues, findSummary, serialiseValue } from './large-values.ts';
+import { maskFields, toPlainValue } from './plain-value.ts';
 
 export type { MachineEvent };
 
@@ -54,6 +55,8 @@ export interface RunSettings {
   readonly fakeGlobals?: boolean;
   /** See `Alphabet.masked`. */
   readonly masked?: readonly string[];
+  /** If true, large values are summarised as `large-values.ts` describes. */
+  readonly summarises?: boolean;
 }
 
 export interface RunState {
@@ -75,6 +78,8 @@ export interface RunState {
   readonly throws?: string;
 }
 
+const SAVED_LARGE_VALUES_MAX = 100;
+
 type Origin = Pick<RunState, 'nowMs' | 'randomIndex' | 'timers'> & Partial<RunState>;
 
 export const messageOf = (error: unknown): string =>
@@ -86,6 +91,11 @@ export class MachineRun {
   readonly hasBus: boolean;
   readonly isFormat1: boolean;
   readonly groupsIgnoredEvents: boolean;
+  /** True once a large value has been summarised, so that a replay needs that setting too. */
+  hasSummarised = false;
+  readonly #summarises: boolean;
+  /** The contents of large values when a search first saw them. A replay saves none. */
+  readonly #largeValues: Map<unknown, Checkpoint> | undefined;
   readonly #readsHiddenFields: boolean;
   readonly #masked: readonly string[];
   /** The names of the `after` timers, such as `patience of open`, by timer id. */
@@ -95,6 +105,8 @@ export class MachineRun {
     this.isFormat1 = settings.format === undefined;
     this.groupsIgnoredEvents = settings.format === 3;
     this.#readsHiddenFields = settings.format === 3;
+    this.#summarises = settings.summarises === true;
+    this.#largeValues = isInstrumented ? new Map() : undefined;
     this.#masked = settings.masked ?? [];
     this.hasBus = this.isFormat1 || settings.bus === true;
     this.globals = settings.fakeGlobals ? new FakeGlobals() : undefined;
@@ -113,6 +125,7 @@ export class MachineRun {
   start(input: unknown): RunState {
     const origin = { nowMs: 0, randomIndex: 0, timers: [] };
     const shared = [this.machine.machine.config.context, input];
+    if (this.#summarises) shared.forEach(findLargeValues);
     return this.#perform(origin, shared, () => this.machine.start(input));
   }
 
@@ -144,6 +157,33 @@ export class MachineRun {
     return canonicalText([snapshot.value, compared, remainingTimers, children, history, throws]);
   }
 
+  /** Converts a value to plain data. */
+  toPlain(value: unknown, { readsHiddenFields = false } = {}): unknown {
+    if (this.#summarises) findLargeValues(value);
+    return toPlainValue(value, { readsHiddenFields, summarise: this.#summarise });
+  }
+
+  readonly #summarise = (value: unknown): object | undefined => {
+    const summary = this.#summarises ? findSummary(value) : undefined;
+    if (summary) this.hasSummarised = true;
+    return summary;
+  };
+
+  readonly #isLarge = (value: unknown): boolean => {
+    if (!this.#summarise(value)) return false;
+    const saved = this.#largeValues;
+    if (saved && saved.size < SAVED_LARGE_VALUES_MAX && !saved.has(value))
+      saved.set(value, new Checkpoint(value, () => false));
+    return true;
+  };
+
+  /** Undoes the in-place changes of all steps to large values. Returns true if there were any. */
+  restoreLargeValues(): boolean {
+    const modified = [...(this.#largeValues?.values() ?? [])].filter((one) => one.isModified);
+    for (const checkpoint of modified.reverse()) checkpoint.restore();
+    return modified.length > 0;
+  }
+
   #step(runState: RunState, event: MachineEvent): RunState {
     const { snapshot, nowMs } = runState;
     if (snapshot.status === 'done' && !this.isFormat1) return withoutEffects(runState);
@@ -162,34 +202,43 @@ export class MachineRun {
   /** Performs a step, and undoes any in-place change that it makes to the `shared` values. */
   #perform(origin: Origin, shared: unknown, step: () => StepResult): RunState {
     // The machines of a node are pure, and their contexts are plain JSON.
-    const checkpoint = this.hasBus ? undefined : new Checkpoint(shared);
+    const checkpoint = this.hasBus ? undefined : new Checkpoint(shared, this.#isLarge);
     let isIntact = false;
     try {
-      const after = this.#toRunState(origin, this.globals?.run(origin, step) ?? step());
+      const result = this.globals?.run(origin, step) ?? step();
       isIntact = !checkpoint?.isModified;
+      const after = this.#toRunState(origin, result, { isIntact });
       if (isIntact) return after;
-      const context = copyDeeply(after.snapshot.context);
+      const context = copyDeeply(after.snapshot.context, this.#isLarge);
       return { ...after, snapshot: { ...after.snapshot, context } };
     } finally {
       if (!isIntact) checkpoint?.restore();
     }
   }
 
-  #toRunState(origin: Origin, { snapshot, actions, visited, entered }: StepResult): RunState {
+  #toRunState(
+    origin: Origin,
+    { snapshot, actions, visited, entered }: StepResult,
+    { isIntact }: { readonly isIntact: boolean },
+  ): RunState {
     const { hasBus, isFormat1 } = this;
     const { nowMs } = origin;
     const options = { readsHiddenFields: this.#readsHiddenFields };
     const mask = (value: unknown) => maskFields(value, this.#masked);
+    const isSameContext =
+      isIntact && origin.snapshot && snapshot.context === origin.snapshot.context;
     return {
       snapshot,
-      context: mask(hasBus ? snapshot.context : toPlainValue(snapshot.context, options)),
+      context: isSameContext
+        ? origin.context
+        : mask(hasBus ? snapshot.context : this.toPlain(snapshot.context, options)),
       nowMs,
       randomIndex: this.globals?.randomIndex ?? 0,
       timers: updateTimers(origin.timers, actions, { nowMs, hasBus, isFormat1 }),
       statements: isFormat1
         ? describeStepInFormat1(actions)
         : describeStep(actions, origin.snapshot, snapshot).map((clauses) =>
-            clauses.map(([keyword, value]) => [keyword, mask(value)]),
+            clauses.map(([keyword, value]) => [keyword, mask(this.toPlain(value))]),
           ),
       visited,
       entered,

@@ -7,7 +7,6 @@ import { canonicalText } from '../canonical-text.ts';
 import { toStatePaths } from './chart-elements.ts';
 import type { Statement, Timer } from './effects.ts';
 import type { MachineRun, RunState } from './machine-run.ts';
-import { toPlainValue } from './plain-value.ts';
 
 export interface Outcome {
   /** The paths of the states that were entered. Empty if the state did not change. */
@@ -33,7 +32,9 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
 const diffFields = (before: unknown, after: unknown, pathPrefix = ''): Record<string, unknown> => {
   const [oldFields, newFields] = [isRecord(before) ? before : {}, isRecord(after) ? after : {}];
   const changed = [...new Set([...Object.keys(oldFields), ...Object.keys(newFields)])].filter(
-    (key) => canonicalText(oldFields[key]) !== canonicalText(newFields[key]),
+    (key) =>
+      oldFields[key] !== newFields[key] &&
+      canonicalText(oldFields[key]) !== canonicalText(newFields[key]),
   );
   return Object.fromEntries(
     changed.flatMap((key) => {
@@ -90,6 +91,6 @@ export const computeOutcome = (run: MachineRun, before: RunState, after: RunStat
 export const computeStartOutcome = (run: MachineRun, input: unknown, first: RunState): Outcome => ({
   entered: statesOf(first),
   statements: first.statements,
-  contextChanges: diffFields(run.hasBus ? input : toPlainValue(input), first.context),
+  contextChanges: diffFields(run.hasBus ? input : run.toPlain(input), first.context),
   delayChanges: diffDelays(run, [], first),
 });

@@ -3,7 +3,6 @@
  * express, such as a Set or an actor, becomes an object whose `type` field names its kind.
  */
 import type { AnyActorRef } from 'xstate';
-import { canonicalText } from '../canonical-text.ts';
 
 export const isPlainObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' &&
@@ -11,7 +10,7 @@ export const isPlainObject = (value: unknown): value is Record<string, unknown> 
   [Object.prototype, null].includes(Object.getPrototypeOf(value));
 
 /** Uses duck typing, because the user's module may load its own copy of XState. */
-const isActor = (value: object): value is AnyActorRef =>
+export const isActor = (value: object): value is AnyActorRef =>
   'sessionId' in value && 'send' in value && 'getSnapshot' in value;
 
 /** XState's default ids come from a process-wide counter, so they differ between runs. */
@@ -50,11 +49,15 @@ const readHiddenFields = (value: object): object => {
 interface ConvertOptions {
   /** If true, instances without public fields are described by their getters or entries. */
   readonly readsHiddenFields?: boolean;
+  /** Returns a replacement for a value that is too large to convert. */
+  readonly summarise?: (value: unknown) => object | undefined;
 }
 
 /** `visited` holds the ancestors of the value, and every class instance converted so far. */
 const convert = (value: unknown, visited: Set<object>, options: ConvertOptions): unknown => {
   if (typeof value === 'function') return { type: 'function' };
+  const summary = options.summarise?.(value);
+  if (summary) return summary;
   if (typeof value !== 'object' || value === null) return value;
   if (isActor(value)) return { type: 'actor', id: idOfActor(value) };
   if (visited.has(value)) return { type: 'reference' };
@@ -64,7 +67,9 @@ const convert = (value: unknown, visited: Set<object>, options: ConvertOptions):
   if (converted === undefined) {
     const hidden = options.readsHiddenFields ? readHiddenFields(value) : {};
     // Getters are read one level deep, because each may return a new instance.
-    const fields = convertFields(hidden, (child) => convert(child, new Set(visited), {}));
+    const fields = convertFields(hidden, (child) =>
+      convert(child, new Set(visited), { ...options, readsHiddenFields: false }),
+    );
     return { ...convertInstance(value, convertChild), ...fields };
   }
   visited.delete(value);
@@ -109,7 +114,3 @@ export const maskFields = (value: unknown, names: readonly string[]): unknown =>
     }),
   );
 };
-
-/** Serialises any value as a comparison key. */
-export const serialiseValue = (value: unknown): string =>
-  canonicalText(toPlainValue(value, { readsHiddenFields: true }));

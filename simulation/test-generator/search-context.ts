@@ -6,6 +6,7 @@ import type { AnyStateMachine } from 'xstate';
 import { createBusEvents } from './bus-events.ts';
 import { createChartEvents } from './chart-events.ts';
 import type { EventDomain } from './event-domain.ts';
+import { countNewlySummarised } from './large-values.ts';
 import {
   hasEnded,
   MachineRun,
@@ -18,8 +19,19 @@ import { inferPayload } from './placeholder-payload.ts';
 import { SearchGaps } from './search-gaps.ts';
 import { assertSupportedXState } from './xstate-support.ts';
 
-/** The default of `Alphabet.stepsMax`. */
+/**
+ * The default of `Alphabet.stepsMax`. Steps take longer in a large statechart, so a user's machine
+ * gets a fraction of it: half from 20 transitions, a third from 30, and a fifth from 50.
+ */
 const STEPS_MAX = 200_000;
+const TRANSITIONS_PER_FRACTION = 10;
+const FRACTION_MAX = 5;
+/**
+ * A step counts once towards the limit for this many characters of its state. This bounds time and
+ * memory if the context is large or keeps growing, and unlike a time limit it is repeatable.
+ */
+const STATE_CHARS_PER_STEP = 500;
+const STEPS_PER_REPORT = 200;
 
 /** A state from which a search begins: an initial state, or the end of an opening. */
 export interface SearchRoot {
@@ -50,6 +62,8 @@ export interface Subject {
   readonly domain: EventDomain;
   /** How messages refer to the event domain, for example `alphabets.barrierMachine`. */
   readonly domainName: string;
+  /** Called repeatedly with the number of steps so far. */
+  readonly onProgress?: ((stepCount: number) => void) | undefined;
 }
 
 export class SearchContext {
@@ -58,10 +72,11 @@ export class SearchContext {
   readonly stepsMax: number;
   /** The number of steps applied so far. */
   stepCount = 0;
+  #lastKey: { readonly runState: RunState; readonly key: string } | undefined;
   readonly #subject: Subject;
   readonly #listEvents: (runState: RunState) => readonly Move[];
 
-  constructor(subject: Subject) {
+  constructor(subject: Subject, { summarises }: { readonly summarises: boolean }) {
     const { name, machine, domain, domainName } = subject;
     const { bus = false, fakeGlobals = false, masked = [] } = domain;
     assertSupportedXState(machine, name);
@@ -70,10 +85,13 @@ export class SearchContext {
       format: bus ? 2 : 3,
       bus,
       masked,
+      summarises: summarises && !bus,
       fakeGlobals: fakeGlobals || !bus,
     });
     this.gaps = new SearchGaps(this.run, domain, domainName);
-    this.stepsMax = domain.stepsMax ?? STEPS_MAX;
+    const size = Math.floor(this.run.machine.transitions.length / TRANSITIONS_PER_FRACTION);
+    const fraction = bus ? 1 : Math.min(Math.max(size, 1), FRACTION_MAX);
+    this.stepsMax = domain.stepsMax ?? Math.floor(STEPS_MAX / fraction);
     this.#listEvents = bus
       ? createBusEvents(name, machine, domain)
       : createChartEvents(machine, domain);
@@ -114,8 +132,7 @@ export class SearchContext {
 
   apply(before: RunState, when: Move): RunState {
     const after = this.run.apply(before, when);
-    this.stepCount += 1;
-    this.#assertDeterministic();
+    this.#countStep();
     this.gaps.observe(before, when, after);
     return after;
   }
@@ -129,9 +146,27 @@ export class SearchContext {
       inferPayload(move.event, (probe) => attempt({ ...move, event: probe }));
     const filled = event && attempt({ type: 'receive', event });
     const result = filled && filled.after.throws === undefined ? filled : attempt(move);
-    this.stepCount += 1;
-    this.#assertDeterministic();
+    this.#countStep();
     return result;
+  }
+
+  /** Returns `run.serialise` of a state. Consecutive calls for one state compute it once. */
+  keyOf(runState: RunState): string {
+    if (this.#lastKey?.runState !== runState)
+      this.#lastKey = { runState, key: this.run.serialise(runState) };
+    return this.#lastKey.key;
+  }
+
+  /** Returns how many times a step counts towards `stepsMax`. */
+  weigh(before: RunState, after: RunState): number {
+    const hidden = this.run.hasSummarised ? countNewlySummarised(before.context, after.context) : 0;
+    return Math.ceil((this.keyOf(after).length + hidden) / STATE_CHARS_PER_STEP);
+  }
+
+  #countStep(): void {
+    this.stepCount += 1;
+    if (this.stepCount % STEPS_PER_REPORT === 0) this.#subject.onProgress?.(this.stepCount);
+    this.#assertDeterministic();
   }
 
   #assertDeterministic(): void {

@@ -39,6 +39,11 @@ export interface TestModelOptions<Snapshot, Event, Input> {
     | ((state: Snapshot) => readonly (Event | InternalEvent)[]);
   /** Returns false for an event that must not be sent in a state. Timers always fire. */
   readonly filterEvents?: (state: Snapshot, event: Event) => boolean;
+  /**
+   * Also sends the events that a state does not handle, so that a system which reacts to one fails.
+   * By default, a state gets only the events for which it has a transition.
+   */
+  readonly sendIgnoredEvents?: boolean;
   /** Returns true for a state in which paths end. */
   readonly stopWhen?: (state: Snapshot) => boolean;
   /** Keeps only the paths that lead to such a state, and ends them there. */
@@ -51,7 +56,7 @@ export interface TestModelOptions<Snapshot, Event, Input> {
 
 /** The path generators of a model. None returns a path that is the beginning of another. */
 export interface TestModel<Snapshot, Event extends EventObject, Input> {
-  /** Returns shortest paths that together try every event and timer in every state. */
+  /** Returns shortest paths that together try each timer and handled event of every state. */
   getShortestPaths(options?: TestModelOptions<Snapshot, Event, Input>): TestPath<Snapshot, Event>[];
   /** Returns all paths, each up to the first state that it visits twice. */
   getSimplePaths(options?: TestModelOptions<Snapshot, Event, Input>): TestPath<Snapshot, Event>[];
@@ -127,7 +132,7 @@ class Traversal {
 
   #listEvents(runState: RunState): MachineEvent[] {
     const { snapshot, timers } = runState;
-    const { events = [], filterEvents = () => true } = this.#options;
+    const { events = [], filterEvents = () => true, sendIgnoredEvents } = this.#options;
     const examples = typeof events === 'function' ? events(snapshot) : events;
     const domain = { starts: {}, events: examples, leaves: examples.map(({ type }) => type) };
     const descriptors = listActiveNodes(snapshot).flatMap((node) => [...node.transitions.keys()]);
@@ -136,15 +141,18 @@ class Traversal {
         one.endsWith('*') ? type.startsWith(one.slice(0, -1)) : one === type,
       );
     const all = createChartEvents(this.#machine, domain)(runState).map(({ event }) => event);
-    const handled = all
+    const sent = all
       // One placeholder is enough for the result of a child.
       .filter(
         (event, k) =>
           examples.includes(event) || event.type === ROUTE_EVENT || event.type !== all[k - 1]?.type,
       )
-      .filter((event) => isHandled(event) && !event.type.startsWith(NEXT_TIMER.type))
+      .filter(
+        (event) =>
+          (sendIgnoredEvents || isHandled(event)) && !event.type.startsWith(NEXT_TIMER.type),
+      )
       .filter((event) => filterEvents(snapshot, event));
-    return timers.length > 0 ? [...handled, NEXT_TIMER] : handled;
+    return timers.length > 0 ? [...sent, NEXT_TIMER] : sent;
   }
 
   #follow(previous: Visit, event: MachineEvent): Visit {

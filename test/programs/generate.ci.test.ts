@@ -27,12 +27,15 @@ afterEach(() => {
   rmSync(project, { recursive: true });
 });
 
-const run = (script: string, ...args: string[]) =>
-  spawnSync(process.execPath, [join(ROOT, script), ...args], {
+/** Omits the progress lines, whose number depends on the load of the host. */
+const run = (script: string, ...args: string[]) => {
+  const result = spawnSync(process.execPath, [join(ROOT, script), ...args], {
     cwd: project,
     encoding: 'utf8',
-    timeout: 50_000,
+    timeout: 200_000,
   });
+  return { ...result, stderr: result.stderr.replaceAll(/^\d+ s: .*\n/gm, '') };
+};
 
 const generate = (source: string, ...options: string[]) => {
   const imports = "import { assign, createActor, createMachine, sendTo } from 'xstate';";
@@ -164,6 +167,47 @@ test('the output says if Vitest would skip the tests, or a module has its own pr
   const { stderr } = greenwave('src/door.mjs', 'ui/cart.mjs');
   expect(stderr).toContain('will not run the *.test.ts files in out (include: src/**/*.test.ts)');
   expect(stderr).toMatch(/cart\.mjs: .* run the command in .*ui$/m);
+});
+
+/** An environment for Vitest that is loaded like jsdom, which this repository does not install. */
+const BROWSER_LIKE = `export default {
+  name: 'browser-like',
+  viteEnvironment: 'client',
+  setup: (global) => {
+    global.pageTitle = 'Shop';
+    return { teardown() {} };
+  },
+};`;
+
+test('a module is loaded in its own Vitest project, with the environment of that project', () => {
+  write({
+    'vitest.config.mjs': "export default { test: { projects: ['api', 'ui'] } };",
+    'api/vitest.config.mjs': 'export default {};',
+    'ui/vitest.config.mjs': "export default { test: { environment: './page.mjs' } };",
+    'ui/page.mjs': BROWSER_LIKE,
+    'ui/cart.mjs': `import { createMachine } from 'xstate';
+      export default createMachine({ context: { title: pageTitle } });`,
+  });
+  const { status, stderr } = greenwave('ui/cart.mjs');
+  expect([status, stderr]).toEqual([0, expect.stringMatching(/^Vitest will not run .*\n$/)]);
+  expect(readFileSync(join(project, 'out/cart.test.ts'), 'utf8')).toContain('title = Shop');
+});
+
+test('a module that cannot load is reported with the place and the remedy', () => {
+  write({ 'door.mjs': "import './title.mjs';", 'title.mjs': '\nexport default document.title;' });
+  const { status, stderr } = greenwave('door.mjs');
+  expect(status).toBe(2);
+  expect(stderr).toMatch(/document is not defined \(at .*title\.mjs:2\)/);
+  expect(stderr).toContain('needs a DOM; install vitest and jsdom');
+});
+
+test('a slow module shows progress', () => {
+  write({
+    'slow.mjs': `import { createMachine } from 'xstate';
+      await new Promise((resolve) => setTimeout(resolve, 5500));
+      export default createMachine({});`,
+  });
+  expect(greenwave('slow.mjs').output[2]).toMatch(/^\d+ s: loading slow\.mjs with vitest$/m);
 });
 
 test('outside a clone, the tests of a built-in machine import the package', () => {

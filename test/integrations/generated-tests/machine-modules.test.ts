@@ -44,10 +44,10 @@ test('the code of docs/reference/xstate.md is taken from the district model', ()
   for (const [, block] of blocks) expect(source.join('')).toContain(block);
 });
 
-test('a missing module is reported by its path', () => {
-  expect(() => generateForModules(['./nothing.js'], { output: '.' })).toThrow(
-    /nothing\.js: no such file/,
-  );
+test('a missing module is reported by its path', async () => {
+  await expect(
+    generateForModules(['./nothing.js'], { output: '.', report: () => {} }),
+  ).rejects.toThrow(/nothing\.js: no such file/);
 });
 
 test('a module without a machine is rejected with advice on what to export', () => {

@@ -24,7 +24,7 @@ const [timeout] = model.getPathsFromEvents([push, timer, timer]);
 const describeAll = (paths: readonly { description: string }[]) =>
   paths.map(({ description }) => description);
 
-test('shortest paths try every event in every state, and timers fire in order', () => {
+test('shortest paths try every handled event in every state, and timers fire in order', () => {
   expect(describeAll(model.getShortestPaths())).toEqual([
     'reaches shut: push {force: 1}',
     'reaches shut: push {force: 2} → pull',
@@ -93,4 +93,27 @@ test('an unbounded model is rejected with a remedy that works', () => {
     { weight: 3 },
   ]);
   expect(counter.getShortestPaths({ serializeState: () => '' })).toMatchObject([{ weight: 1 }]);
+});
+
+test('with sendIgnoredEvents, a door that opens while it is locked fails', async () => {
+  const lock = createMachine({
+    initial: 'closed',
+    states: { closed: { on: { open: 'opened', lock: 'locked' } }, opened: {}, locked: {} },
+  });
+  const listFailures = async (opensFrom: readonly string[]) => {
+    const failures: string[] = [];
+    for (const path of createTestModel(lock, { sendIgnoredEvents: true }).getShortestPaths()) {
+      let actual = 'closed';
+      const move = (from: readonly string[], to: string) => () => {
+        if (from.includes(actual)) actual = to;
+      };
+      const events = { open: move(opensFrom, 'opened'), lock: move(['closed'], 'locked') };
+      await path
+        .test({ events, states: { '*': ({ value }) => expect(actual).toBe(value) } })
+        .catch(() => failures.push(path.description));
+    }
+    return failures;
+  };
+  expect(await listFailures(['closed'])).toEqual([]);
+  expect(await listFailures(['closed', 'locked'])).toEqual(['reaches locked: lock → open']);
 });
