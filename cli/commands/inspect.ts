@@ -13,7 +13,7 @@ import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { listFeedSockets } from '../../runtime/live-feed/feed-address.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { machinesOption, nodesOption } from '../options/inspector-selection.ts';
+import { assertMachines, machinesOption, nodesOption } from '../options/inspector-selection.ts';
 import { integerInRange, parseHttpUrl } from '../options/options.ts';
 import { formatInspectorAddresses, formatInspectorEvent } from '../output/inspector-text.ts';
 
@@ -69,6 +69,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
   })
   .action(async (options: Options) => {
     const { port: requestedPort, keep, frame, acceptActors, json } = options;
+    await assertMachines(options.machines);
     const print = createLivePrinter();
     const log = (event: InspectorEvent) =>
       print(json ? JSON.stringify({ t: Date.now(), ...event }) : formatInspectorEvent(event));

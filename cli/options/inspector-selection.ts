@@ -1,6 +1,6 @@
 /** The options that select what the inspector shows. */
 import { Option } from 'commander';
-import { FEED_MACHINES } from '../../actors/observability/live-feed.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { commaSeparatedList } from './list-option.ts';
 
 export const nodesOption = (prefix = ''): Option =>
@@ -12,4 +12,13 @@ export const machinesOption = (prefix = ''): Option =>
   new Option(
     '--machines <names>',
     `${prefix}inspect only these machines, with their events, such as election,lease`,
-  ).argParser(commaSeparatedList(FEED_MACHINES));
+  ).argParser(commaSeparatedList());
+
+/** Throws for an unknown name. The machines are imported on demand, so that `up` starts faster. */
+export const assertMachines = async (names: readonly string[] | undefined): Promise<void> => {
+  if (names === undefined) return;
+  const { FEED_MACHINES } = await import('../../actors/observability/live-feed.ts');
+  const unknown = names.find((name) => !FEED_MACHINES.includes(name));
+  if (unknown !== undefined)
+    throw new OperatorError(`--machines: ${unknown} is not one of ${FEED_MACHINES.join(', ')}`);
+};

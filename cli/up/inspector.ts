@@ -6,6 +6,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
+import { assertMachines } from '../options/inspector-selection.ts';
 import { formatInspectorLinks } from '../output/inspector-text.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from './supervisor.ts';
 
@@ -19,6 +20,7 @@ export const runWithInspector = async (
   const unknown = options.nodes?.find((node) => !nodes.includes(node));
   if (unknown !== undefined)
     throw new OperatorError(`--nodes: ${unknown} is not one of ${nodes.join(', ')}`);
+  await assertMachines(options.machines);
   const isOnline = await isReachable(frame);
   const server = new InspectorServer({ frame, onEvent: () => {} });
   // The usual port may be in use or, on Windows, reserved.

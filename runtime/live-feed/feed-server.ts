@@ -33,9 +33,14 @@ export interface FeedServerOptions extends Omit<FeedGreeting, 'kind'> {
 const stream = (socket: Socket, { feed, district, node }: FeedServerOptions): void => {
   let unsubscribe = () => {};
   const subscribe = () => {
+    // The first batch is the whole state, which a large node cannot fit in the backlog limit.
+    let firstLength: number | undefined;
     unsubscribe = feed.subscribe((records) => {
-      if (records.length > 0) socket.write(`${records.join('\n')}\n`);
-      if (socket.writableLength <= BACKLOG_BYTES_MAX) return;
+      if (records.length === 0) return;
+      const bytes = Buffer.from(`${records.join('\n')}\n`);
+      firstLength ??= bytes.length;
+      socket.write(bytes);
+      if (socket.writableLength <= firstLength + BACKLOG_BYTES_MAX) return;
       unsubscribe();
       socket.once('drain', subscribe);
     });

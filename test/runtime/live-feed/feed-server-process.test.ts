@@ -52,6 +52,15 @@ test('a client that stops reading is unsubscribed, and subscribed anew when it h
   await expect.poll(() => subscribers.size, WAIT).toBe(0);
 });
 
+test('a first batch that exceeds the backlog limit does not unsubscribe a client', async () => {
+  const { path, subscribers } = serve();
+  await expect.poll(() => isListening(path), WAIT).toBe(true);
+  await once(connectLocal({ path }), 'readable');
+  await expect.poll(() => subscribers.size, WAIT).toBe(1);
+  for (const send of subscribers) send(['x'.repeat(5_000_000)]);
+  expect(subscribers.size).toBe(1);
+});
+
 test('the feed is served only in a private directory', { tags: 'posix' }, async () => {
   const { path } = serve();
   expect(statSync(dirname(path)).mode & 0o077).toBe(0);
