@@ -60,14 +60,13 @@ import {
   isSelf,
   isSmall,
   type MembershipInput,
-  type Peer,
   type Step,
   sizeOf,
 } from './membership-state.ts';
 import { compareContracts, handleAnnouncement, removePeer } from './membership-view.ts';
 import { recordReportedIncarnation } from './superseded-incarnations.ts';
 
-export type { Context, MembershipInput, Peer };
+export type { Context, MembershipInput };
 
 /** Target number of announcements per `announceMs` interval, summed over all existing members. */
 const ANNOUNCEMENTS_PER_PERIOD = 4;
