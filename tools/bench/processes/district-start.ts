@@ -11,7 +11,8 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { readTreeCpuMs } from './measured-process.ts';
 import { createTempFolder, findFreePorts, removeTempFolder } from './scratch.ts';
 
-const TIMEOUT_S = 30;
+/** Long enough for a busy host, on which the CPU time is still meaningful. */
+const TIMEOUT_S = 120;
 
 export interface DistrictStart {
   readonly ms: number;
