@@ -11,6 +11,7 @@ export const RELEASES = [
   { release: '98450e7', entries: 20, plan: 'kept-by-98450e7' },
   { release: '29cc434', entries: 12, plan: 'progression+1' },
   { release: '9f78aa0', entries: 39, plan: 'progression.t1.2' },
+  { release: '9a29bca', entries: 37, plan: 'progression+1' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);
