@@ -2,7 +2,8 @@
  * Plans the way from a node's last green into the fallback cycle. The lamp driver joins the cycle at
  * its current position, which is right for a node that follows the cycle's plan. A node under sensor
  * control or in transition may be anywhere else, so that the cycle would repeat its last stage or
- * exceed the waiting limit. Each sequence therefore carries a *bridge* if it needs one: the stages
+ * exceed the waiting limit. The driver also waits for every pedestrian clearance, even one that runs
+ * beside the next stage. Each sequence therefore carries a *bridge* if it needs one: the stages
  * that the controller would run next without sensors, up to a point at which the cycle can follow.
  * A cycle in free operation has no offset to keep, so the bridge also shifts it.
  *
@@ -17,6 +18,7 @@ import {
   type GreenTimes,
   lampIn,
   lastGreenOf,
+  mapGreenTimes,
   pruneGreenTimes,
 } from '../intersection-model/green-times.ts';
 import { buildSequence, type Green } from '../intersection-model/stage-sequence.ts';
@@ -39,7 +41,7 @@ const JOIN_DELAY_MS = 2_000;
 interface Exit {
   readonly green: Green;
   readonly originMs: number;
-  /** The time by which a waiting limit would be missed. A repeated stage counts as 1 ms. */
+  /** The time by which a waiting limit would be missed. Lost green time counts as 1 ms. */
   readonly costMs: number;
 }
 
@@ -57,15 +59,18 @@ export const planBridge = (
   const recording = recordingOf(intersection, plan);
   const isFree = !recording?.source.plan && !recording?.source.program;
   if (!recording || green.call !== undefined || (offsetMs === null && !isFree)) return undefined;
+  const unsensed = withoutSensors(state, recording, at);
   const assess = (last: Green): Exit => {
     const { times } = transition(intersection, last.times, ALL_RED, { atMs: last.untilMs });
     const originMs = isFree ? alignCycle(intersection, recording, last, times) : -(offsetMs ?? 0);
-    const costMs = computeCostMs(state, { ...recording.cycle, originMs }, { ...last, times }, at);
+    const costMs =
+      computeCostMs(state, { ...recording.cycle, originMs }, { ...last, times }, at) ||
+      Number(waitsNeedlessly(unsensed, last, times));
     return { green: last, originMs, costMs };
   };
   let best = assess(green);
   if (best.costMs > 0) {
-    for (const next of listBridgeGreens(withoutSensors(state, recording, at), green)) {
+    for (const next of listBridgeGreens(unsensed, green)) {
       const exit = assess(next);
       if (exit.costMs < best.costMs) best = exit;
       if (best.costMs === 0) break;
@@ -113,6 +118,19 @@ function* listBridgeGreens(state: ControllerState, green: Green): Generator<Gree
     current = { ...next, times: pruneGreenTimes(intersection, next.times, next.fromMs) };
   }
 }
+
+/** True if the next stage could start during a pedestrian clearance that outlasts the vehicles'. */
+const waitsNeedlessly = (state: ControllerState, green: Green, times: GreenTimes): boolean => {
+  const { intersection } = state;
+  const { groups } = timingTableOf(intersection);
+  const soonestMs = computeClearedMs(intersection, times) - JOIN_DELAY_MS;
+  const vehicles = mapGreenTimes(times, (greens, id) => (groups.get(id)?.isCrossing ? [] : greens));
+  if (computeClearedMs(intersection, vehicles) >= soonestMs) return false;
+  const [next] = listBridgeGreens(state, green);
+  return Object.values(next?.times ?? {}).some((greens) =>
+    greens.some(({ fromMs }) => fromMs > green.untilMs && fromMs < soonestMs),
+  );
+};
 
 /** Returns the start of a cycle in which the stage of `green` ends when its vehicle greens do. */
 const alignCycle = (

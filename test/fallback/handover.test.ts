@@ -53,3 +53,35 @@ test('a preemption that waits for a returning node follows the clearance of the 
   const excessesMs = listAllReds(signal.intersection, bench.changes).map((one) => one.excessMs);
   expect(Math.max(...excessesMs)).toBeLessThan(2_000);
 });
+
+test('the next stage starts during a pedestrian clearance that it does not conflict with', () => {
+  const { intersection } = signal;
+  const stages = [...(intersection.adaptiveStages ?? []).slice(0, 1), ...intersection.stages];
+  const splits = [10, 45, 35].map((splitS, k) => ({ stage: stages[k]?.id ?? '', splitS }));
+  const groups = intersection.groups.map((group) => ({
+    ...group,
+    minGreenS: 5,
+    ...(group.id === 'E-ped' && { amberS: 20 }),
+  }));
+  const plan = {
+    id: 'leading-turn',
+    cycleS: 90,
+    intersections: [{ id: intersection.id, offsetS: 0, splits, coordinated: ['W-sr', 'E-sr'] }],
+  };
+  const leading = {
+    ...intersection,
+    groups,
+    stages: stages.slice(0, 3),
+    adaptiveStages: [],
+    programs: [],
+    maxWaitS: 180,
+  };
+  const { bench, runFor, interrupt } = startBench({ ...signal, intersection: leading, plan });
+  runFor(181_000);
+  interrupt('kill', 60_000);
+  const mainGreen = bench.changes.find(
+    ({ atMs, lamps }) => atMs > 181_000 && isGreen(lamps['W-sr']),
+  );
+  expect(bench.faults).toEqual([]);
+  expect(mainGreen?.lamps['E-ped']).toBe('amber');
+});

@@ -176,8 +176,10 @@ export const findUncoordinated = (
 /** Interrupts the node at every `stepS` of the cycle, each time in a new run, and lists the problems. */
 export const sweepCycle = (layout: Layout, outage: Outage, stepS: number): string[] => {
   const { cycleMs, plan } = layout;
+  // Without this field, the signals are coordinated from their first green.
+  const { stageAfterFlash: _, ...intersection } = layout.intersection;
   return Array.from({ length: Math.ceil(cycleMs / 1000 / stepS) }, (_, k) => {
-    const { bench, runFor, interrupt } = startBench(layout);
+    const { bench, runFor, interrupt } = startBench({ ...layout, intersection });
     runFor(30_000 + cycleMs + k * stepS * 1000);
     interrupt(outage, pickOutageMs(k + 2 * OUTAGES.indexOf(outage)));
     const fromMs = bench.clock.now() + 3 * cycleMs;

@@ -38,6 +38,16 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
     /^yellow trap/,
   ],
   [
+    'the fallback cycle waits for the final red of a sequence',
+    edit(
+      'cabinet/fallback-player.ts',
+      'hasOnlyRedLeft(steps, nowMs)',
+      'steps.every(({ untilMs }) => untilMs <= nowMs)',
+    ),
+    'tJunction',
+    /^long all-red/,
+  ],
+  [
     'groups that yield to each other get no clearance',
     {
       ...edit('protocol/district/queries.ts', ' && isExempt', ''),
