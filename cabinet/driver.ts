@@ -275,6 +275,7 @@ class LampDriver implements Driver {
     const nowMs = this.#clock.now();
     this.#step(nowMs);
     const refused = this.#validateSequence(command, nowMs);
+    if (nowMs > command.notAfterMs) this.#fallback.onLateSequence(command.incarnation);
     if (refused !== undefined) return { refused };
     this.#fence.recordAccepted(command);
     this.#fallback.onSequence(command);

@@ -61,6 +61,8 @@ export class FallbackPlayer {
   /** Set while a node starts from all-red. Its deadline starts when all greens have cleared. */
   #takeover: { untilMs?: number } | undefined;
   #retryMs: number | undefined;
+  /** True once the node has missed a deadline, so that it no longer knows what the lamps show. */
+  #isNodeBehind = false;
 
   constructor(report: (message: string) => void) {
     this.#report = report;
@@ -100,7 +102,7 @@ export class FallbackPlayer {
       return undefined;
     }
     const isNewNode = (before ?? cycle) !== undefined && before?.incarnation !== incarnation;
-    if (isNewNode || this.#playing) this.#takeover = {};
+    if (isNewNode || this.#isNodeBehind) this.#takeover = {};
     this.#stop();
     return refused;
   }
@@ -112,6 +114,7 @@ export class FallbackPlayer {
 
   #stop(): void {
     this.#playing = undefined;
+    this.#isNodeBehind = false;
     this.#bridge = undefined;
     this.#retryMs = undefined;
   }
@@ -122,10 +125,14 @@ export class FallbackPlayer {
     this.#stop();
   }
 
-  /** Returns why a sequence is outdated: a node that has hung has not seen the cycle's greens. */
+  /** Returns why a sequence is outdated: a node that has hung builds on greens that were never shown. */
   checkSequence({ incarnation, resumes }: Pick<LampsSequence, 'incarnation' | 'resumes'>) {
-    const isOutdated = this.#playing && this.#armed?.incarnation === incarnation && !resumes;
-    return isOutdated ? 'the fallback cycle has taken over' : undefined;
+    const isOutdated = this.#isNodeBehind && this.#armed?.incarnation === incarnation && !resumes;
+    return isOutdated ? 'the node has missed a deadline: the fallback cycle takes over' : undefined;
+  }
+
+  onLateSequence(incarnation: number): void {
+    if (this.#armed?.incarnation === incarnation) this.#isNodeBehind = true;
   }
 
   /** Another incarnation may be of an earlier release, and would never withdraw the cycle. */
@@ -156,6 +163,7 @@ export class FallbackPlayer {
       steps.some(({ lamp, untilMs }) => untilMs > nowMs && lamp !== 'red' && lamp !== 'amber'),
     );
     if (hasGreenLeft) return undefined;
+    this.#isNodeBehind = true;
     const bridge = this.#playing ? undefined : this.#startBridge(situation);
     if (bridge) return bridge;
     const isAllRed =
@@ -192,7 +200,7 @@ export class FallbackPlayer {
       this.disarm();
       return undefined;
     }
-    this.#stop();
+    this.#bridge = undefined;
     this.#playing = { ...armed, cycle, join: result.join };
     return this.buildTimelines(nowMs);
   }

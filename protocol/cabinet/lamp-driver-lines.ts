@@ -231,7 +231,7 @@ export const sequenceSchema = Type.Object(
     resumes: Type.Optional(
       Type.Boolean({
         description:
-          'True if the sequence continues from a `lamps.schedule`. While the fallback cycle plays, the driver accepts no other sequence from the incarnation that armed it. Needs the feature `handover`.',
+          'True if the sequence continues from a `lamps.schedule`. Once the incarnation that armed the fallback cycle has missed a deadline, the driver accepts no other sequence from it. Needs the feature `handover`.',
       }),
     ),
   },

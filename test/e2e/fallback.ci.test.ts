@@ -122,9 +122,14 @@ test(
     await waitForFallbackGreen(lamps, intersections[0] as Intersection);
     const from = hung.lines.length;
     hung.signal('SIGCONT');
-    const isResumed = (line: Process['lines'][number]) =>
-      line.kind === 'fact' && line.event.type === 'lamps.scheduleReported';
-    await hung.until('the schedule', () => hung.lines.slice(from).some(isResumed), WAIT_MS);
+    const hasResumed = () => {
+      const lines = hung.lines.slice(from);
+      const asked = lines.findIndex((line) => JSON.stringify(line).includes('"asking"'));
+      const isGreenStart = (line: (typeof lines)[number]) =>
+        line.kind === 'fact' && line.event.type === 'phases.changed';
+      return asked >= 0 && lines.slice(asked).some(isGreenStart);
+    };
+    await hung.until('a green from the driver’s schedule', hasResumed, WAIT_MS);
     const plan = findPlan(hung);
     if (!plan) throw new Error('the district has no plan');
 

@@ -163,7 +163,12 @@ test('the driver reports the actual and the scheduled lamp states, but none afte
 });
 
 test.each<[string, boolean, Record<string, CompactTimeline>, string]>([
-  ['that has not seen it', false, { east: ['green', 70, 'amber', 73, 'red', 80] }, 'taken over'],
+  [
+    'that has not seen it',
+    false,
+    { east: ['green', 70, 'amber', 73, 'red', 80] },
+    'missed a deadline',
+  ],
   ['that cuts an amber', true, { east: ['green', 70, 'amber', 71, 'red', 80] }, 'shorter than'],
 ])('a sequence %s does not replace the cycle', (_, resumes, steps, reason) => {
   const { driver, runUntil } = setUpOrphan();
@@ -172,6 +177,20 @@ test.each<[string, boolean, Record<string, CompactTimeline>, string]>([
   const sequence = { incarnation: 2, counter: 2, notAfterMs: 70_000, timelines: timelines(steps) };
   expect(driver.accept({ ...sequence, resumes }).refused).toContain(reason);
   expect(driver.status().fallback).toBe('playing');
+});
+
+test('after a late sequence, the driver accepts only one that resumes from its schedule', () => {
+  const { driver, clock } = setUpDriver();
+  const north = timelines({ north: ['red', 5, 'green', 17, 'amber', 20, 'red', 60] });
+  const send = (counter: number, notAfterMs: number, resumes = false) =>
+    driver.accept({ incarnation: 1, counter, notAfterMs, timelines: north, resumes }).refused;
+  driver.setFallback('n1', { incarnation: 1, counter: 1, cycle: createCycle() });
+  expect(send(2, 5_000)).toBeUndefined();
+  while (clock.step(10_000));
+  expect(send(3, 1_000)).toContain('too late');
+  expect(send(4, 17_000)).toContain('missed a deadline');
+  expect(send(5, 17_000, true)).toBeUndefined();
+  expect(send(6, 17_000)).toBeUndefined();
 });
 
 /** Returns what `east` shows after a node has sent a green for `north` with a bridge, and hangs. */
