@@ -82,7 +82,7 @@ export { fallbackMachine } from './machines/fallback/fallback.ts';
 export { detectorMachine } from './machines/membership/detector.ts';
 export { genesisMachine } from './machines/membership/genesis.ts';
 export { membershipMachine } from './machines/membership/membership.ts';
-export { mergeMachine } from './machines/membership/merge.ts';
+export { mergeMachine } from './machines/merge/merge.ts';
 export type { NodeInput } from './machines/node.ts';
 export { concerns as machines, nodeMachine } from './machines/node.ts';
 export { ordersMachine } from './machines/orders/orders.ts';

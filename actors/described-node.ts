@@ -3,17 +3,19 @@
  * node's peers. All decisions are made in those machines.
  */
 import type { ActorRefFrom } from 'xstate';
+import { lastIndexOf, lastTermOf } from '../machines/consensus/log.ts';
 import { type Replica, tentativeState } from '../machines/consensus/replica-state.ts';
 import type { descriptionMachine } from '../machines/description/description.ts';
 import {
   type AgreedDescription,
   bindingOf,
-  findAssignment,
   recoverDescription,
   selectDescription,
 } from '../machines/description/description-choice.ts';
+import { buildStartupAnswer } from '../machines/description/startup-answer.ts';
 import { pendingCarried } from '../machines/merge/carried.ts';
-import { keptDescriptionOf } from '../machines/replicated-state/merges.ts';
+import { saveCountdowns } from '../machines/orders/countdowns.ts';
+import type { Context as Orders } from '../machines/orders/orders.ts';
 import { assert } from '../protocol/assert.ts';
 import type { BusEvent, Emitted } from '../protocol/cluster/event.ts';
 import { canonicalJson, digestOf } from '../protocol/digest.ts';
@@ -79,24 +81,20 @@ const reloadPlansOnChange = (
   });
 };
 
-/** Responds from the whole log, because a node without a leader may not know what is committed. */
-const answerStartingPeers = (wiring: NodeWiring, district: string): void =>
+const answerStartingPeers = (wiring: NodeWiring): void =>
   wiring.watch((emitted) => {
     // The bus also carries messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'startup.ask') return;
-    const replica = wiring.stateOf('replica');
-    if (!replica || replica.value === 'alone') return;
-    const state = tentativeState(replica.context as Replica);
+    const snapshot = wiring.stateOf('replica');
+    if (!snapshot || snapshot.value === 'alone') return;
+    const replica = snapshot.context as Replica;
+    const state = tentativeState(replica);
     // A node that has joined but has no log yet would report every intersection as unknown.
     if (state.voters.length === 0) return;
-    // The log of a node that has always been alone only repeats its file.
-    const agreed =
-      state.members.length > 1 &&
-      (keptDescriptionOf(state, event.intersection, event.from) ??
-        findAssignment(state, event.from, event.intersection));
-    const digest = agreed && { digest: digestOf(agreed) };
-    wiring.sendMessage({ type: 'startup.answer', district, node: event.from, ...digest });
+    const log = { state, index: lastIndexOf(replica.log), term: lastTermOf(replica.log) };
+    const { running = {} } = (wiring.stateOf('orders')?.context ?? {}) as Partial<Orders>;
+    wiring.sendMessage(buildStartupAnswer(event, log, saveCountdowns(running, event.at)));
   });
 
 /** Returns the node's `description` property, or undefined for an observer. */
@@ -108,7 +106,7 @@ export const connectDescription = (
   const { file, driver } = options.cabinet;
   let { plans } = options.district;
   reloadPlansOnChange(wiring, () => plans);
-  answerStartingPeers(wiring, options.district.name);
+  answerStartingPeers(wiring);
   // The reference is kept, because the next incarnation reads `agreed` after this one has stopped.
   const actor: ActorRefFrom<typeof descriptionMachine> =
     wiring.supervisor.system.get('description');
@@ -160,8 +158,8 @@ export const watchCabinetAlarms = (
       if (event.reason !== undefined) alarms.raise('descriptionDiffers', event.reason, about);
     } else if (event.type === 'startup.held') {
       const reason =
-        `${id} shows no green until it has compared its file with the district; ` +
-        'check its network and key, and that the district has a leader';
+        `${id} shows no green until it has compared its file with the district; check its network ` +
+        `and key, or start it without --wait-for-district if ${about} is a new intersection`;
       alarms.raise('descriptionUnchecked', reason, about);
     } else if (event.type === 'orders.checked') alarms.end('descriptionUnchecked', about);
   });

@@ -4,7 +4,7 @@
  */
 import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../machines/consensus/log.ts';
-import type { Replica } from '../machines/consensus/replica-state.ts';
+import { type Replica, tentativeState } from '../machines/consensus/replica-state.ts';
 import { assertDeliveryOrder } from '../machines/delivery-order.ts';
 import { concerns, type NodeMachines, nodeMachine } from '../machines/node.ts';
 import { decode } from '../protocol/cluster/codec.ts';
@@ -181,6 +181,10 @@ export class NodeWiring {
         getLastLogIndex: () => {
           const replica = this.stateOf('replica')?.context as Replica | undefined;
           return replica ? lastIndexOf(replica.log) : 0;
+        },
+        getState: () => {
+          const replica = this.stateOf('replica')?.context as Replica | undefined;
+          return replica && tentativeState(replica);
         },
         deliver: (event) => (isTimeSensitive(event) ? sendTimeSensitive : send)(event, 'wire'),
         onFatalError: (reason) => this.supervisor.send({ type: 'node.failed', reason }),

@@ -63,6 +63,7 @@ const updateFallbackAlarms = (
 };
 
 const isRelevant = (event: Emitted): boolean =>
+  event.type === 'merge.retired' ||
   event.type === 'membership.left' ||
   event.type === 'membership.joined' ||
   event.type === 'replica.restored' ||
@@ -74,11 +75,12 @@ export const watchRoster = (
   alarms: AlarmTracker,
 ): void => {
   let timer: unknown;
+  let isRetiredElsewhere = store.recovered.isRetired === true;
   const compare = () => {
     timer = undefined;
     const view = readRosterView(wiring.stateOf);
     if (!view) return;
-    if (isRetired(view.state, { node: id, store: store.id })) {
+    if (isRetiredElsewhere || isRetired(view.state, { node: id, store: store.id })) {
       alarms.raise('nodeRetired', RETIRED_REASON, id);
     } else alarms.end('nodeRetired', id);
     const absent = findAbsentNodes(view);
@@ -91,6 +93,7 @@ export const watchRoster = (
     updateFallbackAlarms(view, district, alarms);
   };
   wiring.watch((event) => {
+    if (event.type === 'merge.retired') isRetiredElsewhere = true;
     if (event.type === 'genesis.formed') {
       clock.clearTimeout(timer);
       timer = clock.setTimeout(compare, DISCOVERY_MS);

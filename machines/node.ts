@@ -28,8 +28,8 @@ import { fallbackMachine } from './fallback/fallback.ts';
 import { detectorMachine } from './membership/detector.ts';
 import { genesisMachine } from './membership/genesis.ts';
 import { membershipMachine } from './membership/membership.ts';
-import { mergeMachine } from './membership/merge.ts';
 import { pendingCarried } from './merge/carried.ts';
+import { mergeMachine } from './merge/merge.ts';
 import { ordersMachine } from './orders/orders.ts';
 import { recoverOrders } from './orders/stored-orders.ts';
 import { demandMachine } from './shared-intersection/demand.ts';
@@ -155,6 +155,9 @@ const reasonOf = (event: { readonly type: string }): string => {
 };
 
 const baseInput = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contract.timing });
+/** True while the node must neither offer its file nor follow it. */
+const isWaiting = ({ waitForDistrict, description }: NodeInput) =>
+  waitForDistrict === true && description?.agreed.isUnverified === true;
 const intersectionInput = ({ id, intersection }: NodeInput) => ({ id, intersection });
 const linksInput = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
 
@@ -251,6 +254,7 @@ export const nodeMachine = setup({
             district: context.district,
             ...(context.intersection &&
               !context.isObserver && { intersection: context.intersection.id }),
+            isWaiting: isWaiting(context),
             stored: context.stored,
           }),
         },
@@ -278,6 +282,7 @@ export const nodeMachine = setup({
           input: ({ context }) => ({
             ...baseInput(context),
             intersection: context.agreed ?? context.intersection,
+            isWaiting: isWaiting(context),
             // Plans cover only this district, so links that cross its border are not written to the
             // log.
             links: context.links.filter((link) => !('district' in link)),
@@ -312,11 +317,12 @@ export const nodeMachine = setup({
         {
           src: 'description',
           systemId: 'description',
-          input: ({ context: { id, store, incarnation, intersection, description } }) => ({
+          input: ({ context: { id, store, incarnation, intersection, description, stored } }) => ({
             id,
             store,
             incarnation,
             file: intersection,
+            isRetired: stored.isRetired === true,
             ...description,
           }),
         },
@@ -326,6 +332,7 @@ export const nodeMachine = setup({
           input: ({ context }) => ({
             ...intersectionInput(context),
             district: context.district,
+            store: context.store,
             peers: context.peers ?? [],
             hasStoredLog: context.stored.log.base !== null || context.stored.log.entries.length > 0,
             countdowns: context.stored.orders ?? {},

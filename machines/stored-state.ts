@@ -26,4 +26,6 @@ export interface Stored {
   /** The remaining durations of the timed operator overrides. */
   readonly orders?: StoredCountdowns;
   readonly carried?: Carried;
+  /** True if another cluster of the district has retired this store. */
+  readonly isRetired?: boolean;
 }

@@ -13,7 +13,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<AlarmKind, string>> = {
   storeSlow: 'has a slow disk',
   entriesLost: 'has committed entries that the leader lacks',
   mergeBlocked: 'stays apart from another cluster',
-  mergeConflict: 'of two clusters took a command out of force',
+  mergeConflict: 'of two clusters needs an operator’s decision',
   fallbackActive: 'is left to its fallback cycle',
   fallbackUnavailable: 'will flash if its node fails',
   lampsLost: 'has no lamp driver',

@@ -33,7 +33,7 @@ export const alarmTable = {
   descriptionUnchecked: 'passing',
   /** The node cannot join another cluster of its district without discarding operator commands. */
   mergeBlocked: 'urgent',
-  /** Two merged clusters had commands that exclude each other, so one is no longer in force. */
+  /** A merge found concurrent values that differ, or held back an unsigned command. */
   mergeConflict: 'urgent',
   /** An intersection with a fallback cycle has no live node, so commands cannot reach it. */
   fallbackActive: 'passing',

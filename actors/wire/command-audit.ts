@@ -5,6 +5,7 @@
 import { MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Authorship } from '../../protocol/cluster/message-authentication.ts';
+import { readSignature } from './command-signature.ts';
 
 interface Receipt {
   /** The verified author, or undefined if the district has no operator key. */
@@ -20,5 +21,5 @@ export const stampCommand = (command: Command, { author, atMs }: Receipt): Comma
   if (!('by' in command)) return command;
   const { key: _, ...stated } = readAudit(command.by);
   const key = author?.by === 'operator' && { key: author.keyName ?? MAIN_KEY_NAME };
-  return { ...command, by: { ...stated, ...key, atMs } };
+  return { ...command, by: { ...stated, ...readSignature(command.by), ...key, atMs } };
 };

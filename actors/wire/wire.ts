@@ -18,7 +18,7 @@ import {
   type Message,
   type Send,
 } from '../../protocol/cluster/event.ts';
-import { isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
+import { isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import {
   type Address,
@@ -35,6 +35,7 @@ import { withTimestamp } from '../bus/event-timestamp.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { stampCommand } from './command-audit.ts';
+import { listUnverified, signCommand } from './command-signature.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
 import { isHighPriority } from './message-priority.ts';
 import { RejectionLog, ReportLimit } from './rejection-log.ts';
@@ -112,6 +113,8 @@ export interface WireOptions {
   readonly deliver: Deliver;
   /** Returns the index of the last entry in the node's log. */
   readonly getLastLogIndex: () => number;
+  /** Returns the state at the end of the node's log. */
+  readonly getState?: () => State | undefined;
   /** Called if the transport cannot be opened, which is fatal for the node. */
   readonly onFatalError: (message: string) => void;
   /** Called with non-fatal errors that an operator should see. */
@@ -248,7 +251,10 @@ class Wire {
     const isAnonymous = this.#node.isObserver && message.type === 'membership.announce';
     const group = isAnonymous ? '' : this.#admission.group;
     const sender = { id, group, incarnation, counter, timestamp };
-    const bytes = this.#authenticate(message, (this.#options.encode ?? encode)(message, sender));
+    const bytes = this.#authenticate(
+      message,
+      (this.#options.encode ?? encode)(this.#sign(message), sender),
+    );
     if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
       this.#options.onError(`${message.type} is too large to send: ${bytes.length} bytes`);
@@ -295,6 +301,23 @@ class Wire {
     this.#options.deliver({ type: 'wire.said', message, to, counter, bytes });
   }
 
+  #sign(message: Message): Message {
+    const { seal } = this.#options;
+    if (message.type !== 'replica.propose' || !seal?.isOperator || !seal.hasOperators)
+      return message;
+    return { ...message, command: signCommand(message.command, seal) };
+  }
+
+  /** Lists the commands of another cluster that fail verification, whatever the sender has listed. */
+  #verifyCommands(received: InboundMessage): void {
+    const { type } = received;
+    if (type !== 'merge.part' && type !== 'merge.offer' && type !== 'merge.refuse') return;
+    const { seal, getState } = this.#options;
+    const records = (type !== 'merge.offer' && received.records) || [];
+    if (seal?.hasOperators) received.unverified = listUnverified(records, getState?.(), seal);
+    else delete received.unverified;
+  }
+
   #authenticate(message: Message, bytes: Uint8Array): Uint8Array {
     const { seal } = this.#options;
     if (!seal) return bytes;
@@ -320,6 +343,7 @@ class Wire {
         atMs: districtClock.read().wallMs,
       });
     }
+    this.#verifyCommands(received);
     this.#options.deliver(received);
     // Record the timestamp afterwards, because an announcement may add its sender to the members.
     if (timestamp !== undefined) districtClock?.record(message.from, timestamp, at);

@@ -3,6 +3,7 @@
  * is too far behind. Pure helper functions for `replica.ts`.
  */
 import { ALL, CHUNK_CHARS_MAX, type InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { type Entry, needsRegisters } from '../../protocol/cluster/log-commands.ts';
 import { lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
@@ -18,12 +19,17 @@ export const resendUncommitted = (replica: Replica): Step => {
   return { next: replica, emits: [{ type: 'wire.send', to: ALL, message }] };
 };
 
-/** Sends a peer the entries after `index`, or the snapshot if those entries have been compacted. */
+/**
+ * Sends a peer the entries after `index`, or a snapshot if those entries have been compacted. A
+ * snapshot also replaces committed entries that an observer of an earlier release cannot decode.
+ */
 export const resendAfter = (replica: Replica, peer: string, index: number): Step => {
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
-  if (termAt(replica.log, index) === undefined)
+  const message = termAt(replica.log, index) !== undefined && buildAppendMessage(replica, index);
+  const isNewKind = ({ command }: Entry, k: number) =>
+    index + k < replica.commit && needsRegisters(command);
+  if (!message || message.entries.some(isNewKind))
     return sendChunk(replica, peer, { index: 0, offset: 0 });
-  const message = buildAppendMessage(replica, index);
   return { next: replica, emits: [{ type: 'wire.send', to: peer, message }] };
 };
 

@@ -25,7 +25,10 @@ import {
   VOTERS_MAX,
   type Voter,
 } from '../../protocol/cluster/log-commands.ts';
+import type { Origin } from '../../protocol/cluster/registers.ts';
+import { supportsRegisters } from '../../protocol/cluster/roster.ts';
 import { findUnknownPlans } from '../../protocol/cluster/timetable.ts';
+import { digestOf } from '../../protocol/digest.ts';
 import { lookUp, withKey } from '../collections/immutable-map.ts';
 import { validateCommand } from '../replicated-state/apply-command.ts';
 import { validateActiveContract } from '../replicated-state/contract-commands.ts';
@@ -55,7 +58,7 @@ const WRITES_MAX = 2;
  * Starts a term by appending a `term.open` entry (Raft's no-op), because entries of earlier terms
  * can only be committed through an entry of the current term.
  */
-export const openTerm = (replica: Replica, term: number): Step => {
+export const openTerm = (replica: Replica, term: number, at: number): Step => {
   const opened: Replica = {
     ...replica,
     term,
@@ -66,7 +69,27 @@ export const openTerm = (replica: Replica, term: number): Step => {
     matched: lastIndexOf(replica.log),
     sent: lastIndexOf(replica.log),
   };
-  return flush(withEntry(opened, { kind: 'term.open', leader: replica.id }));
+  return flush(
+    withEntry(opened, { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened, at) }),
+  );
+};
+
+/**
+ * Versions order the commands of one origin as Raft does. A sole voter starts a new origin in each
+ * term, because a copy of its store could lead the same terms with other commands.
+ */
+const selectOrigin = (replica: Replica, at = 0): Origin => {
+  const { store, term, log } = replica;
+  const current = votersOf(replica).voters.length > 1 && tentativeState(replica).registers?.cluster;
+  return { cluster: current || digestOf([store, term, lastIndexOf(log), at]), term };
+};
+
+/** Begins the registers if the log has just admitted or retired the last outdated member. */
+const withRegisters = (replica: Replica, { kind }: Command): Replica => {
+  if (kind !== 'district.admit' && kind !== 'district.dismiss') return replica;
+  const state = tentativeState(replica);
+  if (state.registers || !supportsRegisters(state)) return replica;
+  return withEntry(replica, { kind: 'registers.begin', origin: selectOrigin(replica) });
 };
 
 /**
@@ -83,7 +106,8 @@ export const propose = (
   const validation = validateProposal(replica, command);
   if (validation.problems.length > 0) return { next: replica, result: validation };
   const next = withEntry(replica, command);
-  return { next, result: { problems: [], transient: false, index: lastIndexOf(next.log) } };
+  const result = { problems: [], transient: false, index: lastIndexOf(next.log) };
+  return { next: withRegisters(next, command), result };
 };
 
 /** Returns the index of the entry with the same request id, if the command is a retry. */
@@ -114,6 +138,7 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
   if (lastIndexOf(log) - commit >= UNCOMMITTED_MAX)
     return retryLater('too many commands are waiting to be committed');
   if (command.kind === 'term.open') return reject(['only a new leader can open a term']);
+  if (command.kind === 'registers.begin') return reject(['only the leader begins the registers']);
   if (isOnTimescale(command) && command.term !== term) {
     // A command that grants a lease to show green may only be appended in the term in which the
     // command was created. A new leader assumes that its predecessors proposed all such commands

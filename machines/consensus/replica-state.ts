@@ -82,6 +82,14 @@ export interface Replica {
   readonly nackedAt: number | null;
   /** Leader only: the serialised snapshot that is being sent to followers. */
   readonly serving: { readonly index: number; readonly term: number; readonly text: string } | null;
+  /** Leader only: the last part of a handover that it has taken over (`consensus/takeover.ts`). */
+  readonly transfer?: {
+    readonly from: string;
+    readonly digest: string;
+    readonly part: number;
+    readonly term: number;
+    readonly at: number;
+  };
   /** Follower only: the snapshot data received so far. */
   readonly fetched: { readonly index: number; readonly text: string };
   /** The nodes that have led without entries that this node knows to be committed. */
@@ -163,6 +171,9 @@ export const withEntry = (replica: Replica, command: Command): Replica => {
   return { ...replica, log, matched: last + 1 };
 };
 
+const changesValues = (command: Command): boolean =>
+  command.kind === 'merge.record' && (command.records ?? command.keeper) !== undefined;
+
 /**
  * Commits up to `index`: applies each entry, emits it with the resulting state, and compacts the
  * log if it is long enough.
@@ -173,13 +184,10 @@ export const commitThrough = (replica: Replica, index: number): Step => {
   const emits: Emitted[] = [];
   entriesAfter(replica.log, replica.commit, index - replica.commit).forEach((entry, k) => {
     state = apply(state, entry.command);
-    emits.push({
-      type: 'replica.committed',
-      index: replica.commit + k + 1,
-      term: entry.term,
-      command: entry.command,
-      state,
-    });
+    const position = { index: replica.commit + k + 1, term: entry.term, state };
+    emits.push({ type: 'replica.committed', command: entry.command, ...position });
+    // A merge can change any part of the state, so the machines read it as they read a snapshot.
+    if (changesValues(entry.command)) emits.push({ type: 'replica.restored', ...position });
   });
   const compacted = compact({ ...replica, state, commit: index });
   return { next: compacted.next, emits: [...emits, ...compacted.emits] };

@@ -69,7 +69,7 @@ import {
   type Step,
   type StoredLog,
 } from './replica-state.ts';
-import { takeOver } from './takeover.ts';
+import { takeOverPart, takeOverState } from './takeover.ts';
 
 /** Maximum number of forwarded requests that can await the leader's response. */
 const FORWARDED_MAX = 64;
@@ -91,7 +91,8 @@ export type Events =
   | InboundMessageOf<
       'replica.prepare' | 'replica.ack' | 'replica.nack' | 'replica.fetch' | 'replica.chunk'
     >
-  | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat' | 'merge.offer'>
+  | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat'>
+  | InboundMessageOf<'merge.offer' | 'merge.part'>
   | FactOf<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
   | FactOf<'storage.written' | 'node.stopping' | 'contract.changed' | 'enrolment.replanned'>
   | FactOf<'membership.joined' | 'membership.left'>
@@ -304,7 +305,7 @@ export const replicaMachine = setup({
     }),
     openTerm: replicaAction((replica, event) => {
       assertEvent(event, 'election.elected');
-      return openTerm(replica, event.term);
+      return openTerm(replica, event.term, event.at);
     }),
     /** Persists the unflushed entries without sending them, so that the stored log has no gaps. */
     writeUnsent: replicaAction((replica) => writeUnsent(replica)),
@@ -359,8 +360,10 @@ export const replicaMachine = setup({
       return { next: flushed.next, emits: [...flushed.emits, ...buildResponse(event, result)] };
     }),
     takeOver: replicaAction((replica, event) => {
-      assertEvent(event, 'merge.offer');
-      return takeOver(replica, event);
+      assertEvent(event, ['merge.offer', 'merge.part']);
+      return event.type === 'merge.part'
+        ? takeOverPart(replica, event)
+        : takeOverState(replica, event);
     }),
     forwardRequest: replicaAction((replica, event) => {
       assertEvent(event, 'replica.request');
@@ -570,8 +573,12 @@ export const replicaMachine = setup({
           description: 'Local client request: validates and appends the command.',
           actions: 'propose',
         },
+        'merge.part': {
+          description: 'Appends what is new in a part of a handover.',
+          actions: 'takeOver',
+        },
         'merge.offer': {
-          description: 'Appends the commands that a merging cluster hands over.',
+          description: 'Appends what a node of an earlier release hands over.',
           actions: 'takeOver',
         },
         'replica.ack': {

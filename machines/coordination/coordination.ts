@@ -28,12 +28,11 @@ import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withPair } from '../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../replicated-state/apply-command.ts';
+import { hasCorridorPlan, isPlanReleased } from '../replicated-state/plan-ids.ts';
 import { addReport } from './flow-history.ts';
 import {
   coversDistrict,
   findBetterPlan,
-  hasCorridorPlan,
-  isPlanReleased,
   isSamePlan,
   isTimedChangeDue,
   type PlanningState,

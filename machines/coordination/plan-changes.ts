@@ -11,9 +11,9 @@
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
+import { planNameOf } from '../replicated-state/plan-ids.ts';
 import { fitToCycle } from './minimum-splits.ts';
 import { rescaleOwnCycleS } from './own-cycle.ts';
-import { planNameOf } from './plan-selection.ts';
 
 /** The changes to the cycle length, offsets and splits that an operator requested, in seconds. */
 export interface PlanChanges {

@@ -21,6 +21,12 @@ import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
 import { intersectionsOf, validateCommand } from '../replicated-state/apply-command.ts';
+import {
+  appendSuffix,
+  isAutomaticPlan,
+  isPlanReleased,
+  suffixOf,
+} from '../replicated-state/plan-ids.ts';
 import { assemblePlan, filedTimingOf, listTimings } from '../signal-control/filed-timing.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import {
@@ -75,13 +81,6 @@ export const coversDistrict = (plan: Plan | undefined, state: State): boolean =>
   return planned.size === served.length && served.every(({ id }) => planned.has(id));
 };
 
-/** Matches the suffix that a leader appends to its plan ids: its term and a sequence number. */
-const LEADER_SUFFIX = /(^|\.)(t\d+\.\d+)$/;
-
-const suffixOf = ({ id }: Plan): string | undefined => LEADER_SUFFIX.exec(id)?.[2];
-
-const appendSuffix = (name: string, suffix: string): string => `${name}.${suffix}`.slice(-64);
-
 /** Serialises a plan's timings without its id, for comparison. */
 const serialiseTimings = ({ cycleS, intersections }: Plan): string => {
   const sorted = [...intersections].sort((a, b) => (a.id < b.id ? -1 : 1));
@@ -98,45 +97,6 @@ export const isSamePlan = (a: Plan | undefined, b: Plan): boolean =>
  */
 const isOperatorPlan = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && coversDistrict(plan, state);
-
-/**
- * Suffix that is appended to the plan id when an operator returns to automatic plan selection. It
- * cannot clash with the suffixes that leaders generate, whose sequence numbers start at 1.
- */
-const RELEASED_SUFFIX = 't0.0';
-
-/**
- * Returns the same plan with an id suffix that signals a return to automatic plan selection. A
- * dedicated command is not used, because nodes running earlier versions would not recognise it.
- */
-export const markPlanReleased = (plan: Plan): Plan => ({
-  ...plan,
-  id: appendSuffix(plan.id, RELEASED_SUFFIX),
-});
-
-/**
- * True if an operator has switched back to automatic plan selection and no leader has selected
- * another plan since.
- */
-export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
-
-/**
- * True if the plan is subject to automatic selection, so that the leader may replace it when the
- * traffic or the time of day changes.
- */
-export const isAutomaticPlan = (plan: Plan): boolean => suffixOf(plan) !== undefined;
-
-/**
- * Returns a plan's id without the term and sequence number that the leader appended. If the result
- * would be empty, returns the string "plan".
- */
-export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
-
-/**
- * True if the active plan belongs to a corridor through several districts. Such a plan expires
- * unless it is renewed.
- */
-export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
 
 /** True if the plan was computed from measured flows. A new leader keeps such a plan. */
 const isMeasured = ({ id }: Plan): boolean => id.startsWith(`${MEASURED_PREFIX}.t`);

@@ -14,20 +14,23 @@
 import { listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameNodes, hasSameWiring } from '../../protocol/change/wiring.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
-import { isRetired } from '../../protocol/cluster/roster.ts';
+import type { CommandRecord } from '../../protocol/cluster/registers.ts';
+import { isRetired, isSameVoter } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
 import { descriptionOf, findChangeover } from '../replicated-state/intersection-change.ts';
-import { isDisputed, keptDescriptionOf } from '../replicated-state/merges.ts';
+import { isDisputed, isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
 
 /** What a district says about a node and its intersection, apart from the agreed description. */
 export interface Conditions {
   readonly isRetired?: boolean;
   readonly isChangingOver?: boolean;
-  /** True from a merge that found two approved descriptions until the next change. */
+  /** True from a merge that found several descriptions until the next change. */
   readonly isDisputed?: boolean;
+  /** True if all of the disputed descriptions came only from files. */
+  readonly isUndecided?: boolean;
   /** The approved description that this node keeps during a dispute, instead of the agreed one. */
   readonly kept?: Intersection;
 }
@@ -38,6 +41,7 @@ export const readConditions = (state: State, self: Voter, intersection: string):
     ...(isRetired(state, self) && { isRetired: true }),
     ...(findChangeover(state, intersection) && { isChangingOver: true }),
     ...(isDisputed(state, intersection) && { isDisputed: true }),
+    ...(isUndecided(state, intersection) && { isUndecided: true }),
     ...(kept && { kept }),
   };
 };
@@ -83,13 +87,19 @@ export const findAssignment = (
 ): Intersection | undefined => findServed(state, node) ?? descriptionOf(state, intersection);
 
 /**
- * True if a state has the node's description, and that is more than a copy of its file: the cluster
- * has other members, or an operator has approved a change.
+ * True if a log *verifies* a node's description: it has registered the node's store, which comes
+ * after all earlier overrides, and it is shared with another node or holds an operator's description.
+ * This decides only whether a starting node listens for its district first, and never which
+ * description prevails.
  */
-export const isVerifiedBy = (state: State, node: string): boolean =>
-  (state.members.length > 1 ||
-    state.history?.some(({ kind }) => kind === 'district.admit') === true) &&
-  findServed(state, node) !== undefined;
+export const isConfirmedIn = (state: State, self: Voter): boolean => {
+  const served = findServed(state, self.node);
+  if (!served || ![...state.members, ...state.voters].some((one) => isSameVoter(one, self)))
+    return false;
+  const isChanged = ({ command }: CommandRecord) =>
+    command.kind === 'district.admit' && command.intersection?.id === served.id;
+  return state.members.length > 1 || state.registers?.records.some(isChanged) === true;
+};
 
 /**
  * Returns the last description of the file's intersection in a stored log, even if the district has
@@ -107,11 +117,11 @@ export const recoverDescription = (
   const { node } = self;
   let state = base?.state ?? initialState([]);
   let stored = descriptionOf(state, file.id);
-  let isVerified = isVerifiedBy(state, node);
+  let isVerified = isConfirmedIn(state, self);
   for (const { command } of entries.slice(Math.max(0, (base?.index ?? 0) + 1 - first))) {
     state = apply(state, command);
     stored = descriptionOf(state, file.id) ?? stored;
-    isVerified ||= isVerifiedBy(state, node);
+    isVerified ||= isConfirmedIn(state, self);
   }
   const conditions = readConditions(state, self, file.id);
   const own = stored && hasSameNodes(conditions.kept ?? stored, file) ? stored : undefined;

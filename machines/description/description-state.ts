@@ -13,7 +13,7 @@ import {
   type Conditions,
   type DescriptionChoice,
   findAssignment,
-  isVerifiedBy,
+  isConfirmedIn,
   readConditions,
   selectDescription,
 } from './description-choice.ts';
@@ -22,11 +22,10 @@ import {
  * Why the district does not allow greens under the running description:
  * - `differs`: it has another description, which the node can run after a restart.
  * - `reassigned`: it has other nodes for the intersection, or another intersection for the node.
- * - `contradicted`: a peer has reported another digest, and the node lacks the log.
  * - `retired`: an operator has removed the node.
- * - `disputed`: the cabinets of a shared intersection have different approved descriptions.
+ * - `disputed`: a merge found several files, or several descriptions of a shared intersection.
  */
-type Objection = 'retired' | 'disputed' | 'differs' | 'reassigned' | 'contradicted';
+type Objection = 'retired' | 'disputed' | 'differs' | 'reassigned';
 
 export interface Descriptions extends Voter {
   readonly file: Intersection;
@@ -37,8 +36,10 @@ export interface Descriptions extends Voter {
   /** The description in the latest replicated state that was compared. */
   readonly compared: Intersection | null;
   readonly objection: Objection | null;
-  /** The peer that reported another digest. */
-  readonly contradictedBy?: string;
+  /** True while a peer has another description, in a log that the node has not applied. */
+  readonly isContradicted: boolean;
+  /** True if another cluster of the district has retired the node. */
+  readonly isRetiredElsewhere: boolean;
   /** True if the objection is to a file that the node may have followed unverified. */
   readonly isWrongFile: boolean;
   /** The reason why the leader refused to enrol this incarnation. */
@@ -57,10 +58,12 @@ const hasSameConditions = (a: Conditions, b: Conditions): boolean =>
   a.isRetired === b.isRetired &&
   a.isChangingOver === b.isChangingOver &&
   a.isDisputed === b.isDisputed &&
+  a.isUndecided === b.isUndecided &&
   a.kept === b.kept;
 
 const findExclusion = (agreed: AgreedDescription): Objection | null => {
   if (agreed.isRetired) return 'retired';
+  if (agreed.isUndecided) return 'disputed';
   return agreed.isDisputed && [agreed.intersection, bindingOf(agreed)].some(isShared)
     ? 'disputed'
     : null;
@@ -78,6 +81,8 @@ export const createDescriptions = (
   agreed,
   compared: null,
   objection: findExclusion(agreed),
+  isContradicted: false,
+  isRetiredElsewhere: false,
   isWrongFile: false,
   refusal: null,
 });
@@ -113,13 +118,10 @@ export const compareWithState = (
   if (index < initial.index && term <= initial.term) return compareWithReplayed(before, described);
   const conditions = readConditions(state, before, file.id);
   const wasUnverified = known.isUnverified === true;
-  const isNewlyVerified = wasUnverified && isVerifiedBy(state, node);
+  const isNewlyVerified = wasUnverified && isConfirmedIn(state, before);
   if (described === before.compared && hasSameConditions(known, conditions) && !isNewlyVerified)
     return before;
   const hasPeers = state.members.some((member) => member.node !== node);
-  // The log of a cluster of new boards only repeats their files.
-  const isPeersLog = state.members.some((member) => member.node === before.contradictedBy);
-  if (before.objection === 'contradicted' && !isPeersLog) return before;
   const mismatch = described && findMismatch(before, conditions.kept ?? described);
   const isReassigned = mismatch === 'reassigned';
   const agreed = {
@@ -135,7 +137,8 @@ export const compareWithState = (
     agreed,
     compared: described,
     objection: findExclusion(agreed) ?? mismatch,
-    isWrongFile: mismatch !== null && wasUnverified && hasPeers,
+    isWrongFile:
+      conditions.isUndecided === true || (mismatch !== null && wasUnverified && hasPeers),
   };
 };
 
@@ -150,7 +153,13 @@ export const isOutdated = ({ file, initial, choice, agreed }: Descriptions): boo
 export const describeDifference = (descriptions: Descriptions): string | null => {
   const { node, file, choice, agreed, compared, objection, refusal } = descriptions;
   // A retired node has an alarm of its own.
-  if (objection === 'retired') return null;
+  if (objection === 'retired' || descriptions.isRetiredElsewhere) return null;
+  if (agreed.isUndecided) {
+    return (
+      `merged clusters had different files for ${file.id}, so ${node} shows no green; ` +
+      `choose one with "greenwave change ${file.id} FILE"`
+    );
+  }
   if (agreed.isDisputed) {
     return (
       `merged clusters had approved different descriptions of ${file.id}, so ${node} ` +
@@ -170,7 +179,7 @@ export const describeDifference = (descriptions: Descriptions): string | null =>
   if (refusal !== null) {
     return `the district refused this node: ${refusal}; correct its district file and restart it`;
   }
-  if (objection === 'contradicted') {
+  if (descriptions.isContradicted) {
     return (
       `the file of ${node} differs from the district, so it shows no green; ` +
       'restore the file, and restart the node with an empty data directory'

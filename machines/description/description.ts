@@ -16,9 +16,8 @@
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Changeover } from '../../protocol/cluster/intersection-change.ts';
-import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import { findChangeover } from '../replicated-state/intersection-change.ts';
@@ -49,6 +48,8 @@ export interface DescriptionInput {
   readonly file: Intersection | null;
   /** Defaults to the file. */
   readonly agreed?: AgreedDescription;
+  /** True if another cluster of the district has retired the node's store. */
+  readonly isRetired?: boolean;
 }
 
 export interface Context {
@@ -67,7 +68,7 @@ export interface Context {
 }
 
 export type Events =
-  | InboundMessageOf<'startup.answer'>
+  | FactOf<'startup.supplied' | 'merge.retired'>
   | FactOf<'membership.settled' | 'enrolment.refused' | 'node.fileChanged'>
   | FactOf<'replica.committed' | 'replica.restored' | 'lamps.ready' | 'lamps.lost' | 'lamps.shown'>;
 
@@ -79,7 +80,10 @@ const classifyDisplay = (lamps: Lamps): Context['display'] => {
 };
 
 const runsAgreed = ({ descriptions }: Context): boolean =>
-  descriptions?.choice.allowsGreen === true && descriptions.objection === null;
+  descriptions?.choice.allowsGreen === true &&
+  descriptions.objection === null &&
+  !descriptions.isContradicted &&
+  !descriptions.isRetiredElsewhere;
 
 /** A changeover withholds leases, which does not stop a node that has become the only one. */
 const awaitsOtherCabinets = ({ descriptions }: Context): boolean =>
@@ -120,19 +124,14 @@ export const descriptionMachine = setup({
     allowsGreen: ({ context }) => runsAgreed(context) && !awaitsOtherCabinets(context),
     /** True if the driver may hold a sequence that only this node's file has justified. */
     mayRunWrongFile: ({ context: { descriptions, display } }) =>
-      descriptions?.isWrongFile === true && display !== 'outOfService',
+      (descriptions?.isWrongFile || descriptions?.isContradicted) === true &&
+      display !== 'outOfService',
     hasRestartCause: ({ context }) => context.hasRestartCause,
     isOutdated: ({ context: { descriptions } }) =>
       descriptions !== null && isOutdated(descriptions),
     isRedForChangeover: ({ context }) => isRedForChangeover(context),
     isRedInterrupted: ({ context }) =>
       !isRedForChangeover(context) || context.changeover?.id !== context.timedChange,
-    isContradiction: ({ context: { id, descriptions }, event }) => {
-      assertEvent(event, 'startup.answer');
-      if (event.node !== id || event.digest === undefined) return false;
-      if (!descriptions?.agreed.isUnverified || descriptions.objection !== null) return false;
-      return event.digest !== digestOf(descriptions.choice.running);
-    },
     forbidsGreen: not('allowsGreen'),
   },
   actions: {
@@ -150,11 +149,13 @@ export const descriptionMachine = setup({
       enqueue.emit(buildReport(descriptions));
     }),
     recordContradiction: assign(({ context, event }) => {
-      assertEvent(event, 'startup.answer');
-      const { from: contradictedBy, at: comparedAt } = event;
-      const fields = { objection: 'contradicted', isWrongFile: true, contradictedBy } as const;
-      return { ...withDescriptions(context, fields), comparedAt };
+      assertEvent(event, 'startup.supplied');
+      const { isContradicted, at: comparedAt } = event;
+      return { ...withDescriptions(context, { isContradicted }), comparedAt };
     }),
+    recordRetirement: assign(({ context }) =>
+      withDescriptions(context, { isRetiredElsewhere: true }),
+    ),
     recordRefusal: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.refused');
       return withDescriptions(context, { refusal: event.reason });
@@ -200,16 +201,17 @@ export const descriptionMachine = setup({
 }).createMachine({
   id: 'description',
   description: 'Keeps the node on the intersection description that the district agreed on.',
-  context: ({ input: { id, store, incarnation, file, agreed } }) => ({
+  context: ({ input: { id, store, incarnation, file, agreed, isRetired = false } }) => ({
     id,
     incarnation,
-    descriptions:
-      file &&
-      createDescriptions(
+    descriptions: file && {
+      ...createDescriptions(
         { node: id, store },
         file,
         agreed ?? { intersection: file, index: 0, term: 0 },
       ),
+      isRetiredElsewhere: isRetired,
+    },
     changeover: null,
     timedChange: null,
     hasDriver: false,
@@ -258,9 +260,12 @@ export const descriptionMachine = setup({
           description: 'Reports why the leader rejected this node.',
           actions: ['recordRefusal', 'reportDifference'],
         },
-        'startup.answer': {
-          description: "A peer's digest contradicts the unverified file.",
-          guard: 'isContradiction',
+        'merge.retired': {
+          description: 'Another cluster of the district has retired this node.',
+          actions: 'recordRetirement',
+        },
+        'startup.supplied': {
+          description: 'Records whether a peer has another description.',
           actions: ['recordContradiction', 'reportDifference'],
         },
       },

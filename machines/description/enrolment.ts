@@ -7,6 +7,8 @@
  *
  * A node that is retired, or that the agreed description does not name, also stays in the view: its
  * vote may be needed to remove it from the voters, and an operator's change may name it later.
+ * So does a node that waits for its district, until the log holds its intersection: a registration
+ * would offer its file.
  */
 
 import { assertEvent, assign, emit, not, setup } from 'xstate';
@@ -27,6 +29,8 @@ export interface EnrolmentInput {
   readonly links: readonly Link[];
   /** True if the node is an observer, which never requests membership. */
   readonly isObserver?: boolean;
+  /** True if the node registers only for an intersection that the cluster already holds. */
+  readonly isWaiting?: boolean;
   /** The features that the node and its cabinet support (`protocol/cluster/features.ts`). */
   readonly features?: readonly string[];
 }
@@ -94,6 +98,7 @@ export const enrolmentMachine = setup({
   },
   delays: { retry: ({ context }) => context.timing.retryMs },
   guards: {
+    isWaitingForDistrict: ({ context }) => context.isWaiting === true,
     isParticipant: ({ context }) => context.isObserver !== true,
     isAdmitted: ({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
@@ -113,12 +118,13 @@ export const enrolmentMachine = setup({
       const { kind: _, ...member } = command;
       return member.node === context.id && !isSame(member, toMember(context));
     },
-    isExcluded: ({ context: { id, store, intersection }, event }) => {
+    isExcluded: ({ context: { id, store, intersection, isWaiting }, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const { state } = event;
       if (!state) return false;
       const agreed = intersection && descriptionOf(state, intersection.id);
-      return isRetired(state, { node: id, store }) || (!!agreed && !nodesOf(agreed).includes(id));
+      if (isRetired(state, { node: id, store })) return true;
+      return agreed ? !nodesOf(agreed).includes(id) : isWaiting === true;
     },
     hasDriverChanged: ({ context, event }) => {
       assertEvent(event, 'lamps.ready');
@@ -177,6 +183,11 @@ export const enrolmentMachine = setup({
   states: {
     waiting: {
       description: 'Waits for a leader.',
+      always: {
+        description: 'The node must not offer its file.',
+        guard: 'isWaitingForDistrict',
+        target: 'excluded',
+      },
       on: {
         'replica.restored': {
           description: 'The snapshot contains this registration.',

@@ -3,13 +3,15 @@
  * description of its intersection. It knows both once it has applied everything that the leader had
  * committed. `description.ts` has seen the same entries by then, and blocks a wrong description.
  *
- * - A node with a *verified* description, one from a log that it shared with other nodes, waits for
- *   at most `ORDER_CHECK_MS` and then relies on its store.
+ * - A node with a *verified* description (`description-choice.ts`) waits for at most
+ *   `ORDER_CHECK_MS` and then relies on its store.
  * - Any other node may be a replacement board with a wrong file, so it first listens for a cluster.
  *   One that it has bootstrapped itself does not count. If it finds one, it waits for the log. If
  *   the log does not arrive, because there is no leader or the clusters cannot merge, it asks its
- *   peers for the digest of the agreed description. The cluster still counts if the peer that
- *   announced it is replaced meanwhile.
+ *   peers for the description and the overrides, until every cluster that it has seen has answered.
+ *   The answers bind it until its own log has overtaken them (`peer-answers.ts`).
+ * - A node that must wait needs a peer that holds its intersection. A cluster that does not know the
+ *   intersection is not its district, whoever leads it.
  * - A node that reaches nobody follows its file, unless it must wait, and asks at first contact.
  * - A node at a shared intersection never waits, because it needs the log for every green. It
  *   asks at first contact too, in case its file only makes the intersection look shared.
@@ -17,7 +19,7 @@
  * The machine reads announcements instead of `membership.sighted`, because a wrong file may also
  * have a cluster configuration for which membership rejects every peer.
  */
-import { assertEvent, assign, emit, not, setup } from 'xstate';
+import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import {
   ALL,
   type Emitted,
@@ -26,12 +28,20 @@ import {
   VIEW_MAX,
 } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
-import { digestOf } from '../../protocol/digest.ts';
+import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { type Pairs, valueAt, withPair } from '../collections/immutable-map.ts';
-import { isTimed, keyOf } from '../orders/countdowns.ts';
-import { isVerifiedBy } from './description-choice.ts';
+import { keyOf } from '../orders/countdowns.ts';
+import { isTimed } from '../replicated-state/orders.ts';
+import { findAssignment, isConfirmedIn } from './description-choice.ts';
+import {
+  type Answer,
+  hasMerged,
+  type LogPosition,
+  summariseAnswers,
+  withAnswer,
+  withoutApplied,
+} from './peer-answers.ts';
 
 /** How long a starting node waits for the log of a leader. */
 export const ORDER_CHECK_MS = 10_000;
@@ -46,6 +56,7 @@ const SILENT_REQUESTS_MAX = 15;
 
 export interface StartupInput {
   readonly id: string;
+  readonly store: string;
   readonly district: string;
   readonly intersection: Intersection | null;
   /** The other nodes of the district file. */
@@ -53,27 +64,26 @@ export interface StartupInput {
   readonly hasStoredLog: boolean;
   /** The stored remaining time of each override that has a duration, in milliseconds. */
   readonly countdowns: Readonly<Record<string, number>>;
+  /** True if the description was verified when the node started. */
   readonly isVerified: boolean;
   /** True if the node never follows an unverified description. */
   readonly mustWait: boolean;
   readonly districtWaitMs: number;
 }
 
-interface LogPosition {
-  readonly index: number;
-  readonly term: number;
-}
-
 export interface Context extends StartupInput {
   readonly cluster: string;
   /** True if this incarnation took part in bootstrapping its cluster. */
   readonly isFounder: boolean;
-  /** The cluster that each peer last announced, which is empty if it has none. */
-  readonly announced: Pairs<string>;
+  /** The peers that have announced themselves. */
+  readonly announced: readonly string[];
   /** Every cluster that was announced, until the log shows that it has merged. */
   readonly sighted: readonly string[];
-  /** The nodes in the roster of this node's own cluster. */
-  readonly members: readonly string[];
+  readonly answers: readonly Answer[];
+  /** True if the applied log holds the node's intersection. */
+  readonly isHeld: boolean;
+  /** True once the applied log has verified the description. */
+  readonly isConfirmed: boolean;
   readonly applied: LogPosition;
   /** The leader's term and commit index. */
   readonly target: LogPosition | null;
@@ -94,16 +104,27 @@ const isCurrent = ({ applied, target }: Context): boolean =>
 const hasContact = ({ sighted, cluster, isFounder }: Context): boolean =>
   sighted.some((other) => !(isFounder && other === cluster));
 
-/**
- * True if this node's cluster may consist of new boards, whose log only repeats their files: there
- * is another cluster, and this one is either new or does not know one of its nodes.
- */
-const isClusterInDoubt = (context: Context): boolean => {
-  const { announced, cluster, isFounder, members } = context;
-  if (isFounder) return hasContact(context);
-  return announced.some(
-    ([node, other]) => ![cluster, ''].includes(other) && !members.includes(node),
-  );
+const hasAnswered = (context: Context, other: string): boolean =>
+  context.answers.some(({ cluster }) => cluster === other) ||
+  (other === context.cluster && (context.isFounder || isCurrent(context)));
+
+/** True if a peer that holds the intersection has supplied its description and its overrides. */
+const isSupplied = (context: Context): boolean =>
+  context.answers.some(({ orders }) => orders !== undefined) ||
+  (context.isHeld && isCurrent(context) && context.sighted.includes(context.cluster));
+
+const mayStart = (context: Context): boolean =>
+  !context.mustWait || context.isConfirmed || isSupplied(context);
+
+/** Returns the event that reports the answers, if they say something else than before. */
+const reportAnswers = (
+  { answers: before, intersection }: Context,
+  answers: readonly Answer[],
+): Emitted[] => {
+  if (before.length + answers.length === 0) return [];
+  const summary = summariseAnswers(answers, intersection);
+  const isSame = canonicalJson(summary) === canonicalJson(summariseAnswers(before, intersection));
+  return isSame ? [] : [{ type: 'startup.supplied', ...summary }];
 };
 
 /** Emits `orders.checked` once, when the node may send its first lamp command. */
@@ -119,20 +140,26 @@ export const startupMachine = setup({
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     isVerified: ({ context }) => context.isVerified,
     mustWait: ({ context }) => context.mustWait,
+    isSettledByLog: ({ context }) => context.isConfirmed && context.answers.length === 0,
+    needsNoPeer: ({ context }) => context.mustWait && context.isConfirmed,
     canBeVerified: ({ context }) => !context.isVerified && hasContact(context),
     isCurrent: ({ context }) => isCurrent(context),
     hasLastingOrder: ({ context }) => context.hasLastingOrder,
     expectsLog: ({ context }) => context.hasStoredLog || hasContact(context),
     isCurrentInOnlyCluster: ({ context }) =>
-      isCurrent(context) && context.sighted.every((other) => other === context.cluster),
+      isCurrent(context) &&
+      mayStart(context) &&
+      context.sighted.every((other) => other === context.cluster),
+    isAnsweredByAll: ({ context }) =>
+      mayStart(context) && context.sighted.every((other) => hasAnswered(context, other)),
     /** Checked after `canBeVerified`, so none of the announced peers has an older cluster. */
     isNewDistrict: ({ context: { peers, announced, hasStoredLog, districtWaitMs, mustWait } }) => {
       if (mustWait || hasStoredLog) return false;
       if (districtWaitMs === 0) return true;
       if (peers.length === 0 || announced.length < peers.length) return false;
-      return peers.every((peer) => announced.some(([node]) => node === peer));
+      return peers.every((peer) => announced.includes(peer));
     },
-    mayGiveUp: ({ context }) => !context.mustWait && context.silentRequests >= SILENT_REQUESTS_MAX,
+    mayGiveUp: ({ context }) => mayStart(context) && context.silentRequests >= SILENT_REQUESTS_MAX,
     /** A node announces its stored cluster only once it is a member. */
     isFromMember: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -150,38 +177,23 @@ export const startupMachine = setup({
       assertEvent(event, 'election.elected');
       return event.leader === context.id;
     },
-    isFromDoubtfulCluster: ({ context, event }) => {
+    isOwnAnswer: ({ context, event }) => {
       assertEvent(event, 'startup.answer');
-      return (
-        isClusterInDoubt(context) && valueAt(context.announced, event.from) === context.cluster
-      );
-    },
-    /** `description.ts` ignores a contradiction once the node shares its log with other nodes. */
-    contradictsDoubtfulCluster: ({ context, event }) => {
-      assertEvent(event, 'startup.answer');
-      const { id, isVerified, intersection } = context;
-      if (event.node !== id || event.digest === undefined) return false;
-      return isVerified && isClusterInDoubt(context) && event.digest !== digestOf(intersection);
-    },
-    isAgreedDigest: ({ context, event }) => {
-      assertEvent(event, 'startup.answer');
-      return event.node === context.id && event.digest !== undefined;
-    },
-    /** True if a peer has no record of the intersection. Another may still report a digest. */
-    mayStartAsNew: ({ context, event }) => {
-      assertEvent(event, 'startup.answer');
-      return event.node === context.id && !context.mustWait;
+      return event.node === context.id;
     },
     expectsNoLog: not('expectsLog'),
   },
   actions: {
     recordAnnouncement: assign(({ context, event }) => {
       assertEvent(event, 'membership.announce');
-      const announced = withPair(context.announced, event.from, event.group).slice(-VIEW_MAX);
-      const isDoubtful = event.group === context.cluster && isClusterInDoubt(context);
-      if (event.group === '' || isDoubtful) return { announced };
+      const announced = [...new Set([...context.announced, event.from])].slice(-VIEW_MAX);
+      if (event.group === '') return { announced };
       const sighted = [...new Set([...context.sighted, event.group])].slice(-VIEW_MAX);
-      return { announced, sighted, silentRequests: 0 };
+      return {
+        announced,
+        sighted,
+        ...(!hasAnswered(context, event.group) && { silentRequests: 0 }),
+      };
     }),
     recordCluster: assign(({ context, event }) => {
       assertEvent(event, 'genesis.formed');
@@ -196,16 +208,29 @@ export const startupMachine = setup({
         target: { term: event.term, index: event.type === 'detector.beat' ? event.commit : 0 },
       };
     }),
-    recordState: assign(({ context, event }) => {
+    recordState: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
+      const { id: node, store, intersection } = context;
       const { index, term, state } = event;
-      const isVerified =
-        context.isVerified || (state !== undefined && isVerifiedBy(state, context.id));
-      const sighted = context.sighted.filter(
-        (other) => !state?.merges?.receipts.some(({ group }) => group === other),
+      const applied = { index, term };
+      const answers = withoutApplied(context.answers, context.cluster, applied).filter(
+        ({ cluster }) => !hasMerged(state, cluster),
       );
-      const members = state?.members.map(({ node }) => node) ?? context.members;
-      return { applied: { index, term }, isVerified, sighted, members };
+      for (const report of reportAnswers(context, answers)) enqueue.emit(report);
+      enqueue.assign({
+        applied,
+        answers,
+        sighted: context.sighted.filter((other) => !hasMerged(state, other)),
+        isHeld: !!state && findAssignment(state, node, intersection?.id ?? '') !== undefined,
+        isConfirmed: context.isConfirmed || (!!state && isConfirmedIn(state, { node, store })),
+      });
+    }),
+    recordAnswer: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'startup.answer');
+      const { cluster, applied } = context;
+      const answers = withoutApplied(withAnswer(context.answers, event), cluster, applied);
+      for (const report of reportAnswers(context, answers)) enqueue.emit(report);
+      enqueue.assign({ answers });
     }),
     recordOrders: assign(({ context: { countdowns }, event }) => {
       assertEvent(event, 'orders.changed');
@@ -214,7 +239,6 @@ export const startupMachine = setup({
       );
       return { hasLastingOrder: orderedLamps(lasting) !== undefined };
     }),
-    distrustFile: assign({ mustWait: true }),
     countRequest: assign({ silentRequests: ({ context }) => context.silentRequests + 1 }),
     askPeers: emit(({ context: { district, intersection } }) => ({
       type: 'wire.send' as const,
@@ -236,7 +260,9 @@ export const startupMachine = setup({
     isFounder: false,
     announced: [],
     sighted: [],
-    members: [],
+    answers: [],
+    isHeld: false,
+    isConfirmed: input.isVerified,
     applied: { index: 0, term: 0 },
     target: null,
     hasLastingOrder: false,
@@ -275,6 +301,11 @@ export const startupMachine = setup({
           description: 'Records whether the applied log verifies the description.',
           actions: 'recordState',
         },
+        'startup.answer': {
+          description: 'Records what a peer holds for the intersection.',
+          guard: 'isOwnAnswer',
+          actions: 'recordAnswer',
+        },
         'orders.changed': {
           description: 'Records whether a flash or dark override outlasts the wait.',
           actions: 'recordOrders',
@@ -311,6 +342,11 @@ export const startupMachine = setup({
               description: 'An existing cluster can verify the description.',
               guard: 'canBeVerified',
               target: 'contacted',
+            },
+            {
+              description: 'The node’s own log has verified the description.',
+              guard: 'needsNoPeer',
+              target: 'syncing',
             },
             {
               description: 'The district is new, so the file applies.',
@@ -374,16 +410,21 @@ export const startupMachine = setup({
               description: "Waits for the leader's log.",
               after: {
                 logWait: {
-                  description: 'Catch-up timeout: asks the peers for the digest.',
+                  description: 'Catch-up timeout: asks the peers.',
                   target: 'asking',
                 },
               },
             },
             asking: {
-              description: 'Asks the peers for the digest of the agreed description.',
+              description: 'Asks the peers for the description and the overrides.',
               entry: ['askPeers', 'countRequest'],
               after: {
                 ask: [
+                  {
+                    description: 'Request timeout: every cluster in reach has answered.',
+                    guard: 'isAnsweredByAll',
+                    target: '#startup.released',
+                  },
                   {
                     description: 'Request timeout: the district is no longer in reach.',
                     guard: 'mayGiveUp',
@@ -394,29 +435,6 @@ export const startupMachine = setup({
                     target: 'asking',
                     reenter: true,
                     actions: 'reportHeld',
-                  },
-                ],
-              },
-              on: {
-                'startup.answer': [
-                  {
-                    description: 'Ignores its own cluster, which may consist of new boards.',
-                    guard: 'isFromDoubtfulCluster',
-                  },
-                  {
-                    description: 'The district has another description: waits for the merge.',
-                    guard: 'contradictsDoubtfulCluster',
-                    actions: 'distrustFile',
-                  },
-                  {
-                    description: 'A peer reports the digest of the agreed description.',
-                    guard: 'isAgreedDigest',
-                    target: '#startup.released.checked',
-                  },
-                  {
-                    description: 'A peer has no record of the intersection.',
-                    guard: 'mayStartAsNew',
-                    target: '#startup.released',
                   },
                 ],
               },
@@ -431,11 +449,11 @@ export const startupMachine = setup({
       initial: 'unchecked',
       states: {
         unchecked: {
-          description: 'The node follows its file until first contact.',
+          description: 'The node asks its peers until its own log has verified the description.',
           initial: 'alone',
           always: {
-            description: 'A log has verified the description.',
-            guard: 'isVerified',
+            description: 'The node’s own log has verified the description.',
+            guard: 'isSettledByLog',
             target: 'checked',
           },
           on: {
@@ -448,9 +466,13 @@ export const startupMachine = setup({
               actions: 'recordState',
             },
             'startup.answer': {
-              description: 'A peer reports the digest of the agreed description.',
-              guard: 'isAgreedDigest',
-              target: 'checked',
+              description: 'Records what a peer holds for the intersection.',
+              guard: 'isOwnAnswer',
+              actions: 'recordAnswer',
+            },
+            'genesis.formed': {
+              description: 'Records the cluster, and whether this node bootstrapped it.',
+              actions: 'recordCluster',
             },
           },
           states: {
@@ -468,7 +490,7 @@ export const startupMachine = setup({
               description: "Waits for the leader's log.",
               after: {
                 ask: {
-                  description: 'Catch-up timeout: asks the peers for the digest.',
+                  description: 'Catch-up timeout: asks the peers.',
                   target: 'alone',
                   actions: 'askPeers',
                 },

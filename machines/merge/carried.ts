@@ -1,6 +1,13 @@
-/** Bridges the time between the reset of a store and the arrival of the new cluster's log. */
+/** What a cabinet follows when its node moves, and keeps until the new cluster's log arrives. */
+import { FOLLOWED_MAX } from '../../protocol/cluster/merge-record.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { listCommandValues, type Source } from '../handover/handover.ts';
+import { digestDescription } from '../replicated-state/inherited-values.ts';
+import { descriptionOf } from '../replicated-state/intersection-change.ts';
+import { keptDescriptionOf } from '../replicated-state/merges.ts';
+import { setsAnyOf, stopsSignals } from '../replicated-state/order-values.ts';
+import { withSuspended } from '../replicated-state/orders.ts';
 import type { StoredLog } from '../replicated-state/snapshot.ts';
 
 /** What a node keeps about its own intersection when a merge resets its store. */
@@ -22,4 +29,28 @@ export const pendingCarried = ({
 }): Carried | undefined => {
   const lastIndex = Math.max(log.base?.index ?? 0, log.first + log.entries.length - 1);
   return carried && lastIndex < carried.index ? carried : undefined;
+};
+
+interface Cabinet {
+  readonly id: string;
+  readonly intersection: string;
+}
+
+export const selectCarried = (
+  { state }: Source,
+  { id, intersection: own }: Cabinet,
+): Pick<Carried, 'orders' | 'intersection'> => {
+  const intersection = keptDescriptionOf(state, own, id) ?? descriptionOf(state, own);
+  const orders = (state.orders ?? []).filter((order) => order.intersection === own);
+  return { orders, ...(intersection && { intersection }) };
+};
+
+/** Returns the digest of a cabinet's description, and the ids of its flash and dark overrides. */
+export const listFollowed = (source: Source, cabinet: Cabinet): string[] => {
+  const { orders, intersection } = selectCarried(source, cabinet);
+  const values = listCommandValues(source).filter(setsAnyOf(orders.flatMap(withSuspended)));
+  return [
+    ...(intersection ? [digestDescription(intersection)] : []),
+    ...values.filter(stopsSignals).map(({ id }) => id),
+  ].slice(0, FOLLOWED_MAX);
 };

@@ -2,43 +2,74 @@
 
 import { compareGenerations, ranksAbove } from '../../protocol/cluster/cluster-name.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Merges } from '../../protocol/cluster/merge-record.ts';
+import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import { isRetired, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
-import { computeWeight, findOwnDisputes, hasReceipt } from './handover.ts';
+import { computeWeight, hasReceipt, listCommandValues, type Source } from '../handover/handover.ts';
+import { digestDescription } from '../replicated-state/inherited-values.ts';
+import { buildMergeRecord } from '../replicated-state/merges.ts';
+import { stopsSignals } from '../replicated-state/order-values.ts';
+import { toRecords, toValues } from '../replicated-state/register-values.ts';
 
-export interface MergeResponse {
-  /** The decision to append to the log, if the two clusters meet for the first time. */
-  readonly direction?: Merges['directions'][number];
-  /** `confirm` is a welcome that also confirms the handover. */
-  readonly reply?: 'welcome' | 'confirm' | 'invite' | 'refuse';
+type Request = InboundMessageOf<'merge.ask'>;
+
+/** What the leader knows to be committed about merges, and a log position that includes it. */
+export interface CommittedMerges {
+  readonly merges: Merges;
+  readonly held: readonly CommandRecord[];
+  readonly index: number;
+  readonly term: number;
 }
 
-/**
- * @param state The state at the end of the leader's log.
- * @param committed The committed merge records.
- */
+export interface MergeResponse {
+  readonly command?: Command;
+  /** `confirm` is a welcome that also confirms the handover. */
+  readonly reply?: 'welcome' | 'confirm' | 'invite' | 'refuse';
+  /** The commands that have retired the node. */
+  readonly retirement?: CommandRecord[];
+}
+
+/** True if a node follows a disputed description or a held override, and is not listed there yet. */
+const isUnlisted = ({ from, follows = [] }: Request, { merges, held }: CommittedMerges): boolean =>
+  merges.disputes.some(
+    ({ description, nodes }) =>
+      follows.includes(digestDescription(description)) && !nodes.includes(from),
+  ) ||
+  toValues(held)
+    .filter((value) => stopsSignals(value) && follows.includes(value.id))
+    .some(({ keptBy }) => !keptBy?.includes(from));
+
+/** @param own The state at the end of the leader's log. */
 export const decideResponse = (
-  request: InboundMessageOf<'merge.ask'>,
-  state: State,
-  committed: Merges,
+  request: Request,
+  own: Source,
+  committed: CommittedMerges,
 ): MergeResponse => {
   const { from: node, store = '', group, wanted, weight, version, isLeaderless } = request;
-  if (weight === undefined) return { reply: 'welcome' };
+  const { state } = own;
+  // An observer hands nothing over, and must not influence the direction.
+  if (weight === undefined || !version) return { reply: 'welcome' };
   if (!isLeaderless && compareGenerations(wanted, group) === 0 && ranksAbove(wanted, group)) {
-    const decided = committed.directions.find((one) => one.group === group);
+    const decided = committed.merges.directions.find((one) => one.group === group);
     if (decided?.yields) return {};
     if (!decided) {
       const isPending = state.merges?.directions.some((one) => one.group === group);
       if (isPending) return {};
       // Members of earlier releases would not follow the decision to yield.
-      const yields = weight > computeWeight(state) && listOutdatedMembers(state).length === 0;
-      return { direction: { group, yields }, ...(!yields && version && { reply: 'invite' }) };
+      const yields = weight > computeWeight(own) && listOutdatedMembers(state).length === 0;
+      const command = buildMergeRecord(state, { direction: { group, yields } });
+      return { command, ...(!yields && { reply: 'invite' }) };
     }
   }
-  if (!version) return { reply: 'welcome' };
-  if (!hasReceipt(committed, group, version) || findOwnDisputes(committed, request).length > 0)
-    return { reply: 'invite' };
+  if (!hasReceipt(committed.merges, group, version)) return { reply: 'invite' };
   // With the new store id that a move assigns, a retired node would join again.
-  return { reply: isRetired(state, { node, store }) ? 'refuse' : 'confirm' };
+  if (isRetired(state, { node, store })) {
+    const values = listCommandValues(own).filter(
+      ({ target }) => target[0] === 'node' && target[1] === node && target[2] === store,
+    );
+    return { reply: 'refuse', retirement: toRecords(values) };
+  }
+  if (!state.registers || !isUnlisted(request, committed)) return { reply: 'confirm' };
+  return { command: { kind: 'merge.record', keeper: { node, follows: request.follows ?? [] } } };
 };

@@ -6,7 +6,7 @@
  * can therefore end late, but never early.
  */
 import type { Order } from '../../protocol/cluster/orders.ts';
-import { isForcingOrder } from '../replicated-state/orders.ts';
+import { isForcingOrder, isTimed, withSuspended } from '../replicated-state/orders.ts';
 
 /** How far the time of day may lie outside an override's period before the two disagree. */
 const CLOCK_TOLERANCE_MS = 30_000;
@@ -32,17 +32,9 @@ export interface Now {
   readonly isUnconfirmed: boolean;
 }
 
-export const isTimed = ({ untilMs }: Order): boolean => untilMs !== undefined;
-
 /** Identifies a countdown. The overrides of one command share theirs. */
 export const keyOf = ({ order, requestId = '', untilMs, forMs }: Order): string =>
   `${order} ${untilMs} ${forMs ?? ''} ${requestId}`;
-
-/** Returns an override and the overrides that it suspends, most recent first. */
-export const withSuspended = (order: Order): Order[] => [
-  order,
-  ...(order.suspended ?? []).toReversed(),
-];
 
 /**
  * Returns the duration to count down, or undefined if it cannot be determined yet. An override of

@@ -4,14 +4,8 @@
  */
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
-import {
-  type Countdowns,
-  isExpired,
-  isInDoubt,
-  keyOf,
-  type Now,
-  withSuspended,
-} from './countdowns.ts';
+import { withSuspended } from '../replicated-state/orders.ts';
+import { type Countdowns, isExpired, isInDoubt, keyOf, type Now } from './countdowns.ts';
 
 /** Interval at which the removal of an expired override is proposed again. */
 const REMOVAL_RETRY_MS = 5_000;

@@ -19,15 +19,16 @@
  *
  * *Restart.* Overrides from the stored log stay active until the commit index has reached the end
  * of the stored log. Otherwise an older snapshot could briefly interrupt a flashing override.
+ * Until a new board has the log, the overrides that its peers supply apply too (`startup.ts`).
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { isTimed } from '../replicated-state/orders.ts';
 import {
   type Countdowns,
-  isTimed,
   resumeCountdowns,
   type StoredCountdowns,
   saveCountdowns,
@@ -63,6 +64,8 @@ export interface OrdersInput {
 export interface Context extends OrdersInput {
   /** The operator overrides of the district, according to the log entries known so far. */
   readonly orders: readonly Order[];
+  /** The overrides of this intersection in logs that the node has not applied. */
+  readonly supplied: readonly Order[];
   readonly running: Countdowns;
   /** When the countdowns were last saved. */
   readonly savedAt: number;
@@ -80,7 +83,7 @@ export interface Context extends OrdersInput {
 }
 
 export type Events =
-  | FactOf<'membership.settled' | 'clock.due' | 'clock.told'>
+  | FactOf<'membership.settled' | 'clock.due' | 'clock.told' | 'startup.supplied'>
   | FactOf<'replica.committed' | 'replica.restored'>;
 
 const areOrdersEqual = (a: readonly Order[], b: readonly Order[]): boolean =>
@@ -133,6 +136,10 @@ export const ordersMachine = setup({
       const rank = voters.findIndex(({ node }) => node === id);
       enqueue.assign({ isCaughtUp, orders, graceMs: rank < 0 ? null : (rank + 1) * GRACE_STEP_MS });
     }),
+    recordSupplied: assign(({ event }) => {
+      assertEvent(event, 'startup.supplied');
+      return { supplied: event.orders };
+    }),
     resumeCountdowns: assign(({ context, event }) => ({
       running: resumeCountdowns(context.countdowns ?? {}, event.at),
       savedAt: event.at,
@@ -142,7 +149,8 @@ export const ordersMachine = setup({
      * of day only if an override is timed.
      */
     publishOrders: enqueueActions(({ context, event, enqueue }) => {
-      const { orders, graceMs, savedAt, forcedMsMax = Number.POSITIVE_INFINITY } = context;
+      const { graceMs, savedAt, forcedMsMax = Number.POSITIVE_INFINITY } = context;
+      const orders = [...context.orders, ...context.supplied];
       const told = event.type === 'clock.told' ? event : undefined;
       if (orders.some(isTimed) && told?.wallMs === undefined) {
         enqueue.emit({ type: 'clock.ask' });
@@ -156,7 +164,7 @@ export const ordersMachine = setup({
         ...(!context.isCaughtUp && context.running),
         ...startCountdowns(context.running, orders, { now, forcedMsMax }),
       };
-      const removals = planRemovals(orders, started, { at, intersection, graceMs });
+      const removals = planRemovals(context.orders, started, { at, intersection, graceMs });
       for (const command of removals.commands) {
         enqueue.emit({ type: 'replica.request', owner: 'orders', ticket: 1, command });
       }
@@ -202,6 +210,7 @@ export const ordersMachine = setup({
     ...input,
     orders: input.stored.orders,
     isCaughtUp: input.stored.index === 0,
+    supplied: [],
     running: {},
     savedAt: 0,
     graceMs: null,
@@ -247,6 +256,10 @@ export const ordersMachine = setup({
         'replica.restored': {
           description: 'Reads the overrides from the replicated state and publishes them.',
           actions: ['updateFromLog', 'publishOrders'],
+        },
+        'startup.supplied': {
+          description: 'Publishes the overrides that peers have supplied.',
+          actions: ['recordSupplied', 'publishOrders'],
         },
         'clock.due': {
           description: 'The countdowns are due to be checked.',

@@ -40,8 +40,10 @@ import {
   validateChange,
   validateNoChangeover,
 } from './intersection-change.ts';
+import { applyMerge, mergeIntoState } from './merged-state.ts';
 import { acknowledgeConflicts, applyMergeRecord, endDispute } from './merges.ts';
 import { applyOrder, endOrders, validateOrder, validateOrderEnd } from './orders.ts';
+import { recordInRegisters } from './register-writes.ts';
 import {
   grantRights,
   openTimescale,
@@ -101,13 +103,17 @@ const evaluations = new WeakMap<Command, Evaluation[]>();
 /** Maximum number of cached results per command. */
 const EVALUATIONS_MAX = 8;
 
+const applyAndRecord = (before: State, command: Command): State => {
+  const after = applyValidCommand(before, command);
+  return recordInHistory(recordInRegisters({ before, command, after }), command);
+};
+
 const evaluate = (state: State, command: Command): Evaluation => {
   const cached = evaluations.get(command);
   const hit = cached?.find((one) => one.state === state);
   if (hit) return hit;
   const problems = findProblems(state, command);
-  const next =
-    problems.length > 0 ? state : recordInHistory(applyValidCommand(state, command), command);
+  const next = problems.length > 0 ? state : applyAndRecord(state, command);
   const evaluation = { state, problems, next };
   if (!cached) evaluations.set(command, [evaluation]);
   else {
@@ -134,7 +140,10 @@ export const applyEventToState = (state: State, event: Emitted | InboundMessage)
 const applyValidCommand = (state: State, command: Command): State => {
   switch (command.kind) {
     case 'term.open':
+    case 'registers.begin':
       return state;
+    case 'merge.record':
+      return applyMerge(state, command);
     case 'district.admit': {
       if (command.change) return applyChange(endDispute(state, command.intersection?.id), command);
       const { kind: _, by: _by, requestId: _requestId, ...member } = command;
@@ -230,8 +239,13 @@ export const validateCommand = (state: State, command: Command): readonly string
 const findProblems = (state: State, command: Command): string[] => {
   switch (command.kind) {
     case 'term.open':
+    case 'registers.begin':
     case 'timetable.set':
       return [];
+    case 'merge.record': {
+      const merged = mergeIntoState(state, command);
+      return 'problems' in merged ? merged.problems : [];
+    }
     case 'district.admit':
       return command.change ? validateChange(state, command) : validateAdmission(state, command);
     case 'district.dismiss':

@@ -16,9 +16,13 @@ const NO_MERGES: Merges = { records: 0, directions: [], receipts: [], disputes: 
 
 export const mergesOf = ({ merges }: Pick<State, 'merges'>): Merges => merges ?? NO_MERGES;
 
-/** True if a merge found two approved descriptions of an intersection, and no change followed. */
+/** True if a merge found several descriptions of an intersection, and no change followed. */
 export const isDisputed = (state: State, id: string): boolean =>
   mergesOf(state).disputes.some(({ description }) => description.id === id);
+
+/** True if files disagree about an intersection, which then shows no green until the next change. */
+export const isUndecided = (state: State, id: string): boolean =>
+  mergesOf(state).disputes.some(({ description, isFile }) => isFile && description.id === id);
 
 /** Returns the description that a node runs during a dispute, unless that is the agreed one. */
 export const keptDescriptionOf = (
@@ -27,14 +31,17 @@ export const keptDescriptionOf = (
   node: string,
 ): Intersection | undefined =>
   mergesOf(state).disputes.find(
-    ({ description, nodes }) => description.id === id && nodes.includes(node),
+    ({ description, nodes, isFile }) => !isFile && description.id === id && nodes.includes(node),
   )?.description;
 
-export const buildMergeRecord = (merge: MergeRecord): Command => ({
-  kind: 'preempt.clear',
-  id: MERGE_RECORD_ID,
-  merge,
-});
+/** Builds the entry for a direction or a receipt, in the form that all members of `state` apply. */
+export const buildMergeRecord = (
+  state: State,
+  merge: Pick<MergeRecord, 'direction' | 'receipts'>,
+): Command =>
+  state.registers
+    ? { kind: 'merge.record', ...merge }
+    : { kind: 'preempt.clear', id: MERGE_RECORD_ID, merge };
 
 const upsert = <T>(items: readonly T[], updates: readonly T[], keyOf: (item: T) => string): T[] => {
   const keys = new Set(updates.map(keyOf));

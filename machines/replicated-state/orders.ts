@@ -29,6 +29,14 @@ export const isLampOrder = ({ order }: Pick<Order, 'order'>): boolean =>
 export const isForcingOrder = ({ order }: Pick<Order, 'order'>): boolean =>
   FORCING_ORDERS.includes(order);
 
+export const isTimed = ({ untilMs }: Order): boolean => untilMs !== undefined;
+
+/** Returns an override and the overrides that it suspends, most recent first. */
+export const withSuspended = (order: Order): Order[] => [
+  order,
+  ...(order.suspended ?? []).toReversed(),
+];
+
 /** True if a new operator override replaces an active one. */
 export const replaces = (next: Order, former: Order): boolean => {
   if (next.intersection !== former.intersection) return false;

@@ -31,7 +31,7 @@ import { removeRegistration } from './right-of-way.ts';
 export const byNode = (a: Voter, b: Voter): number => (a.node < b.node ? -1 : 1);
 
 /** Replaces the members, and drops the timings and calls of intersections that have none left. */
-const withMembers = (state: State, members: Member[]): State => {
+export const withMembers = (state: State, members: Member[]): State => {
   const served = new Set(members.map(({ intersection }) => intersection?.id));
   const { plan, preemptions = [], ...rest } = state;
   const active = preemptions.filter(({ intersection }) => served.has(intersection));
@@ -85,6 +85,12 @@ const withRetired = (state: State, added: readonly Voter[]): State => {
     if (!retired.some((one) => isSameVoter(one, { node, store }))) retired.push({ node, store });
   }
   return { ...state, retired: retired.slice(-MEMBERS_MAX) };
+};
+
+/** Retires one store, which another cluster of the district has retired. */
+export const retireStore = (state: State, voter: Voter): State => {
+  const removed = state.members.filter((member) => isSameVoter(member, voter));
+  return withRetired(removeMembers(state, removed), [voter]);
 };
 
 /** Returns the nodes that can be retired. An initial voter may never have become a member. */

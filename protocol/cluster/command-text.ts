@@ -12,6 +12,10 @@ export const formatLogCommand = (command: Command): string => {
   switch (command.kind) {
     case 'term.open':
       return `${command.leader} starts its term as leader`;
+    case 'registers.begin':
+      return 'all members are upgraded, and record the origins of commands';
+    case 'merge.record':
+      return 'records a merge with another cluster';
     case 'district.admit':
       if (command.change) return `changes the description of ${command.intersection?.id}`;
       return `admits ${command.node}${command.intersection ? ` with ${command.intersection.id}` : ''}`;

@@ -23,6 +23,7 @@ import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
+import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import { descriptionStatusSchema } from './intersection-change.ts';
 import type { Command, State } from './log-commands.ts';
 import {
@@ -30,13 +31,15 @@ import {
   entrySchema,
   featuresSchema,
   MEMBERS_MAX,
+  mergedMemberSchema,
   nameSchema,
   stateSchema,
   VOTERS_MAX,
   voterSchema,
 } from './log-commands.ts';
-import { handoverVersionSchema } from './merge-record.ts';
+import { followsSchema, handoverVersionSchema } from './merge-record.ts';
 import { ORDERS_MAX, orderSchema } from './orders.ts';
+import { commandRecordSchema } from './registers.ts';
 import { FORMER_CONTRACTS_MAX } from './timing-change.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
@@ -53,6 +56,7 @@ const addressFields = {
 const addressSchema = Type.Object(addressFields);
 export const contractSchema = Type.Object({ timing: timingSchema, discovery: discoverySchema });
 const command = Type.Unsafe<Command>(commandSchema);
+const unverified = Type.Optional(Type.Array(Type.String()));
 const logEnd = { lastTerm: count, lastIndex: count };
 
 /** Maximum number of peers in a node's membership list. */
@@ -270,10 +274,17 @@ export const messages = {
     scope: 'open',
     payload: Type.Object({ district: nameSchema, intersection: entityId }),
   },
-  /** Response to `startup.ask`, with the digest of the description in the sender's log. */
+  /** Response to `startup.ask`, with the description's digest and the overrides in the sender's log. */
   'startup.answer': {
     scope: 'open',
-    payload: Type.Object({ district: nameSchema, node: nameSchema, digest: Type.Optional(digest) }),
+    payload: Type.Object({
+      district: nameSchema,
+      node: nameSchema,
+      digest: Type.Optional(digest),
+      orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
+      lastTerm: Type.Optional(count),
+      lastIndex: Type.Optional(count),
+    }),
   },
   /** A node multicasts this message when it leaves the cluster gracefully. */
   'membership.goodbye': {
@@ -398,14 +409,38 @@ export const messages = {
       weight: Type.Optional(count),
       version: Type.Optional(handoverVersionSchema),
       isLeaderless: Type.Optional(Type.Boolean()),
+      follows: Type.Optional(followsSchema),
     }),
   },
-  /** The leader requests the replicated state of a node that has asked to join its cluster. */
+  /** The leader requests a part of the handover of a node that has asked to join its cluster. */
   'merge.invite': {
     scope: 'open',
-    payload: Type.Object({ district: nameSchema, store: nameSchema, reply: addressSchema }),
+    payload: Type.Object({
+      district: nameSchema,
+      store: nameSchema,
+      reply: addressSchema,
+      part: Type.Optional(count),
+    }),
   },
-  /** The handover: the sender's roster, and everything that operators committed in its cluster. */
+  /** A part of the handover: values of the sender's registers, its roster and its history. */
+  'merge.part': {
+    scope: 'open',
+    payload: Type.Object({
+      district: nameSchema,
+      store: nameSchema,
+      leader: addressSchema,
+      reply: addressSchema,
+      version: handoverVersionSchema,
+      part: count,
+      isLast: Type.Boolean(),
+      isInherited: Type.Optional(Type.Boolean()),
+      records: Type.Array(commandRecordSchema),
+      roster: Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX }),
+      history: Type.Array(historyEntrySchema, { maxItems: HISTORY_MAX }),
+      unverified,
+    }),
+  },
+  /** The whole handover in one message, as release 0.3.0 sends and expects it. */
   'merge.offer': {
     scope: 'open',
     payload: Type.Object({
@@ -416,12 +451,18 @@ export const messages = {
       version: handoverVersionSchema,
       state: stateSchema,
       countdowns: recordOf(count),
+      unverified,
     }),
   },
   /** The leader cannot take over a handover, so the clusters stay apart. */
   'merge.refuse': {
     scope: 'open',
-    payload: Type.Object({ district: nameSchema, reason: Type.String({ maxLength: 300 }) }),
+    payload: Type.Object({
+      district: nameSchema,
+      reason: Type.String({ maxLength: 300 }),
+      records: Type.Optional(Type.Array(commandRecordSchema)),
+      unverified,
+    }),
   },
   /**
    * Accepts a node's request to join this cluster (`merge.ask`). The leader sends this response,
@@ -955,6 +996,8 @@ export const facts = {
   'merge.yielded': Type.Object({ group: nameSchema }),
   /** This node stays apart from the cluster `group`, because moving would discard commands. */
   'merge.blocked': Type.Object({ group: nameSchema, reason }),
+  /** Another cluster of the district has retired this node, which therefore shows no green. */
+  'merge.retired': Type.Object({}),
   /** The cluster from which this node stayed apart is no longer announced. */
   'merge.unblocked': Type.Object({}),
   /**
@@ -985,6 +1028,14 @@ export const facts = {
   'node.fileChanged': Type.Object({ intersection: intersectionSchema }),
   /** A starting node still shows no green, because it cannot compare its file with the district. */
   'startup.held': Type.Object({}),
+  /**
+   * What peers have reported from logs that this node has not applied: the overrides of its
+   * intersection, and whether one of them has another description.
+   */
+  'startup.supplied': Type.Object({
+    orders: Type.Array(orderSchema),
+    isContradicted: Type.Boolean(),
+  }),
   /** Whether the connected lamp driver has another description and could load the node's. */
   'lamps.compared': Type.Object({ needsReload: Type.Boolean() }),
   /** A lamp driver that has another description is to load the node's. */

@@ -6,6 +6,7 @@
  * Members register their features in the replicated state, which also covers members that are down.
  * Observers are not members, and an observer of an earlier release cannot decode a new kind of
  * command. Extend an existing kind with optional fields instead, and add a feature for them here.
+ * For the two kinds that only a leader writes, such an observer gets a snapshot (`catch-up.ts`).
  */
 import { usesFlashFeatures } from '../cabinet/driver-features.ts';
 import { hasSameNodes } from '../change/wiring.ts';
@@ -26,6 +27,7 @@ const DESCRIPTIONS = {
   turnHeads: 'five-section heads and permissive ambers',
   stageAfterFlash: 'stated stages after flash',
   roster: 'retirements and changes of nodes',
+  registers: 'the origins of commands',
   // The following depend on the cabinet, and are needed only where a command applies.
   lampOverrides: 'flash and dark orders',
   controlOverrides: 'stage, fixed, input and output orders',
@@ -56,6 +58,9 @@ const findNeededFeatures = (command: Command, { members }: State): NodeFeature[]
       ];
     case 'district.dismiss':
       return command.retire ? ['roster'] : [];
+    case 'registers.begin':
+    case 'merge.record':
+      return ['registers'];
     // These commands exist in every release, or occur only during an order or a changeover.
     case 'term.open':
     case 'voters.change':

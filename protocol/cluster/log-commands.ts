@@ -13,8 +13,9 @@ import {
   changeoverSchema,
   intersectionChangeSchema,
 } from './intersection-change.ts';
-import { mergeRecordSchema, mergesSchema } from './merge-record.ts';
+import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
 import { ORDERS_MAX, orderEndFields, orderGiveFields, orderSchema } from './orders.ts';
+import { commandRecordSchema, originSchema, registersSchema } from './registers.ts';
 import {
   grantSchema,
   lastStageSchema,
@@ -111,12 +112,46 @@ const retirementSchema = Type.Object(
 );
 export type Retirement = Static<typeof retirementSchema>;
 
+/** A member of another cluster. Its description travels as a value of a register. */
+export const mergedMemberSchema = Type.Object({
+  node: nameSchema,
+  store: nameSchema,
+  serves: idSchema,
+  links: Type.Array(linkSchema, { maxItems: 64 }),
+  features: Type.Optional(featuresSchema),
+});
+export type MergedMember = Static<typeof mergedMemberSchema>;
+
 export const commandTable = {
   /**
    * The first log entry of every term. Committing this entry also commits the entries of earlier
-   * leaders (Raft, section 5.4.2).
+   * leaders (Raft, section 5.4.2). A leader that keeps registers states the `origin` of the commands
+   * that follow.
    */
-  'term.open': Type.Object({ leader: nameSchema }),
+  'term.open': Type.Object({ leader: nameSchema, origin: Type.Optional(originSchema) }),
+  /**
+   * Creates the registers from what is in force, once the last member has been upgraded. A new
+   * cluster does that with its first `term.open`.
+   */
+  'registers.begin': Type.Object({ origin: originSchema }),
+  /**
+   * Records a step of a merge with another cluster: its `direction`, a part of a handover, the
+   * `receipts` for whole handovers, or a `keeper`, whose cabinet keeps the disputed description or the
+   * held override that it `follows`. `records` are merged into the registers, and `held` are held
+   * back. `unverified` names this cluster's own overrides that lack a valid signature, and `timing`
+   * is the timing that is in effect in it.
+   */
+  'merge.record': Type.Object({
+    direction: mergeRecordSchema.properties.direction,
+    receipts: mergeRecordSchema.properties.receipts,
+    records: Type.Optional(Type.Array(commandRecordSchema)),
+    held: Type.Optional(Type.Array(commandRecordSchema)),
+    roster: Type.Optional(Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX })),
+    history: mergeRecordSchema.properties.history,
+    unverified: Type.Optional(Type.Array(Type.String())),
+    timing: Type.Optional(timingSchema),
+    keeper: Type.Optional(Type.Object({ node: idSchema, follows: followsSchema })),
+  }),
   /**
    * Adds a node and the configuration of its intersection to the district. Any node that later
    * registers the same intersection must have the same configuration. With `change`, an operator
@@ -215,7 +250,7 @@ export const commandTable = {
   /**
    * Ends a preemption. With `acknowledges`, the command instead records in the history that an
    * operator acknowledged the alarms of that intersection, sensor or node. With `merge`, it records
-   * a step of a merge with another cluster.
+   * a step of a merge in a cluster that has members of earlier releases.
    */
   'preempt.clear': Type.Object({
     id: nameSchema,
@@ -304,6 +339,7 @@ export type Command = {
  */
 export const isOperatorCommand = (command: Command): boolean =>
   command.kind === 'plan.adopt' ||
+  command.kind === 'merge.record' ||
   (command.kind === 'district.admit' && command.change !== undefined) ||
   command.kind === 'district.dismiss' ||
   command.kind === 'priority.call' ||
@@ -315,6 +351,10 @@ export const isOperatorCommand = (command: Command): boolean =>
   (command.kind === 'preempt.clear' && command.acknowledges !== undefined) ||
   (command.kind === 'preempt.clear' && command.merge !== undefined) ||
   (command.kind === 'preempt.call' && command.isLocal !== true);
+
+/** True for the kinds of entry that only exist once all members keep registers. */
+export const needsRegisters = ({ kind }: Command): boolean =>
+  kind === 'registers.begin' || kind === 'merge.record';
 
 export const requestIdOf = (command: Command): string | undefined =>
   'requestId' in command ? command.requestId : undefined;
@@ -379,6 +419,7 @@ export const stateSchema = Type.Object(
         description: 'Operator overrides, oldest first.',
       }),
     ),
+    registers: Type.Optional(registersSchema),
     merges: Type.Optional(mergesSchema),
     history: Type.Optional(
       Type.Array(historyEntrySchema, {

@@ -1,9 +1,9 @@
 /**
  * What the replicated state records about merges with other clusters of the district.
- * `machines/membership/merge.ts` contains the protocol and its safety argument.
+ * `machines/merge/merge.ts` contains the protocol and its safety argument.
  *
- * A record is an optional field of a `preempt.clear` command that matches no preemption, because
- * the observers of earlier releases cannot decode a new kind of command.
+ * A record is a `merge.record` entry. While a member runs an earlier release, it is an optional field
+ * of a `preempt.clear` command that matches no preemption, which is also how release 0.3.0 stored it.
  */
 import { GROUPS_MAX, idSchema, intersectionSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
@@ -36,7 +36,7 @@ const receiptSchema = Type.Object(
   { group, ...handoverVersionSchema.properties, items: Type.Array(handoverDigestSchema) },
   {
     description:
-      'The latest handover that was taken over from another cluster, with the digest of each item in it.',
+      'The latest handover that was taken over from another cluster. Only release 0.3.0 uses `items`.',
   },
 );
 export type Receipt = Static<typeof receiptSchema>;
@@ -47,13 +47,25 @@ const directionSchema = Type.Object(
 );
 
 const disputeSchema = Type.Object(
-  { group, description: intersectionSchema, nodes: Type.Array(idSchema, { maxItems: GROUPS_MAX }) },
+  {
+    group,
+    description: intersectionSchema,
+    nodes: Type.Array(idSchema, { maxItems: GROUPS_MAX }),
+    isFile: Type.Optional(Type.Boolean()),
+  },
   {
     description:
-      'A description that another cluster had approved, and the nodes that keep it until the next change.',
+      'A description that another cluster had agreed on, and the nodes that keep it until the next change. With `isFile`, no operator has set any of them, and the intersection shows no green.',
   },
 );
 export type Dispute = Static<typeof disputeSchema>;
+
+export const FOLLOWED_MAX = 32;
+export const followsSchema = Type.Array(Type.String({ maxLength: 128 }), {
+  maxItems: FOLLOWED_MAX,
+  description:
+    'The digest of the description that a cabinet runs, and the ids of its flash and dark overrides.',
+});
 
 const receiptsSchema = Type.Array(receiptSchema, { maxItems: CLUSTERS_MAX });
 
@@ -64,7 +76,8 @@ export const mergesSchema = Type.Object(
     receipts: receiptsSchema,
     disputes: Type.Array(disputeSchema),
     conflicts: Type.Array(Type.String(), {
-      description: 'Commands that a merge took out of force, until an operator acknowledges them.',
+      description:
+        'Commands that release 0.3.0 took out of force, until an operator acknowledges them.',
     }),
   },
   { title: 'Merges' },

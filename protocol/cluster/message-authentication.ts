@@ -81,6 +81,16 @@ export interface MessageAuthenticator {
    * implement this method, all messages from restricted keys are rejected.
    */
   objection?(limits: OperatorLimits, command?: Command): string | undefined;
+  /** Signs a text as an operator, for this district only. */
+  signText?(text: string): string;
+  /** The certificate that a verifier needs if the private key is a restricted one. */
+  readonly grant?: string | undefined;
+  /** Returns the restrictions of the key that made a signature, or undefined if it is invalid. */
+  verifySigner?(
+    text: string,
+    proof: string,
+    grant?: string,
+  ): Pick<Authorship, 'limits'> | undefined;
 }
 
 /** Error message for an authenticated message that reaches a node without keys. */

@@ -31,6 +31,8 @@ const host = 'IP address at which the sender accepts TCP connections.';
 const port = 'TCP port of the sender.';
 const reply = 'Address to which the response is sent.';
 const intersection = 'Id of the intersection.';
+const unverified =
+  'Not sent. A receiver with keys lists here the commands that lack a valid signature.';
 
 export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
   'wire.challenge': {
@@ -142,6 +144,10 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       node: 'Id of the requester.',
       digest:
         'Digest of the description that the sender’s log has for the requester or its intersection, if any.',
+      orders:
+        'The overrides of that intersection, each with its remaining duration. Absent before 0.4.0.',
+      lastTerm,
+      lastIndex,
     },
   },
   'membership.goodbye': {
@@ -271,20 +277,47 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       version:
         'Digest of the sender’s handover, and the position of its last log entry. Observers omit it.',
       isLeaderless: 'True if the sender has had no leader for longer than an election can take.',
+      follows:
+        'The digest of the description that the sender’s cabinet runs, and the ids of its flash and dark overrides.',
     },
   },
   'merge.invite': {
     from: 'the leader of the cluster that the requester wants to join',
     to: 'the reply address given in the request',
     via: 'one',
-    when: 'Sent in response to `merge.ask` if the requester’s handover is not committed yet.',
-    fields: { district, store: 'Id of the leader’s store.', reply },
+    when: 'Sent in response to `merge.ask` if the requester’s handover is not committed yet, and in response to each `merge.part` but the last.',
+    fields: {
+      district,
+      store: 'Id of the leader’s store.',
+      reply,
+      part: 'Number of the requested part, from 0. A leader of release 0.3.0 omits it.',
+    },
+  },
+  'merge.part': {
+    from: 'a node that may merge into another cluster',
+    to: 'the reply address given in the invitation',
+    via: 'one',
+    when: 'Sent in response to `merge.invite`. If no invitation follows within `retryMs`, the node repeats `merge.ask`.',
+    fields: {
+      district,
+      store: 'The store id from the invitation.',
+      leader: 'The reply address from the invitation.',
+      reply,
+      version: 'Digest of the handover, and the position of the sender’s last log entry.',
+      part: 'Number of this part, from 0.',
+      isLast: 'True if no part follows.',
+      isInherited: 'True if the sender’s cluster keeps no registers.',
+      records: 'Commands and descriptions from files, each with the registers that hold it.',
+      roster: 'Members of the sender’s cluster.',
+      history: 'Entries of the sender’s history.',
+      unverified,
+    },
   },
   'merge.offer': {
     from: 'a node that may merge into another cluster',
     to: 'the reply address given in the invitation',
     via: 'one',
-    when: 'Sent in response to `merge.invite`. After `retryMs`, the node repeats `merge.ask`.',
+    when: 'Sent in response to a `merge.invite` without `part`, and by release 0.3.0. After `retryMs`, the node repeats `merge.ask`.',
     fields: {
       district,
       wanted: 'Name of the cluster that the sender wants to join.',
@@ -294,14 +327,20 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       state:
         'The state after the sender’s last log entry, without voters, leases and automatic plans.',
       countdowns: 'The remaining milliseconds of each timed override.',
+      unverified,
     },
   },
   'merge.refuse': {
     from: 'the leader of the cluster that the requester wants to join',
     to: 'the reply address given in the request or offer',
     via: 'one',
-    when: 'Sent in response to `merge.offer` if a flash or dark order or a description cannot be taken over, and in response to `merge.ask` if the requester was retired.',
-    fields: { district, reason: 'The obstacle, for the operator.' },
+    when: 'Sent in response to a handover that cannot be taken over, and in response to `merge.ask` if the requester was retired.',
+    fields: {
+      district,
+      reason: 'The obstacle, for the operator.',
+      records: 'The command that retired the requester, if that is the obstacle.',
+      unverified,
+    },
   },
   'merge.welcome': {
     from: 'the leader of the cluster that the requester wants to join',

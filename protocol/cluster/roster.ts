@@ -22,11 +22,17 @@ export const isSameVoter = (a: Voter, b: Voter): boolean =>
 export const isRetired = ({ retired = [] }: State, node: Voter): boolean =>
   retired.some((one) => isSameVoter(one, node));
 
-/** Returns the members whose release does not keep the roster. */
-export const listOutdatedMembers = ({ members }: State): string[] =>
+/** Returns the members whose release does not keep the roster, or the registers. */
+export const listOutdatedMembers = (
+  { members }: State,
+  feature: 'roster' | 'registers' = 'roster',
+): string[] =>
   members
-    .filter((member) => !isVacant(member) && !member.features?.includes('roster'))
+    .filter((member) => !isVacant(member) && !member.features?.includes(feature))
     .map(({ node }) => node);
+
+export const supportsRegisters = (state: State): boolean =>
+  listOutdatedMembers(state, 'registers').length === 0;
 
 /** Returns the members that a retirement removes. */
 export const listRetiring = ({ members }: State, { nodes, intersections }: Retirement): Member[] =>

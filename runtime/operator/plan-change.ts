@@ -4,8 +4,8 @@
  */
 
 import { applyPlanChanges, type PlanChanges } from '../../machines/coordination/plan-changes.ts';
-import { isAutomaticPlan, markPlanReleased } from '../../machines/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import { isAutomaticPlan, markPlanReleased } from '../../machines/replicated-state/plan-ids.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Plan } from '../../protocol/district/plan.ts';

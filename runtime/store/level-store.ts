@@ -180,6 +180,7 @@ interface StoredValues {
   vote?: Stored['vote'];
   orders?: Stored['orders'];
   carried?: Stored['carried'];
+  retired?: boolean;
   base?: NonNullable<Stored['log']['base']>;
 }
 
@@ -217,7 +218,7 @@ const readStore = async (db: Level): Promise<StoreContents> => {
       entries.push(record.value as Entry);
     }
   }
-  const { meta, group, genesis, settled, contract, vote, orders, carried, base, head } =
+  const { meta, group, genesis, settled, contract, vote, orders, carried, retired, base, head } =
     values as StoredValues & {
       head?: number;
     };
@@ -242,6 +243,7 @@ const readStore = async (db: Level): Promise<StoreContents> => {
     log,
     ...(orders && { orders }),
     ...(carried && { carried }),
+    ...(retired && { isRetired: true }),
   };
   return { meta, recovered, index, lastWrite, hasChecksum: sum !== undefined };
 };

@@ -13,8 +13,7 @@
 
 import type { Snapshot } from '../../machines/consensus/replica-state.ts';
 import { replayLog } from '../../machines/consensus/stored-log.ts';
-import { buildHandover, buildReceipt } from '../../machines/merge/handover.ts';
-import { applyMergeRecord } from '../../machines/replicated-state/merges.ts';
+import { recoverState } from '../../machines/handover/recovered-state.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
@@ -63,21 +62,9 @@ export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = fals
   const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
   const generation = parseClusterRank(previousCluster).generation + 1;
   const group = createClusterName({ generation, founders: 1, ...self, round: index });
-  // Discard the old cluster's right-of-way leases, which allow greens at shared intersections. The
-  // new cluster grants no leases until the old ones have expired.
-  const { timescales: _, entered: __, rights: ___, contract: committedContract, ...rest } = state;
-  const retained: State = {
-    ...rest,
-    ...(committedContract && !isByFile && { contract: committedContract }),
-  };
-  // The receipt keeps the other nodes from handing over what this store has already superseded.
-  const receipt = buildReceipt(previousCluster, buildHandover({ index, term, state }));
-  const record = { receipts: previousCluster === '' ? [] : [receipt] };
-  const base: Snapshot = {
-    index,
-    term,
-    state: applyMergeRecord({ ...retained, voters: [self] }, record),
-  };
+  const { contract, ...rest } = recoverState({ group: previousCluster, index, term, state }, group);
+  const retained: State = { ...rest, ...(contract && !isByFile && { contract }), voters: [self] };
+  const base: Snapshot = { index, term, state: retained };
   const puts: { key: string; value: unknown }[] = [
     { key: 'group', value: { group, voters: [self] } },
     { key: 'vote', value: { term: Math.max(term, stored.vote.term), votedFor: null } },

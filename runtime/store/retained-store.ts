@@ -61,6 +61,7 @@ const recover = (values: ReadonlyMap<string, unknown>, initialGroup: Stored['gro
     vote: read('vote', vote),
     ...(orders && { orders }),
     ...(carried && { carried }),
+    ...(values.has('retired') && { isRetired: true }),
     log: {
       base: read('base', log.base),
       first: Number((keys[0] ?? logKey(1)).slice('log/'.length)),

@@ -128,8 +128,11 @@ export class MaintenanceChecker {
       if (this.#retiredStores.has(store)) {
         this.#violate('commands survive', node, 'is a member with a store that was retired');
       }
-      // Retirements can leave a district no larger than a board that booted apart.
-      if (this.#wrongFiles.has(digestOf(intersection)) && !this.#mayHaveRetired()) {
+      const isUndecided = state.merges?.disputes.some(
+        ({ description, isFile }) => isFile && description.id === intersection?.id,
+      );
+      // A retired intersection that joins again counts as new.
+      if (this.#wrongFiles.has(digestOf(intersection)) && !isUndecided && !this.#mayHaveRetired()) {
         this.#violate('boards are checked', node, 'the district has adopted its wrong file');
       }
     }

@@ -121,6 +121,8 @@ export class RightOfWayChecker {
    * ends its greens early.
    */
   readonly #timeLostAtMs = new Map<string, number>();
+  /** The nodes whose description allows no green, so that they do not use their leases. */
+  readonly #blockedNodes = new Set<string>();
   readonly #boundMs = lan().clockBoundMsMax;
 
   constructor(
@@ -171,6 +173,9 @@ export class RightOfWayChecker {
     } else if (event.type === 'holder.changed') {
       if (event.mode === 'following') this.#followingSinceMs.set(node.id, this.#now());
       else this.#followingSinceMs.delete(node.id);
+    } else if (event.type === 'description.checked') {
+      if (event.allowsGreen) this.#blockedNodes.delete(node.id);
+      else this.#blockedNodes.add(node.id);
     } else if (event.type === 'timekeeper.voided') this.#timeLostAtMs.set(node.id, this.#now());
     else if (event.type === 'replica.committed') this.#observeCommitted(node, group, event);
   }
@@ -317,7 +322,7 @@ export class RightOfWayChecker {
       this.#timeLostAtMs.get(node) ?? Number.NEGATIVE_INFINITY,
       this.#lastInterruptionMs.get(intersection.id) ?? Number.NEGATIVE_INFINITY,
     );
-    if (nowMs - exemptionMs < RETENTION_MS) return;
+    if (nowMs - exemptionMs < RETENTION_MS || this.#blockedNodes.has(node)) return;
     for (const { scale, fromMs, knownUntilMs, knownMs } of groupRights) {
       const groupMs = scale.now();
       const remainingMs = knownUntilMs - tail - this.#boundMs - groupMs;

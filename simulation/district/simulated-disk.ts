@@ -272,6 +272,7 @@ export class Disk {
     const carried = this.#content.get('carried') as Stored['carried'];
     const stored: Stored = {
       ...(carried && { carried }),
+      ...(this.#content.has('retired') && { isRetired: true }),
       ...(orders && { orders }),
       group: (this.#content.get('group') as Stored['group']) ?? emptyStoredState.group,
       ballot: (this.#content.get('genesis') as Stored['ballot']) ?? emptyStoredState.ballot,

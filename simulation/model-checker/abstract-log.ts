@@ -56,3 +56,13 @@ export interface AbstractLog {
    */
   readonly positionOf: (view: NodeView) => string;
 }
+
+/** A model's own state stands for the log, so that different orders of entries lead to one state. */
+export const noLog: AbstractLog = {
+  initial: null,
+  isRelevant: () => false,
+  outcomes: (log) => [{ log, fault: null }],
+  arrivals: () => [],
+  offers: () => [],
+  positionOf: () => '',
+};

@@ -148,6 +148,36 @@ describe('a replacement board', () => {
     await runUntilGreens(district);
   });
 
+  const cutFromLeader: Condition = (district, board) => {
+    const leader = district.host('n2').node?.getSnapshot('replica')?.context.leader ?? '';
+    district.network.cut(leader, board);
+    district.network.cut(board, leader);
+  };
+
+  test.each([
+    ['in a district without a leader', noLeader, true],
+    ['behind a broken link to the leader', cutFromLeader, true],
+    ['although it need not wait', noLeader, false],
+  ])('follows the dark order that its peers hold %s', async (_, condition, waitForDistrict) => {
+    const district = await startDistrict(agreed);
+    void district
+      .host('n3')
+      .node?.propose({ kind: 'order.give', intersection: 'x1', order: 'dark' });
+    await district.pass(2_000);
+    district.host('n1').powerOff();
+    await district.pass(8_000);
+    const fromMs = district.clock.now();
+    const board = district.replaceHost('n1', 'n1', right);
+    board.waitForDistrict = waitForDistrict;
+    condition(district, 'n1');
+    board.powerOn();
+    await district.pass(45_000);
+    expect(countGreens(district.lampsOf('x1', fromMs))).toBe(0);
+    expect(board.node?.getSnapshot('orders')?.context.activeOrders).toMatchObject([
+      { order: 'dark' },
+    ]);
+  });
+
   test('under another id shows no green after a restart without its network', async () => {
     const { district, board, greens } = await replaceBoard(
       districtWith({ ...unsafe, node: 'a0' }),

@@ -64,6 +64,7 @@ const usual = {
   'lamps.ready': { type: 'lamps.ready' },
   'lamps.shown': { type: 'lamps.shown', lamps: { p: 'red' } },
   'membership.settled': { type: 'membership.settled' },
+  'merge.retired': { type: 'merge.retired' },
   'node.fileChanged': { type: 'node.fileChanged', intersection },
   'replica.committed': {
     type: 'replica.committed', index: 1, term: 1, command: { kind: 'term.open', leader: 'a' },
@@ -79,10 +80,7 @@ const usual = {
       members: [{ node: 'a', store: 'sa', links: [] }, members2],
     },
   },
-  'startup.answer': {
-    type: 'startup.answer', node: 'b', digest: '0123456789abcdef', from: 'a', group: 'g',
-    incarnation: 1, bytes: 100,
-  },
+  'startup.supplied': { type: 'startup.supplied', orders: [], isContradicted: true },
 };
 const events = {
   ...usual,
@@ -152,7 +150,7 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in unsettled
-    store = null; file = null; descriptions = 1875 characters, digest 821fae18fd670ee9; changeover =
+    store = null; file = null; descriptions = 1925 characters, digest 781263e7a740b27c; changeover =
       null; timedChange = null; hasDriver = false; display = outOfService; comparedAt = 0;
       hasRestartCause = false
   lamps.lost → stays
@@ -173,15 +171,15 @@ given('a node', `
 
 given('an empty board', `
   starts in unsettled
-    store = null; file = null; agreed = null; descriptions = 1915 characters, digest
-      1eb2b28c94646087; changeover = null; timedChange = null; hasDriver = false; display =
+    store = null; file = null; agreed = null; descriptions = 1965 characters, digest
+      79ea9945c4637112; changeover = null; timedChange = null; hasDriver = false; display =
       outOfService; comparedAt = 0; hasRestartCause = false
 `);
 
 given('a node whose file has other wiring', `
   starts in unsettled
-    store = null; file = null; agreed = null; descriptions = 1912 characters, digest
-      b8c77a5791d95b2a; changeover = null; timedChange = null; hasDriver = false; display =
+    store = null; file = null; agreed = null; descriptions = 1962 characters, digest
+      cf3e558136ba9747; changeover = null; timedChange = null; hasDriver = false; display =
       outOfService; comparedAt = 0; hasRestartCause = false
   membership.settled → tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
@@ -274,7 +272,14 @@ given('a node; membership.settled', `
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
     restart of tracking.restart.pending in 300 ms
-  startup.answer → stays
+  startup.supplied → tracking.greens.blocked
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    says description.checked {allowsGreen: false}
+    descriptions.isContradicted = true
+  merge.retired → tracking.greens.blocked
+    says description.checked {allowsGreen: false}
+    descriptions.isRetiredElsewhere = true
 `);
 
 given('a node; lamps.shown', `
@@ -294,16 +299,6 @@ given('a node; node.fileChanged', `
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
       the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
-`);
-
-given('an empty board; membership.settled', `
-  in tracking.greens.allowed & tracking.restart.idle & tracking.changeover.idle
-  startup.answer → tracking.greens.blocked
-    says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; restore the file, and restart the node with an empty data directory"}
-    says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true;
-      descriptions.contradictedBy = a
 `);
 
 given('a node whose file has other wiring; lamps.lost, code descriptionMismatch', `
@@ -374,7 +369,11 @@ given('a node whose file has other wiring; membership.settled', `
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]; descriptions.file.nodes = null; descriptions.file.node = b
     restart of tracking.restart.pending in 300 ms
-  startup.answer → stays
+  startup.supplied → stays
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true
+  merge.retired → stays; descriptions.isRetiredElsewhere = true
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled', `
@@ -433,7 +432,14 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled', `
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
     restart of tracking.restart.pending in 300 ms
-  startup.answer → stays
+  startup.supplied → tracking.greens.blocked
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    says description.checked {allowsGreen: false}
+    descriptions.isContradicted = true
+  merge.retired → tracking.greens.blocked
+    says description.checked {allowsGreen: false}
+    descriptions.isRetiredElsewhere = true
   wait → tracking.restart.idle; no restart of tracking.restart.pending
 `);
 
@@ -513,7 +519,11 @@ given('a node; membership.settled; replica.committed', `
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
     restart of tracking.restart.pending in 300 ms
-  startup.answer → stays
+  startup.supplied → stays
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true
+  merge.retired → stays; descriptions.isRetiredElsewhere = true
   wait → tracking.restart.idle; says description.outdated; no restart of tracking.restart.pending
 `);
 
@@ -597,6 +607,16 @@ given('a node; membership.settled; replica.restored, state a b c a b second (2)'
     restart of tracking.restart.pending in 300 ms
 `);
 
+given('a node; membership.settled; lamps.shown', `
+  in tracking.greens.allowed & tracking.restart.idle & tracking.changeover.idle
+  startup.supplied → tracking.greens.blocked
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
+    says description.checked {allowsGreen: false}
+    descriptions.isContradicted = true
+`);
+
 given('a node; membership.settled; lamps.ready', `
   in tracking.greens.allowed & tracking.restart.idle & tracking.changeover.idle
   lamps.lost, code descriptionMismatch → tracking.restart.pending
@@ -633,14 +653,16 @@ given('a node; membership.settled; node.fileChanged', `
     restart of tracking.restart.pending in 300 ms
 `);
 
-given('an empty board; lamps.lost, code descriptionMismatch; membership.settled', `
-  in tracking.greens.allowed & tracking.restart.pending & tracking.changeover.idle
-  startup.answer → tracking.greens.blocked
+given('a node; membership.settled; startup.supplied', `
+  in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
+  startup.supplied → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
       green; restore the file, and restart the node with an empty data directory"}
-    says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true;
-      descriptions.contradictedBy = a
+`);
+
+given('a node; membership.settled; merge.retired', `
+  in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
+  merge.retired → stays
 `);
 
 given('an empty board; membership.settled; lamps.shown', `
@@ -677,13 +699,6 @@ given('an empty board; membership.settled; lamps.shown', `
       b067da1330e83f19; descriptions.objection = differs; descriptions.isWrongFile = true;
       changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}
     restart of tracking.restart.pending in 300 ms
-  startup.answer → tracking.greens.blocked
-    says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; restore the file, and restart the node with an empty data directory"}
-    says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
-    says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true;
-      descriptions.contradictedBy = a
 `);
 
 given('a node whose file has other wiring; lamps.lost, code descriptionMismatch; membership.settled', `
@@ -803,7 +818,11 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
     restart of tracking.restart.pending in 300 ms
-  startup.answer → stays
+  startup.supplied → stays
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+    descriptions.isContradicted = true
+  merge.retired → stays; descriptions.isRetiredElsewhere = true
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica.restored, state a b c a b first', `
@@ -824,6 +843,16 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
   lamps.ready → tracking.changeover.red.clearing
     timedChange = first; hasDriver = true
     clearance of tracking.changeover.red.clearing in 5000 ms
+`);
+
+given('a node; lamps.lost, code descriptionMismatch; membership.settled; lamps.shown', `
+  in tracking.greens.allowed & tracking.restart.pending & tracking.changeover.idle
+  startup.supplied → tracking.greens.blocked
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
+    says description.checked {allowsGreen: false}
+    descriptions.isContradicted = true
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; lamps.ready', `
@@ -854,6 +883,14 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; lamps.r
       redClearanceS: 2}]
 `);
 
+given('a node; lamps.lost, code descriptionMismatch; membership.settled; startup.supplied', `
+  in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
+  replica.restored → stays
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.compared = 412 characters, digest 84b384140cc33652
+`);
+
 given('a node; membership.settled; replica.committed; replica.restored, state a b c a', `
   in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
   replica.committed → stays
@@ -865,75 +902,6 @@ given('a node; membership.settled; replica.committed; replica.restored, state a 
       minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
       5, maxGreenS: 12, amberS: 4, redClearanceS: 2}]; descriptions.compared.node = b;
       descriptions.objection = differs; descriptions.isWrongFile = true
-`);
-
-given('a node; membership.settled; replica.committed; wait', `
-  in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
-  lamps.lost, code descriptionMismatch → tracking.restart.pending
-    restart of tracking.restart.pending in 300 ms
-  replica.restored → tracking.greens.allowed & tracking.restart.pending
-    says description.compared
-    says description.checked {allowsGreen: true}
-    descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
-      amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}]; descriptions.agreed.index = 0; descriptions.agreed.term = 0;
-      descriptions.compared.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}]; descriptions.objection = null; comparedAt = 300
-    restart of tracking.restart.pending in 300 ms
-  replica.committed → stays
-  replica.restored, state a b c a → stays
-    says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
-    descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.isUnverified =
-      true; descriptions.agreed.isReassigned = true; descriptions.compared.groups = [{id: p, kind:
-      vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle,
-      minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
-      5, maxGreenS: 12, amberS: 3, redClearanceS: 2}]; descriptions.compared.node = a;
-      descriptions.objection = reassigned; comparedAt = 300
-  replica.restored, state a b c a b first → tracking.restart.pending
-    says description.compared
-    descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
-      amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}]; descriptions.agreed.index = 0; descriptions.agreed.term = 0;
-      descriptions.agreed.isChangingOver = true; descriptions.compared.groups = [{id: p, kind:
-      vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle,
-      minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
-      5, maxGreenS: 12, amberS: 3, redClearanceS: 2}]; descriptions.objection = null; changeover =
-      {id: first, intersection: x, redMs: 5000, waiting: [b]}; comparedAt = 300
-    restart of tracking.restart.pending in 300 ms
-  replica.restored, state a b c a b second → tracking.restart.pending
-    says description.compared
-    descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
-      amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}]; descriptions.agreed.index = 0; descriptions.agreed.term = 0;
-      descriptions.agreed.isChangingOver = true; descriptions.compared.groups = [{id: p, kind:
-      vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle,
-      minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
-      5, maxGreenS: 12, amberS: 3, redClearanceS: 2}]; descriptions.objection = null; changeover =
-      {id: second, intersection: x, redMs: 5000, waiting: [b]}; comparedAt = 300
-    restart of tracking.restart.pending in 300 ms
-  replica.restored, state a b c a b second (2) → stays
-    says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
-    descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.isChangingOver
-      = true; changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}; comparedAt =
-      300
-  lamps.shown → stays; display = red
-  lamps.shown, lamps green → stays; display = moving
-  lamps.ready → stays; hasDriver = true
-  node.fileChanged → tracking.restart.pending
-    says description.compared
-    descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
-      redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
-      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
-      redClearanceS: 2}]
-    restart of tracking.restart.pending in 300 ms
-  startup.answer → stays
 `);
 
 given('a node; membership.settled; replica.restored, state a b c a; node.fileChanged', `
@@ -1006,7 +974,14 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
-  startup.answer → stays
+  startup.supplied → tracking.changeover.idle
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true
+    no clearance of tracking.changeover.red.clearing
+  merge.retired → tracking.changeover.idle
+    descriptions.isRetiredElsewhere = true
+    no clearance of tracking.changeover.red.clearing
   wait → tracking.changeover.red.confirming
     says replica.request {owner: description, ticket: 1, command: {kind: order.ready, intersection:
       x, node: b, incarnation: 1, change: first}}
@@ -1085,13 +1060,6 @@ given('an empty board; lamps.lost, code descriptionMismatch; membership.settled;
       b067da1330e83f19; descriptions.objection = differs; descriptions.isWrongFile = true;
       changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}
     restart of tracking.restart.pending in 300 ms
-  startup.answer → tracking.greens.blocked
-    says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; restore the file, and restart the node with an empty data directory"}
-    says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
-    says description.checked {allowsGreen: false}
-    descriptions.objection = contradicted; descriptions.isWrongFile = true;
-      descriptions.contradictedBy = a
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica.restored, state a b c a b first; lamps.ready', `
@@ -1151,7 +1119,14 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
-  startup.answer → stays
+  startup.supplied → tracking.changeover.idle
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true
+    no clearance of tracking.changeover.red.clearing
+  merge.retired → tracking.changeover.idle
+    descriptions.isRetiredElsewhere = true
+    no clearance of tracking.changeover.red.clearing
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica.restored, state a b c a b second; lamps.ready', `
@@ -1175,22 +1150,73 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
 
 given('a node; membership.settled; replica.committed; node.fileChanged; wait', `
   in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
-  node.fileChanged → tracking.restart.pending
-    says description.compared
+  lamps.lost, code descriptionMismatch → tracking.restart.pending
     restart of tracking.restart.pending in 300 ms
-`);
-
-given('a node; membership.settled; replica.committed; wait; replica.restored, state a b c a', `
-  in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
   replica.restored → tracking.greens.allowed & tracking.restart.pending
-    says description.compared
+    says description.compared {reason: "the file of b differs from the district, so it does not use
+      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
     says description.checked {allowsGreen: true}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
-      redClearanceS: 2}]; descriptions.agreed.isUnverified = null; descriptions.agreed.isReassigned
-      = null; descriptions.compared.node = b; descriptions.objection = null
+      redClearanceS: 2}]; descriptions.agreed.index = 0; descriptions.agreed.term = 0;
+      descriptions.compared.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}]; descriptions.objection = null; comparedAt = 300
     restart of tracking.restart.pending in 300 ms
+  replica.committed → stays
+  replica.restored, state a b c a → stays
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+    descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.isUnverified =
+      true; descriptions.agreed.isReassigned = true; descriptions.compared.groups = [{id: p, kind:
+      vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle,
+      minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
+      5, maxGreenS: 12, amberS: 3, redClearanceS: 2}]; descriptions.compared.node = a;
+      descriptions.objection = reassigned; comparedAt = 300
+  replica.restored, state a b c a b first → tracking.restart.pending
+    says description.compared {reason: "the file of b differs from the district, so it does not use
+      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+    descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
+      amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}]; descriptions.agreed.index = 0; descriptions.agreed.term = 0;
+      descriptions.agreed.isChangingOver = true; descriptions.compared.groups = [{id: p, kind:
+      vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle,
+      minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
+      5, maxGreenS: 12, amberS: 3, redClearanceS: 2}]; descriptions.objection = null; changeover =
+      {id: first, intersection: x, redMs: 5000, waiting: [b]}; comparedAt = 300
+    restart of tracking.restart.pending in 300 ms
+  replica.restored, state a b c a b second → tracking.restart.pending
+    says description.compared {reason: "the file of b differs from the district, so it does not use
+      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+    descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
+      amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
+      redClearanceS: 2}]; descriptions.agreed.index = 0; descriptions.agreed.term = 0;
+      descriptions.agreed.isChangingOver = true; descriptions.compared.groups = [{id: p, kind:
+      vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle,
+      minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2}, {id: r, kind: vehicle, minGreenS:
+      5, maxGreenS: 12, amberS: 3, redClearanceS: 2}]; descriptions.objection = null; changeover =
+      {id: second, intersection: x, redMs: 5000, waiting: [b]}; comparedAt = 300
+    restart of tracking.restart.pending in 300 ms
+  replica.restored, state a b c a b second (2) → stays
+    says description.compared
+    descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.isChangingOver
+      = true; changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}; comparedAt =
+      300
+  lamps.shown → stays; display = red
+  lamps.shown, lamps green → stays; display = moving
+  lamps.ready → stays; hasDriver = true
+  node.fileChanged → tracking.restart.pending
+    says description.compared
+    restart of tracking.restart.pending in 300 ms
+  startup.supplied → stays
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true; comparedAt = 300
+  merge.retired → stays; descriptions.isRetiredElsewhere = true
 `);
 
 given('a node; membership.settled; replica.restored, state a b c a; node.fileChanged; wait', `
@@ -1286,6 +1312,11 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
       4, redClearanceS: 2}]; descriptions.objection = differs; changeover.id = second; comparedAt =
       5000
     restart of tracking.restart.pending in 300 ms; no retry of tracking.changeover.red.confirming
+  startup.supplied → tracking.changeover.idle
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true; comparedAt = 5000
+    no retry of tracking.changeover.red.confirming
   wait → stays
     says replica.request {owner: description, ticket: 1, command: {kind: order.ready, intersection:
       x, node: b, incarnation: 1, change: first}}
@@ -1344,7 +1375,14 @@ given('a node; membership.settled; replica.restored, state a b c a b first; node
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
       the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
-  startup.answer → stays
+  startup.supplied → tracking.changeover.idle
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true
+    no clearance of tracking.changeover.red.clearing
+  merge.retired → tracking.changeover.idle
+    descriptions.isRetiredElsewhere = true
+    no clearance of tracking.changeover.red.clearing
 `);
 
 given('a node; membership.settled; replica.restored, state a b c a b second; lamps.ready; wait', `
@@ -1448,7 +1486,14 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}]
-  startup.answer → stays
+  startup.supplied → tracking.changeover.idle
+    says description.compared {reason: "the file of b differs from the district, so it shows no
+      green; restore the file, and restart the node with an empty data directory"}
+    descriptions.isContradicted = true; comparedAt = 300
+    no clearance of tracking.changeover.red.clearing
+  merge.retired → tracking.changeover.idle
+    descriptions.isRetiredElsewhere = true
+    no clearance of tracking.changeover.red.clearing
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica.restored, state a b c a b second; lamps.ready; wait', `

@@ -29,6 +29,7 @@ const intersection = {
 
 const starts = {
   'a node': { id: 'b', store: 'sb', timing, intersection, links: [] },
+  'a board that waits': { id: 'b', store: 'sb', timing, intersection, links: [], isWaiting: true },
   'an observer': { id: 'b', store: 'sb', timing, intersection: null, links: [], isObserver: true },
 };
 
@@ -48,7 +49,7 @@ const usual = {
   'election.elected': { type: 'election.elected', leader: 'a', term: 1 },
   'lamps.ready': { type: 'lamps.ready', boundMs: 0 },
   'replica.answered': {
-    type: 'replica.answered', owner: 'enrolment', ticket: 1, problems: [], transient: true,
+    type: 'replica.answered', owner: 'other', ticket: 1, problems: [], transient: true,
   },
   'replica.committed': {
     type: 'replica.committed', index: 1, term: 1,
@@ -68,14 +69,22 @@ const events = {
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'lamps.ready, boundMs 1': { ...usual['lamps.ready'], boundMs: 1 },
   'lamps.ready, canOverride false': { ...usual['lamps.ready'], canOverride: false },
-  'replica.answered, index 1': { ...usual['replica.answered'], index: 1 },
-  'replica.answered, owner other': { ...usual['replica.answered'], owner: 'other' },
-  'replica.answered, problems no': { ...usual['replica.answered'], problems: ['no'] },
-  'replica.answered, problems no, transient false': {
-    ...usual['replica.answered'], problems: ['no'], transient: false,
+  'replica.answered, index 1, owner enrolment': {
+    ...usual['replica.answered'], owner: 'enrolment', index: 1,
   },
-  'replica.answered, ticket 2': { ...usual['replica.answered'], ticket: 2 },
-  'replica.answered, transient false': { ...usual['replica.answered'], transient: false },
+  'replica.answered, owner enrolment': { ...usual['replica.answered'], owner: 'enrolment' },
+  'replica.answered, owner enrolment, problems no': {
+    ...usual['replica.answered'], owner: 'enrolment', problems: ['no'],
+  },
+  'replica.answered, owner enrolment, problems no, transient false': {
+    ...usual['replica.answered'], owner: 'enrolment', problems: ['no'], transient: false,
+  },
+  'replica.answered, owner enrolment, ticket 2': {
+    ...usual['replica.answered'], owner: 'enrolment', ticket: 2,
+  },
+  'replica.answered, owner enrolment, transient false': {
+    ...usual['replica.answered'], owner: 'enrolment', transient: false,
+  },
   'replica.committed, command district.admit a': {
     ...usual['replica.committed'],
     command: { kind: 'district.admit', node: 'a', store: 'sa', links: [] },
@@ -136,6 +145,11 @@ given('a node', `
   election.elected, leader b → asking
     says replica.request of 537 characters, digest a59231b4cbb31997
     retry of asking in 600 ms
+  replica.answered → stays
+  replica.answered, owner enrolment, ticket 2 → stays
+  replica.answered, index 1, owner enrolment → stays
+  replica.answered, owner enrolment, problems no → stays
+  replica.answered, owner enrolment, transient false → stays
   replica.restored → stays
   replica.restored, state a b c b → enrolled; says enrolment.enrolled
   replica.restored, state a b c b (2) → stays
@@ -145,6 +159,32 @@ given('a node', `
   replica.restored, state a b c none b → excluded
   replica.committed, command district.admit a, state none none b → excluded
   replica.committed, command district.dismiss b → stays
+  replica.answered, owner enrolment, problems no, transient false → stays
+`);
+
+given('a board that waits', `
+  starts in excluded
+  lamps.ready, canOverride false → stays; lacksOverrides = true
+  lamps.ready, boundMs 1 → stays
+  replica.restored → stays
+  replica.restored, state a b c b → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
+  replica.restored, state a b c b (2) → stays
+  replica.committed → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
+  replica.committed, command district.admit b → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
+  replica.committed, command district.admit a → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
+  replica.restored, state a b c none b → stays
+  replica.committed, command district.admit a, state none none b → stays
+  replica.committed, command district.dismiss b → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
 `);
 
 given('an observer', `
@@ -166,12 +206,12 @@ given('a node; lamps.ready, canOverride false', `
 
 given('a node; election.elected', `
   in asking
+  replica.answered, owner enrolment → stays
   replica.answered → stays
-  replica.answered, owner other → stays
-  replica.answered, ticket 2 → stays
-  replica.answered, index 1 → stays
-  replica.answered, problems no → stays
-  replica.answered, transient false → stays
+  replica.answered, owner enrolment, ticket 2 → stays
+  replica.answered, index 1, owner enrolment → stays
+  replica.answered, owner enrolment, problems no → stays
+  replica.answered, owner enrolment, transient false → stays
   replica.restored → stays
   replica.restored, state a b c b → enrolled; says enrolment.enrolled; no retry of asking
   replica.restored, state a b c b (2) → stays
@@ -181,7 +221,7 @@ given('a node; election.elected', `
   replica.restored, state a b c none b → excluded; no retry of asking
   replica.committed, command district.admit a, state none none b → excluded; no retry of asking
   replica.committed, command district.dismiss b → stays
-  replica.answered, problems no, transient false → refused
+  replica.answered, owner enrolment, problems no, transient false → refused
     says enrolment.refused {reason: no}
     no retry of asking
   wait → stays
@@ -221,26 +261,21 @@ given('a node; replica.restored, state a b c none b', `
   replica.restored → asking
     says replica.request of 537 characters, digest a59231b4cbb31997
     retry of asking in 600 ms
-  replica.restored, state a b c b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
-    retry of asking in 600 ms
   replica.restored, state a b c b (2) → asking
     says replica.request of 537 characters, digest a59231b4cbb31997
     retry of asking in 600 ms
-  replica.committed → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
-    retry of asking in 600 ms
-  replica.committed, command district.admit b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
-    retry of asking in 600 ms
-  replica.committed, command district.admit a → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
-    retry of asking in 600 ms
-  replica.restored, state a b c none b → stays
-  replica.committed, command district.admit a, state none none b → stays
-  replica.committed, command district.dismiss b → asking
-    says replica.request of 537 characters, digest a59231b4cbb31997
-    retry of asking in 600 ms
+`);
+
+given('a board that waits; lamps.ready, canOverride false', `
+  in excluded
+  lamps.ready, canOverride false → stays
+  lamps.ready, boundMs 1 → stays; lacksOverrides = false
+`);
+
+given('a board that waits; replica.restored, state a b c b', `
+  in asking
+  replica.restored → excluded; no retry of asking
+  replica.restored, state a b c b (2) → excluded; no retry of asking
 `);
 
 given('an observer; replica.restored, state a b c b (2)', `
@@ -266,10 +301,16 @@ given('a node; lamps.ready, canOverride false; replica.restored, state a b c b',
     retry of asking in 600 ms
 `);
 
-given('a node; election.elected; replica.answered, problems no, transient false', `
+given('a node; election.elected; replica.answered, owner enrolment, problems no, transient false', `
   in refused
   replica.restored → stays
   replica.committed → stays
+`);
+
+given('a board that waits; replica.restored, state a b c b × 2', `
+  in enrolled
+  replica.restored → excluded
+  replica.restored, state a b c b (2) → excluded
 `);
 
 given('an observer; replica.restored, state a b c b (2); lamps.ready, canOverride false', `

@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { mergeMachine } from '../../machines/membership/merge.ts';
+import { mergeMachine } from '../../machines/merge/merge.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
 const timing = {
@@ -76,7 +76,7 @@ const usual = {
   'merge.ask': {
     type: 'merge.ask', from: 'a', group: '2.1.z.0', incarnation: 1, bytes: 100, district: 'd',
     wanted: '2.1.m.0', reply: { host: '127.0.0.1', port: 6000 }, store: 'sa', weight: 1,
-    version: { digest: '0123456789abcdef', term: 1, index: 1 }, isLeaderless: true,
+    version: { digest: '0123456789abcdef', term: 1, index: 1 }, isLeaderless: true, follows: ['x'],
   },
   'merge.invite': {
     type: 'merge.invite', from: 'a', group: '2.1.a.0', incarnation: 1, bytes: 100, district: 'd',
@@ -91,10 +91,7 @@ const usual = {
   },
   'replica.committed': {
     type: 'replica.committed', index: 1, term: 1,
-    command: {
-      kind: 'preempt.clear', id: '(merge)',
-      merge: { direction: { group: '2.1.z.0', yields: true } },
-    },
+    command: { kind: 'merge.record', direction: { group: '2.1.z.0', yields: true } },
     state: {
       voters: [], members: [],
       merges: {
@@ -135,13 +132,14 @@ const events = {
   },
   'membership.sighted, store other': { ...usual['membership.sighted'], store: 'other' },
   'merge.ask, district other': { ...usual['merge.ask'], district: 'other' },
+  'merge.ask, follows none': { ...usual['merge.ask'], follows: [] },
   'merge.ask, from c, store sc': { ...usual['merge.ask'], from: 'c', store: 'sc' },
   'merge.ask, group 2.1.a.0': { ...usual['merge.ask'], group: '2.1.a.0' },
   'merge.ask, isLeaderless false': { ...usual['merge.ask'], isLeaderless: false },
   'merge.ask, no weight': {
     type: 'merge.ask', from: 'a', group: '2.1.z.0', incarnation: 1, bytes: 100, district: 'd',
     wanted: '2.1.m.0', reply: { host: '127.0.0.1', port: 6000 }, store: 'sa',
-    version: { digest: '0123456789abcdef', term: 1, index: 1 }, isLeaderless: true,
+    version: { digest: '0123456789abcdef', term: 1, index: 1 }, isLeaderless: true, follows: ['x'],
   },
   'merge.ask, store other': { ...usual['merge.ask'], store: 'other' },
   'merge.ask, version 0123456789abcdef 1 0': {
@@ -152,10 +150,17 @@ const events = {
   'merge.invite, district other': { ...usual['merge.invite'], district: 'other' },
   'merge.invite, from c, store sc': { ...usual['merge.invite'], from: 'c', store: 'sc' },
   'merge.invite, group 1.1.a.0': { ...usual['merge.invite'], group: '1.1.a.0' },
+  'merge.invite, part 0': { ...usual['merge.invite'], part: 0 },
+  'merge.invite, part 1': { ...usual['merge.invite'], part: 1 },
   'merge.invite, store other': { ...usual['merge.invite'], store: 'other' },
   'merge.refuse, district other': { ...usual['merge.refuse'], district: 'other' },
   'merge.refuse, from c': { ...usual['merge.refuse'], from: 'c' },
   'merge.refuse, group 1.1.a.0': { ...usual['merge.refuse'], group: '1.1.a.0' },
+  'merge.refuse, records r': {
+    ...usual['merge.refuse'],
+    records: [{ id: 'r', command: { kind: 'district.dismiss', node: 'b' }, writes: [] }],
+  },
+  'merge.refuse, unverified r': { ...usual['merge.refuse'], unverified: ['r'] },
   'merge.welcome, confirmed 0000000000000000 0 0 3 1': {
     ...usual['merge.welcome'],
     confirmed: { version: { digest: '0000000000000000', index: 0, term: 0 }, index: 3, term: 1 },
@@ -163,10 +168,6 @@ const events = {
   'merge.welcome, confirmed 293d0e34df59f94e 0 0 3 1': {
     ...usual['merge.welcome'],
     confirmed: { version: { digest: '293d0e34df59f94e', term: 0, index: 0 }, index: 3, term: 1 },
-  },
-  'merge.welcome, confirmed 9450871d9d8b3565 1 1 3 1': {
-    ...usual['merge.welcome'],
-    confirmed: { version: { digest: '9450871d9d8b3565', term: 1, index: 1 }, index: 3, term: 1 },
   },
   'merge.welcome, district other': { ...usual['merge.welcome'], district: 'other' },
   'merge.welcome, from c': { ...usual['merge.welcome'], from: 'c' },
@@ -195,7 +196,7 @@ given('a node', `
   starts in alone
     address = null; group = ""; leader = null; leaderlessSinceAt = 0; targetCluster = ""; askedAt =
       0; log = {base: null, first: 1, entries: []}; countdowns = {}; committed = {merges: {records:
-      0, directions: [], receipts: [], disputes: [], conflicts: []}, index: 0, term: 0}
+      0, directions: [], receipts: [], disputes: [], conflicts: []}, held: [], index: 0, term: 0}
   contract.changed → stays; timing.retryMs = 500
   wire.opened → stays; address = {host: 127.0.0.1, port: 6000}
   election.elected → stays; leader = b
@@ -218,7 +219,8 @@ given('a node with an order', `
     stored = null; address = null; group = ""; leader = null; leaderlessSinceAt = 0; targetCluster =
       ""; askedAt = 0; log = {base: null, first: 1, entries: [{term: 1, command: {kind: order.give,
       intersection: x, order: dark, allowsAbsent: true}}]}; countdowns = {}; committed = {merges:
-      {records: 0, directions: [], receipts: [], disputes: [], conflicts: []}, index: 0, term: 0}
+      {records: 0, directions: [], receipts: [], disputes: [], conflicts: []}, held: [], index: 0,
+      term: 0}
 `);
 
 given('a node with too much to hand over', `
@@ -226,7 +228,8 @@ given('a node with too much to hand over', `
     stored = null; address = null; group = ""; leader = null; leaderlessSinceAt = 0; targetCluster =
       ""; askedAt = 0; log = {base: null, first: 1, entries: [{term: 1, command: {kind: order.give,
       intersection: x, order: dark, allowsAbsent: true}}]}; countdowns = {}; committed = {merges:
-      {records: 0, directions: [], receipts: [], disputes: [], conflicts: []}, index: 0, term: 0}
+      {records: 0, directions: [], receipts: [], disputes: [], conflicts: []}, held: [], index: 0,
+      term: 0}
 `);
 
 given('a node; wire.opened', `
@@ -256,15 +259,19 @@ given('a node; genesis.formed', `
   merge.ask, weight 0 → stays
   merge.ask, version 0123456789abcdef 1 0 → stays
   merge.ask, isLeaderless false → stays
+  merge.ask, follows none → stays
   merge.invite → stays
   merge.invite, from c, store sc → stays
   merge.invite, group 1.1.a.0 → stays
   merge.invite, district other → stays
   merge.invite, store other → stays
+  merge.invite, part 0 → stays
   merge.refuse → stays
-  merge.refuse, district other → stays
-  merge.refuse, group 1.1.a.0 → stays
   merge.refuse, from c → stays
+  merge.refuse, group 1.1.a.0 → stays
+  merge.refuse, district other → stays
+  merge.refuse, records r → stays
+  merge.refuse, unverified r → stays
   merge.welcome → stays
   merge.welcome, from c → stays
   merge.welcome, group 1.1.a.0 → stays
@@ -303,6 +310,7 @@ given('a node; election.elected; genesis.formed', `
   merge.ask, isLeaderless false → stays
     says replica.request {owner: merge, ticket: 1, command: {kind: preempt.clear, id: "(merge)",
       merge: {direction: {group: 2.1.z.0, yields: true}}}}
+  merge.ask, follows none → stays
 `);
 
 given('a node; genesis.formed; membership.sighted', `
@@ -316,19 +324,29 @@ given('a node; genesis.formed; membership.sighted', `
   merge.ask, weight 0 → stays
   merge.ask, version 0123456789abcdef 1 0 → stays
   merge.ask, isLeaderless false → stays
+  merge.ask, follows none → stays
   merge.invite → offering; retry of offering in 600 ms; no retry of asking
   merge.invite, from c, store sc → offering; retry of offering in 600 ms; no retry of asking
   merge.invite, group 1.1.a.0 → stays
   merge.invite, district other → offering; retry of offering in 600 ms; no retry of asking
   merge.invite, store other → offering; retry of offering in 600 ms; no retry of asking
+  merge.invite, part 0 → offering; retry of offering in 600 ms; no retry of asking
   merge.refuse → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
-  merge.refuse, district other → stays
+  merge.refuse, from c → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.refuse, group 1.1.a.0 → stays
-  merge.refuse, from c → stays
+  merge.refuse, district other → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+  merge.refuse, records r → stays
+    says storage.write {owner: merge, ticket: 2, puts: [{key: retired, value: true}], removes: []}
+    says merge.retired
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+  merge.refuse, unverified r → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.welcome → yielding
@@ -376,20 +394,20 @@ given('a node with an order; genesis.formed; membership.sighted', `
 given('a node with too much to hand over; genesis.formed; membership.sighted', `
   in asking
   merge.invite → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.invite, from c, store sc → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.invite, district other → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
     says clock.wake {id: merge:unblock, atMs: 20000}
   merge.invite, store other → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
     says clock.wake {id: merge:unblock, atMs: 20000}
 `);
 
@@ -397,7 +415,7 @@ given('a node; wire.opened; election.elected; genesis.formed', `
   in watching
   merge.ask → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.invite {district: d, store:
-      "", reply: {host: 127.0.0.1, port: 6000}}}
+      "", reply: {host: 127.0.0.1, port: 6000}, part: 0}}
   merge.ask, no weight → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.welcome {district: d}}
 `);
@@ -405,9 +423,12 @@ given('a node; wire.opened; election.elected; genesis.formed', `
 given('a node; wire.opened; genesis.formed; membership.sighted', `
   in asking
   merge.invite → offering
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.offer {district: d, wanted:
-      2.1.a.0, store: sa, reply: {host: 127.0.0.1, port: 6000}, version: {digest: 293d0e34df59f94e,
-      term: 0, index: 0}, state: {voters: [], members: []}, countdowns: {}}}
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.offer {district: d, store: sa,
+      reply: {host: 127.0.0.1, port: 6000}, version: {digest: 293d0e34df59f94e, term: 0, index: 0},
+      wanted: 2.1.a.0, state: {voters: [], members: []}, countdowns: {}}}
+    retry of offering in 600 ms; no retry of asking
+  merge.invite, part 0 → offering
+    says wire.send of 304 characters, digest b7914e0d8ef0197f
     retry of offering in 600 ms; no retry of asking
 `);
 
@@ -423,20 +444,36 @@ given('a node; election.elected; genesis.formed; membership.sighted', `
   merge.ask, isLeaderless false → stays
     says replica.request {owner: merge, ticket: 1, command: {kind: preempt.clear, id: "(merge)",
       merge: {direction: {group: 2.1.z.0, yields: true}}}}
+  merge.ask, follows none → stays
 `);
 
 given('a node; genesis.formed; membership.sighted; merge.invite', `
   in offering
+  merge.invite → stays
+  merge.invite, from c, store sc → stays
+  merge.invite, group 1.1.a.0 → stays
+  merge.invite, district other → stays
+  merge.invite, store other → stays
+  merge.invite, part 0 → stays
+  merge.invite, part 1 → stays; retry of offering in 600 ms
   merge.refuse → watching
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
     no retry of offering
-  merge.refuse, district other → watching
+  merge.refuse, from c → watching
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
     no retry of offering
   merge.refuse, group 1.1.a.0 → stays
-  merge.refuse, from c → watching
+  merge.refuse, district other → watching
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+    no retry of offering
+  merge.refuse, records r → watching
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+    no retry of offering
+  merge.refuse, unverified r → watching
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
     no retry of offering
@@ -469,7 +506,7 @@ given('a node with an order; wire.opened; election.elected; genesis.formed', `
     says replica.request {owner: merge, ticket: 1, command: {kind: preempt.clear, id: "(merge)",
       merge: {direction: {group: 2.1.z.0, yields: false}}}}
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.invite {district: d, store:
-      sb, reply: {host: 127.0.0.1, port: 6000}}}
+      sb, reply: {host: 127.0.0.1, port: 6000}, part: 0}}
 `);
 
 given('a node with an order; genesis.formed; membership.sighted; merge.invite', `
@@ -490,59 +527,6 @@ given('a node; genesis.formed; membership.sighted; merge.refuse; merge.welcome',
   wait → stays; says merge.unblocked
 `);
 
-given('a node with too much to hand over; genesis.formed; membership.sighted; stall 10000; merge.invite; wait', `
-  in watching
-  membership.sighted → asking; askedAt = 10000; retry of asking in 600 ms
-  membership.sighted, group 2.1.z.0 → asking
-    targetCluster = 2.1.z.0; askedAt = 10000
-    retry of asking in 600 ms
-  membership.sighted, group 1.1.a.0 → stays
-    says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: start its
-      voters, or run \\"greenwave recover\\" again"}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.invite → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.invite, from c, store sc → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.invite, district other → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.invite, store other → stays
-    says merge.blocked {group: 2.1.a.0, reason: "the state is too large to hand over: give up one of
-      the two clusters, as docs/operate/networks.md describes"}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.refuse → stays
-    says merge.blocked {group: 2.1.a.0, reason: a reason}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.refuse, district other → stays
-    says merge.blocked {group: 2.1.a.0, reason: a reason}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.refuse, from c → stays
-    says merge.blocked {group: 2.1.a.0, reason: a reason}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.welcome → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.welcome, from c → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.welcome, district other → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 30000}
-  merge.welcome, confirmed 9450871d9d8b3565 1 1 3 1 → yielding
-    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
-      []}}, {key: carried, value: {orders: [{intersection: x, order: dark}], index: 3, term: 1}},
-      {key: orders, value: {}}]}
-`);
-
 given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000 × 2; election.elected', `
   in offering
   election.lost → stays; leader = null; leaderlessSinceAt = 20000
@@ -550,10 +534,79 @@ given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000 × 
 
 given('a node; genesis.formed; membership.sighted; merge.refuse; merge.invite; wait × 2', `
   in watching
+  membership.sighted → asking; askedAt = 1200; retry of asking in 600 ms
   merge.invite → offering; retry of offering in 600 ms
   merge.invite, from c, store sc → offering; retry of offering in 600 ms
   merge.invite, district other → offering; retry of offering in 600 ms
   merge.invite, store other → offering; retry of offering in 600 ms
+  merge.invite, part 0 → offering; retry of offering in 600 ms
+  merge.refuse → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.refuse, from c → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.refuse, district other → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.refuse, records r → stays
+    says storage.write {owner: merge, ticket: 2, puts: [{key: retired, value: true}], removes: []}
+    says merge.retired
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.refuse, unverified r → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.welcome, confirmed 293d0e34df59f94e 0 0 3 1 → yielding
+    says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
+      []}}, {key: carried, value: {orders: [], index: 3, term: 1}}, {key: orders, value: {}}]}
+`);
+
+given('a node; genesis.formed; membership.sighted; stall 10000; merge.refuse; stall 10000; wait', `
+  in watching
+  membership.sighted, group 2.1.z.0 → asking
+    targetCluster = 2.1.z.0; askedAt = 20000
+    retry of asking in 600 ms
+  membership.sighted, group 1.1.a.0 → stays
+    says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: start its
+      voters, or run \\"greenwave recover\\" again"}
+    says clock.wake {id: merge:unblock, atMs: 40000}
+`);
+
+given('a node with an order; genesis.formed; membership.sighted; merge.refuse; merge.invite; wait × 2', `
+  in watching
+  merge.welcome → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.welcome, from c → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.welcome, district other → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+`);
+
+given('a node with too much to hand over; genesis.formed; membership.sighted; merge.invite; merge.invite, part 0; wait × 2', `
+  in watching
+  merge.invite → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.invite, from c, store sc → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.invite, district other → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+  merge.invite, store other → stays
+    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
+      this one: upgrade its nodes}
+    says clock.wake {id: merge:unblock, atMs: 21200}
 `);
 
 given('a node; genesis.formed; membership.sighted; stall 10000; merge.refuse; stall 10000; wait; wire.opened', `
@@ -564,8 +617,11 @@ given('a node; genesis.formed; membership.sighted; stall 10000; merge.refuse; st
     askedAt = 20000
     retry of asking in 600 ms
   merge.invite → offering
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.offer {district: d, wanted:
-      2.1.a.0, store: sa, reply: {host: 127.0.0.1, port: 6000}, version: {digest: 293d0e34df59f94e,
-      term: 0, index: 0}, state: {voters: [], members: []}, countdowns: {}}}
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.offer {district: d, store: sa,
+      reply: {host: 127.0.0.1, port: 6000}, version: {digest: 293d0e34df59f94e, term: 0, index: 0},
+      wanted: 2.1.a.0, state: {voters: [], members: []}, countdowns: {}}}
+    retry of offering in 600 ms
+  merge.invite, part 0 → offering
+    says wire.send of 304 characters, digest b7914e0d8ef0197f
     retry of offering in 600 ms
 `);

@@ -45,6 +45,10 @@ const usual = {
       members: [], orders: [{ intersection: 'x', order: 'flash' }],
     },
   },
+  'startup.supplied': {
+    type: 'startup.supplied', orders: [{ intersection: 'x', order: 'flash' }],
+    isContradicted: false,
+  },
 };
 const events = {
   ...usual,
@@ -78,8 +82,8 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in starting
-    orders = []; isCaughtUp = true; running = {}; savedAt = 0; graceMs = null; activeOrders = [];
-      doubtfulOrders = []
+    orders = []; isCaughtUp = true; supplied = []; running = {}; savedAt = 0; graceMs = null;
+      activeOrders = []; doubtfulOrders = []
   membership.settled → following
   clock.due → stays
   clock.due, atMs 1 → stays
@@ -89,14 +93,15 @@ given('a node', `
   replica.committed, command order.end, index 4, state none none none → stays
   replica.committed, command term.open, index 5, state none none none → stays
   replica.restored → stays; orders = [{intersection: x, order: flash}]
+  startup.supplied → stays
   clock.told → stays
   clock.told, wallMs 200000 → stays
 `);
 
 given('a restarted node', `
   starts in starting
-    orders = [{intersection: x, order: flash}]; isCaughtUp = false; running = {}; savedAt = 0;
-      graceMs = null; activeOrders = []; doubtfulOrders = []
+    orders = [{intersection: x, order: flash}]; isCaughtUp = false; supplied = []; running = {};
+      savedAt = 0; graceMs = null; activeOrders = []; doubtfulOrders = []
   membership.settled → following
     says orders.changed {orders: [{intersection: x, order: flash}]}
     activeOrders = [{intersection: x, order: flash}]
@@ -110,8 +115,8 @@ given('a restarted node', `
 
 given('a node without lamps', `
   starts in idle
-    orders = []; isCaughtUp = true; running = {}; savedAt = 0; graceMs = null; activeOrders = [];
-      doubtfulOrders = []
+    orders = []; isCaughtUp = true; supplied = []; running = {}; savedAt = 0; graceMs = null;
+      activeOrders = []; doubtfulOrders = []
 `);
 
 given('a node; membership.settled', `
@@ -129,6 +134,9 @@ given('a node; membership.settled', `
   replica.restored → stays
     says orders.changed {orders: [{intersection: x, order: flash}]}
     orders = [{intersection: x, order: flash}]; activeOrders = [{intersection: x, order: flash}]
+  startup.supplied → stays
+    says orders.changed {orders: [{intersection: x, order: flash}]}
+    supplied = [{intersection: x, order: flash}]; activeOrders = [{intersection: x, order: flash}]
   clock.told → stays
 `);
 
@@ -154,6 +162,7 @@ given('a restarted node; membership.settled', `
 
 given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500', `
   in following
+  startup.supplied → stays; says clock.ask; supplied = [{intersection: x, order: flash}]
   clock.told → stays
     says storage.write {owner: orders, ticket: 1, puts: [{key: orders, value: {flash 150000 50000 :
       50000}}], removes: []}
@@ -170,6 +179,11 @@ given('a node; membership.settled; replica.committed, command order.give, state 
     running.flash 150000 50000  = {endsAt: 50000}; activeOrders = [{intersection: x, order: flash,
       untilMs: 150000, forMs: 50000}]; doubtfulOrders = [{intersection: x, order: flash, untilMs:
       150000, forMs: 50000}]
+`);
+
+given('a node; membership.settled; startup.supplied', `
+  in following
+  startup.supplied → stays
 `);
 
 given('a restarted node; membership.settled; replica.committed, command order.give, state none none x flash 1500', `
@@ -197,7 +211,18 @@ given('a node; membership.settled; replica.committed, command order.give, state 
   wait → stays; says clock.ask
 `);
 
-given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500; clock.told, wallMs 200000', `
+given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500; clock.told; wait', `
+  in following
+  clock.told, wallMs 200000 → stays
+    says storage.write {owner: orders, ticket: 1, puts: [{key: orders, value: {flash 150000 50000 :
+      45000}}], removes: []}
+    says clock.wake {id: orders:look, atMs: 10000}
+    says orders.doubted {orders: [{intersection: x, order: flash, untilMs: 150000, forMs: 50000}]}
+    savedAt = 5000; doubtfulOrders = [{intersection: x, order: flash, untilMs: 150000, forMs:
+      50000}]
+`);
+
+given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500; clock.told; wait; clock.told, wallMs 200000', `
   in following
   replica.committed → stays
     says storage.write {owner: orders, ticket: 1, puts: [{key: orders, value: {}}], removes: []}
@@ -213,18 +238,7 @@ given('a node; membership.settled; replica.committed, command order.give, state 
       [{intersection: x, order: flash}]; doubtfulOrders = []
 `);
 
-given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500; clock.told; replica.committed', `
+given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500; clock.told; wait; clock.told, wallMs 200000; replica.committed', `
   in following
   wait → stays
-`);
-
-given('a node; membership.settled; replica.committed, command order.give, state none none x flash 1500; clock.told; wait', `
-  in following
-  clock.told, wallMs 200000 → stays
-    says storage.write {owner: orders, ticket: 1, puts: [{key: orders, value: {flash 150000 50000 :
-      45000}}], removes: []}
-    says clock.wake {id: orders:look, atMs: 10000}
-    says orders.doubted {orders: [{intersection: x, order: flash, untilMs: 150000, forMs: 50000}]}
-    savedAt = 5000; doubtfulOrders = [{intersection: x, order: flash, untilMs: 150000, forMs:
-      50000}]
 `);

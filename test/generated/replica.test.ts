@@ -84,6 +84,12 @@ const usual = {
     version: { digest: '0000000000000000', term: 1, index: 1 }, state: { voters: [], members: [] },
     countdowns: {}, from: 'z', group: 'g', incarnation: 1, bytes: 100,
   },
+  'merge.part': {
+    type: 'merge.part', district: 'd', store: 'sb', leader: { host: 'h', port: 2 },
+    reply: { host: 'h', port: 1 }, version: { digest: '0000000000000000', term: 1, index: 1 },
+    part: 0, isLast: false, records: [], roster: [], history: [], from: 'z', group: 'g',
+    incarnation: 1, bytes: 100,
+  },
   'node.stopping': { type: 'node.stopping' },
   'replica.ack': {
     type: 'replica.ack', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, store: 'sa',
@@ -382,19 +388,25 @@ given('a node; genesis.formed', `
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 1; leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b}}]; matched
-      = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
+    term = 1; leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket:
+      1, index: 1}]
   election.elected, term 0 → primary
     says replica.appended {index: 1, term: 0, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 0,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term: 0}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 0, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 0, command: {kind: term.open, leader: b}}], commit: 0}}
-    leader = b; log.entries = [{term: 0, command: {kind: term.open, leader: b}}]; matched = 1; sent
-      = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
+      [{term: 0, command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term:
+      0}}}], commit: 0}}
+    leader = b; log.entries = [{term: 0, command: {kind: term.open, leader: b, origin: {cluster:
+      8f457a26aad5b8e8, term: 0}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index:
+      1}]
   election.elected, term -1 → stays
   election.elected, leader a → stays; term = 1; leader = a
   election.elected, leader a, term 0 → stays; leader = a
@@ -424,7 +436,7 @@ given('a node; genesis.formed', `
     says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 0,
       command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000001, until: "log/~"}]}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     leader = a; log.entries = [{term: 0, command: {kind: term.open, leader: a}}]; commit = 1;
       matched = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
@@ -446,7 +458,7 @@ given('a node; genesis.formed', `
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
       command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000001, until: "log/~"}]}
-    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     term = 1; leader = c; log.entries = [{term: 1, command: {kind: term.open, leader: a}}]; commit =
       1; matched = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
@@ -471,20 +483,26 @@ given('a node; genesis.formed, no voters', `
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 1; leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b}}]; matched
-      = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
+    term = 1; leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket:
+      1, index: 1}]
     no retry of catchingUp
   election.elected, term 0 → primary
     says replica.appended {index: 1, term: 0, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 0,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term: 0}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 0, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 0, command: {kind: term.open, leader: b}}], commit: 0}}
-    leader = b; log.entries = [{term: 0, command: {kind: term.open, leader: b}}]; matched = 1; sent
-      = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
+      [{term: 0, command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term:
+      0}}}], commit: 0}}
+    leader = b; log.entries = [{term: 0, command: {kind: term.open, leader: b, origin: {cluster:
+      8f457a26aad5b8e8, term: 0}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index:
+      1}]
     no retry of catchingUp
   election.elected, term -1 → stays
   election.elected, leader a → stays
@@ -508,6 +526,7 @@ given('a node; genesis.formed, no voters', `
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [no leader is known], transient: true}
   merge.offer → stays
+  merge.part → stays
   replica.chunk → stays
   replica.chunk, data {"voters":[{"node":" → stays
   replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, → stays
@@ -539,21 +558,27 @@ given('a node; genesis.formed; election.elected', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command:
-      {kind: term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1,
-      index: 1}, {ticket: 2, index: 2}]
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      2}}}], commit: 0}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1},
-      {ticket: 2, index: 2}]
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]
   election.elected, term 0 → stays
   election.elected, leader a, term 2 → backup
     says replica.appended {index: 1, term: 1, matched: 0, commit: 0}
@@ -572,10 +597,12 @@ given('a node; genesis.formed; election.elected', `
   replica.ack, index 2 → stays
   replica.nack, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.nack, from c, no lost, term 1 → stays
     says wire.send {to: c, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.nack, no lost, term 2 → stays
   replica.nack, index 1, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
@@ -586,7 +613,8 @@ given('a node; genesis.formed; election.elected', `
       run \\"greenwave recover\\" on its store", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
       total: 103, data:
@@ -595,7 +623,8 @@ given('a node; genesis.formed; election.elected', `
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}
   node.stopping → draining.waiting
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
     drain of draining.waiting in 250 ms
   replica.request → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
@@ -605,20 +634,26 @@ given('a node; genesis.formed; election.elected', `
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [{term: 1, command: {kind: district.admit, node: z, store: sz, links: []}}], commit: 0}}
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      district.admit, node: z, store: sz, links: []}}]; matched = 2; sent = 2; ticket = 2; writes =
-      [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: district.admit, node: z, store: sz,
+      links: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1}, {ticket: 2,
+      index: 2}]
   merge.offer → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
-    says storage.write of 325 characters, digest 5d2ada7745a219c0
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
+      command: {kind: merge.record, receipts: [{group: g, digest: "0000000000000000", term: 1,
+      index: 1, items: []}]}}}], removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: preempt.clear, id: "(merge)", merge: {receipts: [{group: g, digest:
-      "0000000000000000", term: 1, index: 1, items: []}], disputes: [], conflicts: [], retired:
-      []}}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      preempt.clear, id: "(merge)", merge: {receipts: [{group: g, digest: "0000000000000000", term:
-      1, index: 1, items: []}], disputes: [], conflicts: [], retired: []}}}]; matched = 2; sent = 2;
-      ticket = 2; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
+      [{term: 1, command: {kind: merge.record, receipts: [{group: g, digest: "0000000000000000",
+      term: 1, index: 1, items: []}]}}], commit: 0}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: merge.record, receipts: [{group: g,
+      digest: "0000000000000000", term: 1, index: 1, items: []}]}}]; matched = 2; sent = 2; ticket =
+      2; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
+  merge.part → stays
+    says wire.send {to: {host: h, port: 1}, message: merge.invite {district: d, store: sb, reply:
+      {host: h, port: 2}, part: 1}}
+    transfer = {from: z, digest: "0000000000000000", part: 0, term: 1, at: 0}
 `);
 
 given('a node; genesis.formed; election.elected, leader a', `
@@ -647,7 +682,7 @@ given('a node; genesis.formed; election.elected, leader a', `
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
       command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000001, until: "log/~"}]}
-    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     log.entries = [{term: 1, command: {kind: term.open, leader: a}}]; commit = 1; matched = 1;
       ticket = 1; writes = [{ticket: 1, index: 1}]
@@ -698,7 +733,7 @@ given('a node; genesis.formed; replica.prepare', `
     says replica.appended {index: 2, term: 0, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 0,
       command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     term = 1; log.entries = [{term: 0, command: {kind: term.open, leader: a}}, {term: 0, command:
       {kind: term.open, leader: a}}]; commit = 1; matched = 2; ticket = 2; writes = [{ticket: 1,
@@ -706,17 +741,17 @@ given('a node; genesis.formed; replica.prepare', `
   replica.prepare, commit 1 → stays
     says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
     says wire.send {to: a, message: replica.ack {term: 0, store: sb, index: 0}}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     commit = 1
   replica.prepare, commit 1, entries none, prevIndex 1 → stays
     says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     commit = 1
   detector.beat, commit 1, index 1 → stays
     says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     commit = 1
   detector.beat, commit 1, index 1, term 1 → stays
@@ -725,7 +760,7 @@ given('a node; genesis.formed; replica.prepare', `
     term = 1; matched = 0; nackedAt = 0
   detector.beat, commit 1, index 2 → stays
     says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 0, command: {kind: term.open, leader: a}, state:
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     says wire.send {to: a, message: replica.nack {term: 0, index: 1}}
     commit = 1; nackedAt = 0
@@ -751,7 +786,8 @@ given('a node; genesis.formed, no voters; election.elected', `
   in primary
   node.stopping → draining.drained
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
     says replica.drained {holders: []}
 `);
 
@@ -819,24 +855,26 @@ given('a node; genesis.formed; election.elected × 2', `
   in primary
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command:
-      {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open, leader: b}}]; matched = 3
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 3
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}, {term: 1, command: {kind: term.open, leader: b}}]; matched = 3
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 3
   replica.request → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 3}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}, {term: 1, command: {kind: district.admit, node: z, store: sz, links:
-      []}}]; matched = 3
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: district.admit, node: z,
+      store: sz, links: []}}]; matched = 3
   merge.offer → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}, {term: 1, command: {kind: preempt.clear, id: "(merge)", merge:
-      {receipts: [{group: g, digest: "0000000000000000", term: 1, index: 1, items: []}], disputes:
-      [], conflicts: [], retired: []}}}]; matched = 3
+    log.entries = 316 characters, digest 9dbd2ce2e4a3f06b; matched = 3
 `);
 
 given('a node; genesis.formed; election.elected; node.stopping', `
@@ -864,28 +902,36 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open,
-      leader: b}}], commit: 0}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command:
-      {kind: term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1,
-      index: 1}, {ticket: 2, index: 2}]
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      term: 2}}}], commit: 0}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]
     drain of draining.waiting in 250 ms
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1},
-      {ticket: 2, index: 2}]
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      term: 1}}}], commit: 0}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]
     drain of draining.waiting in 250 ms
   election.elected, term 0 → stays
   election.elected, leader a, term 2 → backup
@@ -922,10 +968,12 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.ack, index 2 → stays
   replica.nack, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.nack, from c, no lost, term 1 → stays
     says wire.send {to: c, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.nack, no lost, term 2 → stays
   replica.nack, index 1, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
@@ -936,7 +984,8 @@ given('a node; genesis.formed; election.elected; node.stopping', `
       run \\"greenwave recover\\" on its store", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
       total: 103, data:
@@ -953,6 +1002,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
     says replica.answered {owner: x, ticket: 1, problems: [this node is not the leader], transient:
       true}
   merge.offer → stays
+  merge.part → stays
   replica.chunk, index 2, term 1 → stays
   replica.chunk, data {"voters":[{"node":", index 2, term 1 → stays
   replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (3) → stays
@@ -968,9 +1018,7 @@ given('a node; genesis.formed; election.elected; replica.request', `
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
       index: 3}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      district.admit, node: z, store: sz, links: []}}, {term: 1, command: {kind: district.dismiss,
-      node: z}}]; matched = 3
+    log.entries = 317 characters, digest ace817c4c83e12ab; matched = 4
 `);
 
 given('a node; genesis.formed, no voters; election.elected; node.stopping', `
@@ -980,29 +1028,37 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: b77f050f1c5a572b, term: 2}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: b77f050f1c5a572b, term:
+      2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open,
-      leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: b77f050f1c5a572b,
+      term: 2}}}], commit: 0}}
     says replica.drained {holders: []}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command:
-      {kind: term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1,
-      index: 1}, {ticket: 2, index: 2}]
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: b77f050f1c5a572b, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 9107b82e70839a38, term: 1}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 9107b82e70839a38, term:
+      1}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: 9107b82e70839a38,
+      term: 1}}}], commit: 0}}
     says replica.drained {holders: []}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1},
-      {ticket: 2, index: 2}]
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 9107b82e70839a38, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]
   election.elected, term 0 → stays
   replica.ack, from c, store sc → stays; followers.c = {store: sc, match: 1, beatIndex: -1}
   replica.ack, term 2 → stays
@@ -1010,7 +1066,8 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
   replica.ack, index 2 → stays
   replica.nack, from c, no lost, term 1 → stays
     says wire.send {to: c, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
   replica.nack, no lost, term 2 → stays
   replica.nack, index 1, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
@@ -1021,7 +1078,8 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
       run \\"greenwave recover\\" on its store", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
 `);
 
 given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, from c, term 1; replica.prepare, commit 1, entries 2 term.open, term 2', `
@@ -1039,19 +1097,25 @@ given('a node; genesis.formed; election.elected, leader a; replica.request', `
   election.elected, term 2 → primary
     says replica.appended {index: 1, term: 2, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term: 2}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 2; leader = b; log.entries = [{term: 2, command: {kind: term.open, leader: b}}]; matched
-      = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index: 1}]; asked = []
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term:
+      2}}}], commit: 0}}
+    term = 2; leader = b; log.entries = [{term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 80929f18ab7b4a06, term: 2}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket:
+      2, index: 1}]; asked = []
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b}}]; matched = 1; sent
-      = 1; ticket = 2; writes = [{ticket: 2, index: 1}]; asked = []
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
+    leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
+      1}]; asked = []
   replica.answer → stays
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 3}
     asked = []
@@ -1061,16 +1125,17 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1', `
   in primary
   replica.ack → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: b}, state:
-      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed of 317 characters, digest d1656a3bf2e21999
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
-    commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
+    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+      conflicts: []}; commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
 `);
 
 given('a restarted node; genesis.formed; election.elected; merge.offer', `
   in primary
   merge.offer → stays
+  merge.part → stays
 `);
 
 given('a restarted node; genesis.formed; election.elected, leader a; replica.chunk, data {"voters":[{"node":", term 1', `
@@ -1126,19 +1191,19 @@ given('a node; genesis.formed; election.elected × 2; node.stopping', `
   in draining.waiting
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}, {term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command:
-      {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open, leader: b}}]; matched = 3
+    says wire.send of 390 characters, digest 430db8f67ab6ec60
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 3
     drain of draining.waiting in 250 ms
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}, {term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}, {term: 1, command: {kind: term.open, leader: b}}]; matched = 3
+    says wire.send of 390 characters, digest 71b229c9ea16fa8b
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 3
     drain of draining.waiting in 250 ms
 `);
 
@@ -1146,12 +1211,12 @@ given('a node; genesis.formed; election.elected; node.stopping; storage.written,
   in draining.waiting
   replica.ack → draining.drained
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: b}, state:
-      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed of 317 characters, digest d1656a3bf2e21999
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
     says replica.drained {holders: [a]}
-    commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
+    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+      conflicts: []}; commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
     no drain of draining.waiting
 `);
 
@@ -1160,93 +1225,103 @@ given('a node; genesis.formed; election.elected; node.stopping; detector.beat, c
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open,
-      leader: b}}], commit: 0}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command:
-      {kind: term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1,
-      index: 1}, {ticket: 2, index: 2}]; followers.b = null
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      term: 2}}}], commit: 0}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]; followers.b = null
     drain of draining.waiting in 250 ms
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1},
-      {ticket: 2, index: 2}]; followers.b = null
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      term: 1}}}], commit: 0}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]; followers.b = null
     drain of draining.waiting in 250 ms
   detector.beat, commit 1, from b, index 1, leader b, store sb, t → stays
     says wire.send {to: b, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
 `);
 
 given('a node; genesis.formed; election.elected; node.stopping; replica.ack', `
   in draining.drained
   storage.written, ticket 1 → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: b}, state:
-      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed of 317 characters, digest d1656a3bf2e21999
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
-    commit = 1; durable = 1; writes = []
+    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+      conflicts: []}; commit = 1; durable = 1; writes = []
   election.elected, term 2 → draining.waiting
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open,
-      leader: b}}], commit: 0}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command:
-      {kind: term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1,
-      index: 1}, {ticket: 2, index: 2}]; followers.a = null
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      term: 2}}}], commit: 0}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      1, index: 1}, {ticket: 2, index: 2}]; followers.a = null
     drain of draining.waiting in 250 ms
   replica.ack, from c, store sc → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed {index: 1, term: 1, command: {kind: term.open, leader: b}, state:
-      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says replica.committed of 317 characters, digest d1656a3bf2e21999
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
-    commit = 1; followers.c = {store: sc, match: 1, beatIndex: -1}
+    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+      conflicts: []}; commit = 1; followers.c = {store: sc, match: 1, beatIndex: -1}
 `);
 
 given('a node; genesis.formed, no voters; election.elected; node.stopping; election.elected', `
   in draining.drained
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}, {term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
+    says wire.send of 390 characters, digest e3b71a1ba62bfa19
     says replica.drained {holders: []}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command:
-      {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open, leader: b}}]; matched = 3
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 9107b82e70839a38, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: 4b1fd729a666ff68, term: 2}}}]; matched = 3
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}, {term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
+    says wire.send of 390 characters, digest 253d81d6a7c268ec
     says replica.drained {holders: []}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}, {term: 1, command: {kind: term.open, leader: b}}]; matched = 3
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 9107b82e70839a38, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: 507226165905f93b, term: 1}}}]; matched = 3
 `);
 
 given('a node; genesis.formed; election.elected; replica.request × 2', `
   in primary
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 4}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      district.admit, node: z, store: sz, links: []}}, {term: 1, command: {kind: district.admit,
-      node: z, store: sz, links: []}}, {term: 1, command: {kind: district.admit, node: z, store: sz,
-      links: []}}]; matched = 4
+    log.entries = 321 characters, digest 8f57c5e0f450a583; matched = 4
 `);
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack', `
@@ -1255,21 +1330,27 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 1}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 2, command:
-      {kind: term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 2,
-      index: 2}]; followers.a = null
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      2}}}], commit: 1}}
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      2, index: 2}]; followers.a = null
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 1}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 2, index: 2}];
-      followers.a = null
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 1}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      2, index: 2}]; followers.a = null
   election.elected, leader a, term 2 → backup; term = 2; leader = a
   election.elected, leader a → backup; leader = a
   node.stopping → draining.drained; says replica.drained {holders: [a]}
@@ -1290,20 +1371,26 @@ given('a restarted node; genesis.formed; election.elected, leader a; replica.chu
   election.elected, term 2 → primary
     says replica.appended {index: 1, term: 2, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 2,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term: 2}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 2; leader = b; log.entries = [{term: 2, command: {kind: term.open, leader: b}}]; matched
-      = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index: 1}]; asked = []
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term:
+      2}}}], commit: 0}}
+    term = 2; leader = b; log.entries = [{term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: 80929f18ab7b4a06, term: 2}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket:
+      2, index: 1}]; asked = []
     no retry of catchingUp
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b}}]; matched = 1; sent
-      = 1; ticket = 2; writes = [{ticket: 2, index: 1}]; asked = []
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      1}}}], commit: 0}}
+    leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
+      1}]; asked = []
     no retry of catchingUp
 `);
 
@@ -1319,7 +1406,7 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
   replica.propose, command district.dismiss z, ticket 2 → stays
     says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
       index: 5}}
-    log.entries = 330 characters, digest 5b6384d0a8b34d7a; matched = 5
+    log.entries = 467 characters, digest a2c558761e71ab2f; matched = 6
   election.advanced, term 2 → backup
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write of 316 characters, digest a2144fe59adc5d5e
@@ -1333,10 +1420,10 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
       4}]
   election.elected, term 2 → stays
     says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
-    term = 2; log.entries = 325 characters, digest 33133ecd609f8402; matched = 5; sent = 4
+    term = 2; log.entries = 417 characters, digest 7aa936f6a27bc954; matched = 5; sent = 4
   election.elected → stays
     says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
-    log.entries = 325 characters, digest 6b0faf8f86bc74bf; matched = 5; sent = 4
+    log.entries = 417 characters, digest 44716efea32a28be; matched = 5; sent = 4
   election.elected, leader a, term 2 → backup
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write of 316 characters, digest a2144fe59adc5d5e
@@ -1357,7 +1444,7 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
   node.stopping → draining.waiting
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says wire.send of 377 characters, digest 30b0c5f6ca3ecfba
+    says wire.send of 423 characters, digest e414f852c01c093d
     sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
       4}]
     drain of draining.waiting in 250 ms
@@ -1367,20 +1454,18 @@ given('a restarted node; genesis.formed; election.elected × 2; node.stopping; r
   in draining.drained
   election.elected, term 2 → draining.waiting
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}, {term: 2, command: {kind: term.open, leader: b}}], commit: 0}}
-    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command:
-      {kind: term.open, leader: b}}, {term: 2, command: {kind: term.open, leader: b}}]; matched = 3;
-      followers.a = null
+    says wire.send of 390 characters, digest 430db8f67ab6ec60
+    term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 3; followers.a = null
     drain of draining.waiting in 250 ms
   election.elected → draining.waiting
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind: term.open,
-      leader: b}}, {term: 1, command: {kind: term.open, leader: b}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b}}, {term: 1, command: {kind:
-      term.open, leader: b}}, {term: 1, command: {kind: term.open, leader: b}}]; matched = 3;
-      followers.a = null
+    says wire.send of 390 characters, digest 71b229c9ea16fa8b
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 3; followers.a = null
     drain of draining.waiting in 250 ms
 `);

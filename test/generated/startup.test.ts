@@ -22,23 +22,23 @@ const intersection = {
 
 const starts = {
   'an empty board': {
-    id: 'b', district: 'd', intersection, peers: ['a'], hasStoredLog: false, countdowns: {},
-    isVerified: false, mustWait: false, districtWaitMs: 5000,
+    id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
+    countdowns: {}, isVerified: false, mustWait: false, districtWaitMs: 5000,
   },
   'a board that must wait': {
-    id: 'b', district: 'd', intersection, peers: ['a'], hasStoredLog: false, countdowns: {},
-    isVerified: false, mustWait: true, districtWaitMs: 5000,
+    id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
+    countdowns: {}, isVerified: false, mustWait: true, districtWaitMs: 5000,
   },
   'a restarted node': {
-    id: 'b', district: 'd', intersection, peers: ['a'], hasStoredLog: true, countdowns: {},
-    isVerified: true, mustWait: false, districtWaitMs: 5000,
+    id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: true,
+    countdowns: {}, isVerified: true, mustWait: false, districtWaitMs: 5000,
   },
   'the only node of its district': {
-    id: 'b', district: 'd', intersection, peers: [], hasStoredLog: true, countdowns: {},
-    isVerified: false, mustWait: false, districtWaitMs: 5000,
+    id: 'b', store: 'sb', district: 'd', intersection, peers: [], hasStoredLog: true,
+    countdowns: {}, isVerified: false, mustWait: false, districtWaitMs: 5000,
   },
   'a node at a shared intersection': {
-    id: 'b', district: 'd',
+    id: 'b', store: 'sb', district: 'd',
     intersection: {
       id: 'x', position: [0, 0],
       groups: [
@@ -54,8 +54,8 @@ const starts = {
     districtWaitMs: 5000,
   },
   'a node without lamps': {
-    id: 'b', district: 'd', intersection: null, peers: ['a'], hasStoredLog: false, countdowns: {},
-    isVerified: false, mustWait: false, districtWaitMs: 5000,
+    id: 'b', store: 'sb', district: 'd', intersection: null, peers: ['a'], hasStoredLog: false,
+    countdowns: {}, isVerified: false, mustWait: false, districtWaitMs: 5000,
   },
 };
 
@@ -85,8 +85,8 @@ const usual = {
     },
   },
   'startup.answer': {
-    type: 'startup.answer', node: 'b', digest: '0123456789abcdef', from: 'a', group: 'g',
-    incarnation: 1, bytes: 100,
+    type: 'startup.answer', node: 'b', digest: '0123456789abcdef', orders: [], from: 'a',
+    group: 'g', incarnation: 1, bytes: 100,
   },
 };
 const events = {
@@ -103,10 +103,10 @@ const events = {
     ...usual['membership.announce'], phase: 'joining', group: '',
   },
   'membership.announce, group own': { ...usual['membership.announce'], group: 'own' },
-  'startup.answer, no digest': {
+  'startup.answer, no digest, no orders': {
     type: 'startup.answer', node: 'b', from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
-  'startup.answer, no digest, node c': {
+  'startup.answer, no digest, node c, no orders': {
     type: 'startup.answer', node: 'c', from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
 };
@@ -119,22 +119,25 @@ const given = (moves: string, table: string) =>
 
 given('an empty board', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
-      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
+      silentRequests = 0
   election.elected → stays
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
   membership.settled → holding.listening; districtWait of holding.listening in 5000 ms
-  membership.announce → stays; announced = [[a, g]]; sighted = [g]
-  membership.announce, group → stays; announced = [[a, ""]]
+  membership.announce → stays; announced = [a]; sighted = [g]
+  membership.announce, group → stays; announced = [a]
   membership.announce, group , phase joining → stays
   startup.answer → stays
-  startup.answer, no digest → stays
-  startup.answer, no digest, node c → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+  startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
+  startup.answer, no digest, node c, no orders → stays
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isVerified = true; members = [a, b]
+  replica.restored → stays; isHeld = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; hasLastingOrder = true
@@ -142,35 +145,40 @@ given('an empty board', `
 
 given('a board that must wait', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
-      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
+      silentRequests = 0
 `);
 
 given('a restarted node', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
-      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
+      isConfirmed = true; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
+      silentRequests = 0
   membership.settled → holding.syncing; logWait of holding.syncing in 10000 ms
-  replica.restored → stays; members = [a, b]
+  replica.restored → stays; isHeld = true
 `);
 
 given('the only node of its district', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
-      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
+      silentRequests = 0
 `);
 
 given('a node at a shared intersection', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
-      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
+      silentRequests = 0
   membership.settled → released.unchecked.alone; says orders.checked {isCurrent: false}
 `);
 
 given('a node without lamps', `
   starts in idle
-    cluster = ""; isFounder = false; announced = []; sighted = []; members = []; applied = {index:
-      0, term: 0}; target = null; hasLastingOrder = false; silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
+      silentRequests = 0
 `);
 
 given('an empty board; election.elected, leader b', `
@@ -183,20 +191,22 @@ given('an empty board; membership.settled', `
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
   membership.announce → holding.contacted.fetching
-    announced = [[a, g]]; sighted = [g]
+    announced = [a]; sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
   membership.announce, group → released.checked
     says orders.checked {isCurrent: false}
-    announced = [[a, ""]]
+    announced = [a]
     no districtWait of holding.listening
   membership.announce, group , phase joining → stays
   startup.answer → stays
-  startup.answer, no digest → stays
-  startup.answer, no digest, node c → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+  startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
+  startup.answer, no digest, node c, no orders → stays
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isVerified = true; members = [a, b]
+  replica.restored → stays; isHeld = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; hasLastingOrder = true
@@ -214,6 +224,12 @@ given('an empty board; membership.announce', `
 given('an empty board; membership.announce, group', `
   in holding.unsettled
   membership.settled → released.checked; says orders.checked {isCurrent: false}
+  membership.announce → stays; sighted = [g]
+`);
+
+given('an empty board; startup.answer', `
+  in holding.unsettled
+  startup.answer → stays
 `);
 
 given('an empty board; detector.beat', `
@@ -224,23 +240,16 @@ given('an empty board; detector.beat', `
 given('an empty board; replica.committed', `
   in holding.unsettled
   replica.committed → stays
-  replica.restored → stays; isVerified = true; members = [a, b]; applied.index = 0; applied.term = 0
-`);
-
-given('an empty board; replica.restored', `
-  in holding.unsettled
-  membership.settled → released.checked; says orders.checked {isCurrent: false}
-  replica.restored → stays
-`);
-
-given('an empty board; genesis.formed', `
-  in holding.unsettled
-  genesis.formed → stays
+  replica.restored → stays; isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
 given('a board that must wait; membership.settled', `
   in holding.listening
-  membership.announce, group → stays; announced = [[a, ""]]
+  membership.announce, group → stays; announced = [a]
+  replica.restored → released.checked
+    says orders.checked {isCurrent: false}
+    isHeld = true; isConfirmed = true
+    no districtWait of holding.listening
   wait → stays; says startup.held; no districtWait of holding.listening
 `);
 
@@ -248,16 +257,18 @@ given('a restarted node; membership.settled', `
   in holding.syncing
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
-  membership.announce → stays; announced = [[a, g]]; sighted = [g]
-  membership.announce, group → stays; announced = [[a, ""]]
+  membership.announce → stays; announced = [a]; sighted = [g]
+  membership.announce, group → stays; announced = [a]
   membership.announce, group , phase joining → stays
   startup.answer → stays
-  startup.answer, no digest → stays
-  startup.answer, no digest, node c → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+  startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
+  startup.answer, no digest, node c, no orders → stays
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; members = [a, b]
+  replica.restored → stays; isHeld = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own
   orders.changed → released.checked
@@ -269,7 +280,7 @@ given('a restarted node; membership.settled', `
 
 given('a restarted node; replica.committed', `
   in holding.unsettled
-  replica.restored → stays; members = [a, b]; applied.index = 0; applied.term = 0
+  replica.restored → stays; isHeld = true; applied.index = 0; applied.term = 0
 `);
 
 given('the only node of its district; membership.settled', `
@@ -284,21 +295,18 @@ given('a node at a shared intersection; membership.settled', `
   membership.announce → released.unchecked.fetching; ask of released.unchecked.fetching in 2000 ms
   membership.announce, group → stays
   membership.announce, group , phase joining → stays
-  startup.answer → released.checked
-  startup.answer, no digest → stays
-  startup.answer, no digest, node c → stays
+  startup.answer → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+  startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
+  startup.answer, no digest, node c, no orders → stays
   detector.beat → stays
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → released.checked; isVerified = true; members = [a, b]
-  genesis.formed → stays
-  genesis.formed, group own, voters a b c → stays
+  replica.restored → released.checked; isHeld = true; isConfirmed = true
+  genesis.formed → stays; cluster = g
+  genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays
-`);
-
-given('a node at a shared intersection; replica.restored', `
-  in holding.unsettled
-  membership.settled → released.checked; says orders.checked {isCurrent: false}
 `);
 
 given('an empty board; membership.settled; membership.announce', `
@@ -306,15 +314,17 @@ given('an empty board; membership.settled; membership.announce', `
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
   membership.announce → stays
-  membership.announce, group → stays; announced = [[a, ""]]
+  membership.announce, group → stays
   membership.announce, group , phase joining → stays
   startup.answer → stays
-  startup.answer, no digest → stays
-  startup.answer, no digest, node c → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+  startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
+  startup.answer, no digest, node c, no orders → stays
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isVerified = true; members = [a, b]
+  replica.restored → stays; isHeld = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; hasLastingOrder = true
@@ -326,23 +336,39 @@ given('an empty board; membership.settled; membership.announce', `
 
 given('an empty board; membership.settled; replica.restored', `
   in holding.listening
-  membership.announce → released.checked
-    says orders.checked {isCurrent: false}
-    announced = [[a, g]]; sighted = [g]
-    no districtWait of holding.listening
+  replica.committed → stays; isHeld = false; applied.index = 1; applied.term = 1
+  replica.restored → stays
   wait → released.checked
     says orders.checked {isCurrent: false}
     no districtWait of holding.listening
 `);
 
-given('an empty board; membership.settled; orders.changed', `
+given('an empty board; membership.settled; genesis.formed', `
   in holding.listening
-  orders.changed → stays
+  genesis.formed → stays
 `);
 
-given('a board that must wait; membership.settled; replica.restored', `
+given('a board that must wait; membership.settled; membership.announce, group', `
   in holding.listening
-  membership.announce → stays; announced = [[a, g]]; sighted = [g]
+  membership.announce → holding.contacted.fetching
+    sighted = [g]
+    logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
+`);
+
+given('a board that must wait; membership.settled; startup.answer', `
+  in holding.listening
+  replica.restored → released.unchecked.alone
+    says orders.checked {isCurrent: false}
+    isHeld = true; isConfirmed = true
+    no districtWait of holding.listening
+`);
+
+given('a board that must wait; membership.settled; replica.committed', `
+  in holding.listening
+  replica.restored → released.checked
+    says orders.checked {isCurrent: false}
+    isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+    no districtWait of holding.listening
 `);
 
 given('a restarted node; election.elected, leader b; membership.settled', `
@@ -350,6 +376,17 @@ given('a restarted node; election.elected, leader b; membership.settled', `
   replica.committed → released.checked
     says orders.checked {isCurrent: true}
     applied.index = 1; applied.term = 1
+    no logWait of holding.syncing
+`);
+
+given('a restarted node; membership.settled; startup.answer', `
+  in holding.syncing
+  orders.changed → released.unchecked.alone
+    says orders.checked {isCurrent: false}
+    hasLastingOrder = true
+    no logWait of holding.syncing
+  wait → released.unchecked.alone
+    says orders.checked {isCurrent: false}
     no logWait of holding.syncing
 `);
 
@@ -368,15 +405,8 @@ given('a restarted node; membership.settled; replica.committed', `
 given('the only node of its district; membership.settled; wait', `
   in holding.syncing
   membership.announce → holding.contacted.fetching
-    announced = [[a, g]]; sighted = [g]
+    announced = [a]; sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no logWait of holding.syncing
-  orders.changed → released.unchecked.alone
-    says orders.checked {isCurrent: false}
-    hasLastingOrder = true
-    no logWait of holding.syncing
-  wait → released.unchecked.alone
-    says orders.checked {isCurrent: false}
-    no logWait of holding.syncing
 `);
 
 given('a node at a shared intersection; membership.settled; membership.announce', `
@@ -389,28 +419,35 @@ given('a node at a shared intersection; membership.settled; membership.announce'
     no ask of released.unchecked.fetching
 `);
 
+given('a node at a shared intersection; membership.settled; startup.answer', `
+  in released.unchecked.alone
+  startup.answer → stays
+  replica.restored → stays; isHeld = true; isConfirmed = true
+`);
+
 given('a node at a shared intersection; membership.settled; replica.committed', `
   in released.unchecked.alone
   replica.committed → stays
   replica.restored → released.checked
-    isVerified = true; members = [a, b]; applied.index = 0; applied.term = 0
+    isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+`);
+
+given('a node at a shared intersection; membership.settled; genesis.formed', `
+  in released.unchecked.alone
+  genesis.formed → stays
 `);
 
 given('an empty board; membership.settled; membership.announce; wait', `
   in holding.contacted.asking
   membership.announce → stays; silentRequests = 0
-  startup.answer → released.checked
-    says orders.checked {isCurrent: false}
-    no ask of holding.contacted.asking
-  startup.answer, no digest → released.unchecked.alone
-    says orders.checked {isCurrent: false}
-    no ask of holding.contacted.asking
-  startup.answer, no digest, node c → stays
   wait → stays
     says startup.held
     says wire.send {to: *, message: startup.ask {district: d, intersection: x}}
     silentRequests = 2
     ask of holding.contacted.asking in 2000 ms
+  startup.answer → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
 `);
 
 given('an empty board; membership.settled; membership.announce; detector.beat', `
@@ -418,9 +455,15 @@ given('an empty board; membership.settled; membership.announce; detector.beat', 
   replica.committed → stays; applied.index = 1; applied.term = 1
 `);
 
-given('a board that must wait; membership.settled; membership.announce; wait', `
-  in holding.contacted.asking
-  startup.answer, no digest → stays
+given('a board that must wait; membership.settled; startup.answer; replica.restored', `
+  in released.unchecked.alone
+  replica.committed → stays; isHeld = false; applied.index = 1; applied.term = 1
+  replica.restored → stays
+`);
+
+given('a restarted node; membership.settled; startup.answer; orders.changed', `
+  in released.unchecked.alone
+  replica.restored → stays; isHeld = true
 `);
 
 given('the only node of its district; election.elected, leader b; membership.settled; wait', `
@@ -429,6 +472,13 @@ given('the only node of its district; election.elected, leader b; membership.set
     says orders.checked {isCurrent: true}
     applied.index = 1; applied.term = 1
     no logWait of holding.syncing
+`);
+
+given('the only node of its district; membership.settled; membership.announce, group; wait', `
+  in holding.syncing
+  membership.announce → holding.contacted.fetching
+    sighted = [g]
+    logWait of holding.contacted.fetching in 10000 ms; no logWait of holding.syncing
 `);
 
 given('the only node of its district; membership.settled; replica.committed; wait', `
@@ -443,14 +493,9 @@ given('the only node of its district; membership.settled; replica.committed; wai
     no logWait of holding.syncing
 `);
 
-given('an empty board; membership.settled; membership.announce; membership.announce, group; wait', `
+given('an empty board; membership.settled; membership.announce; startup.answer; wait', `
   in holding.contacted.asking
-  membership.announce → stays; announced = [[a, g]]; silentRequests = 0
-`);
-
-given('an empty board; membership.settled; membership.announce; replica.restored; wait', `
-  in holding.contacted.asking
-  startup.answer, no digest → released.checked
+  wait → released.unchecked.alone
     says orders.checked {isCurrent: false}
     no ask of holding.contacted.asking
 `);
@@ -479,16 +524,29 @@ given('an empty board; membership.settled; membership.announce; genesis.formed, 
     ask of holding.contacted.asking in 2000 ms; no logWait of holding.contacted.fetching
 `);
 
-given('an empty board; membership.settled; membership.announce; genesis.formed, group own, voters a b c; membership.announce, group own; wait', `
-  in holding.contacted.asking
-  startup.answer → stays
-  startup.answer, no digest → stays
-  startup.answer, no digest, node c → stays
+given('a board that must wait; membership.settled; startup.answer; replica.restored; replica.committed', `
+  in released.unchecked.alone
+  replica.restored → stays; isHeld = true; applied.index = 0; applied.term = 0
 `);
 
-given('an empty board; membership.settled; membership.announce; genesis.formed, group own, voters a b c; replica.restored; wait', `
-  in holding.contacted.asking
-  startup.answer → stays; mustWait = true
+given('a board that must wait; membership.settled; startup.answer; replica.restored; genesis.formed', `
+  in released.unchecked.alone
+  replica.committed → released.checked
+    says startup.supplied {orders: [], isContradicted: false}
+    answers = []; isHeld = false; applied.index = 1; applied.term = 1
+`);
+
+given('a board that must wait; membership.settled; startup.answer, no digest, no orders; replica.restored; genesis.formed', `
+  in released.unchecked.alone
+  replica.committed → released.checked
+    answers = []; isHeld = false; applied.index = 1; applied.term = 1
+`);
+
+given('a restarted node; membership.settled; startup.answer; orders.changed; genesis.formed', `
+  in released.unchecked.alone
+  replica.committed → released.checked
+    says startup.supplied {orders: [], isContradicted: false}
+    answers = []; applied.index = 1; applied.term = 1
 `);
 
 given('an empty board; membership.settled; membership.announce; wait × 14', `

@@ -13,7 +13,7 @@ import { discoveryPort, type Process, Sandbox } from '../e2e/processes.ts';
 const HOSTS = [1, 2, 3];
 const COMMAND_MS = 90_000;
 
-class MixedDistrict {
+export class MixedDistrict {
   readonly sandbox = new Sandbox();
   readonly file;
   readonly nodes = new Map<number, Process>();
@@ -41,22 +41,25 @@ class MixedDistrict {
     this.drivers.get(host)?.push(this.launch(build, words));
   }
 
-  async startNode(host: number, build: Release): Promise<void> {
+  async startNode(host: number, build: Release, { isCycling = true } = {}): Promise<void> {
     const words = `node town.json n${host} --data n${host} --lamps own --key-file town.key --json`;
     const node = this.launch(build, words);
     this.nodes.set(host, node);
     await node.until('the enrolment', () => node.findFact('enrolment.enrolled'), COMMAND_MS);
-    await node.until('a green', () => node.findFact('phases.changed'), COMMAND_MS);
+    if (isCycling) await node.until('a green', () => node.findFact('phases.changed'), COMMAND_MS);
   }
 
-  async upgrade(host: number, { withDriver }: { withDriver: boolean }): Promise<void> {
+  async upgrade(
+    host: number,
+    { withDriver, isCycling = true }: { withDriver: boolean; isCycling?: boolean },
+  ): Promise<void> {
     for (const running of [this.nodes.get(host), withDriver && this.drivers.get(host)?.at(-1)]) {
       if (!running) continue;
       running.signal('SIGTERM');
       await running.ended();
     }
     if (withDriver) this.startDriver(host, 'current');
-    await this.startNode(host, 'current');
+    await this.startNode(host, 'current', { isCycling });
   }
 
   async status(): Promise<DistrictStatus> {

@@ -18,8 +18,8 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
-import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/coordination/plan-selection.ts';
 import { validateCommand } from '../../../machines/replicated-state/apply-command.ts';
+import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/replicated-state/plan-ids.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import {

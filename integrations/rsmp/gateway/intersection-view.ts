@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { isAutomaticPlan } from '../../../machines/coordination/plan-selection.ts';
+import { isAutomaticPlan } from '../../../machines/replicated-state/plan-ids.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';

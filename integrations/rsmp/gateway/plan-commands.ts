@@ -4,11 +4,8 @@
  * leader.
  */
 import { applyPlanChanges, type PlanChanges } from '../../../machines/coordination/plan-changes.ts';
-import {
-  isAutomaticPlan,
-  markPlanReleased,
-} from '../../../machines/coordination/plan-selection.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { isAutomaticPlan, markPlanReleased } from '../../../machines/replicated-state/plan-ids.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';

@@ -2,7 +2,7 @@
  * Converts the plans of a district to SXL time plans, which contain the timings of one
  * intersection.
  */
-import { planNameOf } from '../../../machines/coordination/plan-selection.ts';
+import { planNameOf } from '../../../machines/replicated-state/plan-ids.ts';
 import { computePrecedence, type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';

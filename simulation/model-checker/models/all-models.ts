@@ -9,6 +9,7 @@ import { changeover } from './changeover.ts';
 import { electionModel } from './election.ts';
 import { electorate } from './electorate.ts';
 import { genesisModel } from './genesis.ts';
+import { incidents } from './incidents.ts';
 import { lease } from './lease.ts';
 import { merge, mergeOfThree, mergeRestarted } from './merge.ts';
 import { admitRequest, replicaModel } from './replica.ts';
@@ -363,6 +364,7 @@ export const models: readonly Model[] = [
   merge,
   mergeRestarted,
   mergeOfThree,
+  incidents,
   lease,
   electorate,
   roster,

@@ -7,7 +7,7 @@
  */
 import { replicaMachine } from '../../../machines/consensus/replica.ts';
 import { replayLog } from '../../../machines/consensus/stored-log.ts';
-import { type Context as Merge, mergeMachine } from '../../../machines/membership/merge.ts';
+import { type Context as Merge, mergeMachine } from '../../../machines/merge/merge.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';

@@ -24,7 +24,7 @@ import {
 import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { AbstractLog } from '../abstract-log.ts';
+import { noLog } from '../abstract-log.ts';
 import type { Model, Transition } from '../model.ts';
 import { type NodeView, storeOf } from '../node-model.ts';
 import { votersOf } from './election.ts';
@@ -122,16 +122,6 @@ const listRequests = (view: NodeView): Emitted[] => {
     requests.push({ type: 'replica.configured', voters: next.voters, index: 2 });
   } else if (next) requests.push(commit(next));
   return requests;
-};
-
-/** The leader's state stands for the log, so that different orders of entries lead to one state. */
-const noLog: AbstractLog = {
-  initial: null,
-  isRelevant: () => false,
-  outcomes: (log) => [{ log, fault: null }],
-  arrivals: () => [],
-  offers: () => [],
-  positionOf: () => '',
 };
 
 const findCommitted = ({ events }: Transition): Command | undefined =>

@@ -2,7 +2,7 @@
  * Test generator inputs for the coordination planner: districts with and without intersections to
  * coordinate, at different times of day.
  */
-import { markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
+import { markPlanReleased } from '../../../machines/replicated-state/plan-ids.ts';
 import type { EventDomain } from '../event-domain.ts';
 import {
   admit,

@@ -8,7 +8,6 @@ import type { EventDomain } from '../event-domain.ts';
 import {
   committedEvent,
   member,
-  messageFrom,
   receive,
   restoredEvent,
   sharedIntersection,
@@ -40,7 +39,8 @@ const events = [
   { type: 'lamps.shown', lamps: { p: 'green' } },
   { type: 'lamps.ready' },
   { type: 'node.fileChanged', intersection: slower },
-  messageFrom('a', { type: 'startup.answer', node: 'b', digest: '0123456789abcdef' }),
+  { type: 'startup.supplied', orders: [], isContradicted: true },
+  { type: 'merge.retired' },
 ];
 
 export const description: EventDomain = {

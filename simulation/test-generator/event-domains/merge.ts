@@ -4,14 +4,15 @@
  */
 import type { StoredLog } from '../../../machines/consensus/replica-state.ts';
 import { replayLog } from '../../../machines/consensus/stored-log.ts';
-import { buildHandover } from '../../../machines/merge/handover.ts';
-import { applyMergeRecord, buildMergeRecord } from '../../../machines/replicated-state/merges.ts';
+import { versionOf } from '../../../machines/handover/handover.ts';
+import { applyMergeRecord } from '../../../machines/replicated-state/merges.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committedEvent, restoredEvent, self } from './shared-values.ts';
 
 const [OWN, HIGHER, LOWER, EARLIER] = ['2.1.m.0', '2.1.a.0', '2.1.z.0', '1.1.a.0'];
 const node = { id: 'b', district: 'd', timing: self.timing };
 const order = { kind: 'order.give', intersection: 'x', order: 'dark', allowsAbsent: true };
+const retirement = { kind: 'district.dismiss', node: 'b' };
 const withOrder = {
   ...node,
   store: 'sb',
@@ -29,7 +30,7 @@ export const merge: EventDomain = {
   },
   leaves: ['replica.committed', 'replica.restored', 'storage.write'],
   events: [
-    { ...committedEvent(buildMergeRecord(record)), state },
+    { ...committedEvent({ kind: 'merge.record', ...record }), state },
     committedEvent({ kind: 'term.open', leader: 'a' }),
     // The machine compares by identity, and a generated file has a copy for each event.
     restoredEvent(structuredClone(state)),
@@ -48,10 +49,13 @@ export const merge: EventDomain = {
     'merge.ask wanted': [OWN, LOWER],
     'merge.ask group': [LOWER, HIGHER],
     'merge.invite group': [HIGHER, EARLIER],
+    'merge.invite part': [undefined, 0, 1],
+    'merge.refuse records': [undefined, [{ id: 'r', command: retirement, writes: [] }]],
+    'merge.refuse unverified': [undefined, ['r']],
     'merge.refuse group': [HIGHER, EARLIER],
     'merge.welcome group': [HIGHER, EARLIER],
     'merge.welcome confirmed': ({ log }) => {
-      const { version } = buildHandover(replayLog(log as StoredLog));
+      const version = versionOf({ ...replayLog(log as StoredLog), group: OWN });
       const outdated = { digest: '0'.repeat(16), index: 0, term: 0 };
       return [
         undefined,

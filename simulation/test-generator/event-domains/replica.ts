@@ -52,6 +52,19 @@ const committedEntryFrom = (leader: string, term: number) =>
     entries: [entry(term)],
     commit: 1,
   });
+const part = messageFrom('z', {
+  type: 'merge.part',
+  district: 'd',
+  store: self.store,
+  leader: { host: 'h', port: 2 },
+  reply: { host: 'h', port: 1 },
+  version: { digest: '0'.repeat(16), term: 1, index: 1 },
+  part: 0,
+  isLast: false,
+  records: [],
+  roster: [],
+  history: [],
+});
 const snapshotJson = JSON.stringify(state);
 
 export const replica: EventDomain = {
@@ -62,7 +75,7 @@ export const replica: EventDomain = {
       stored: { base: { index: 0, term: 0, state }, first: 1, entries: [] },
     },
   },
-  leaves: ['replica.request', 'replica.chunk', 'replica.answer', 'merge.offer'],
+  leaves: ['replica.request', 'replica.chunk', 'replica.answer', 'merge.offer', 'merge.part'],
   values: {
     'genesis.formed voters': [voters, undefined],
     'election.elected leader': ['b', 'a'],
@@ -104,6 +117,7 @@ export const replica: EventDomain = {
   events: (context) => [
     request,
     handover,
+    part,
     ...[
       { index: lastIndexOf(context) + 1, offset: 0, data: snapshotJson },
       { index: lastIndexOf(context) + 1, offset: 0, data: snapshotJson.slice(0, 20) },

@@ -17,6 +17,7 @@ import {
 
 const board = {
   id: 'b',
+  store: 'sb',
   district: 'd',
   intersection: soleIntersection,
   peers: ['a'],
@@ -30,7 +31,10 @@ const announcement = (group: string, phase = 'member') => ({
   ...messageFrom('a', { type: 'membership.announce', phase }),
   group,
 });
-const answer = (fields: object) => messageFrom('a', { type: 'startup.answer', ...fields });
+const answer = (fields: object) => ({
+  ...messageFrom('a', { type: 'startup.answer', ...fields }),
+  group: 'g',
+});
 const beat = (leader: string) =>
   messageFrom('a', { type: 'detector.beat', leader, term: 1, commit: 1 });
 const settled = receive({ type: 'membership.settled' });
@@ -42,7 +46,7 @@ const events = [
   announcement('g'),
   announcement(''),
   announcement('', 'joining'),
-  answer({ node: 'b', digest: '0123456789abcdef' }),
+  answer({ node: 'b', digest: '0123456789abcdef', orders: [] }),
   answer({ node: 'b' }),
   answer({ node: 'c' }),
   beat('a'),
@@ -70,6 +74,7 @@ export const startup: EventDomain = {
     [...contacted, receive(beat('a')), receive(opened)],
     [...contacted, receive(founded), receive(announcement('own')), wait],
     [...contacted, receive(founded), receive(verified), wait],
+    [...contacted, wait, receive(answer({ node: 'b', digest: '0123456789abcdef', orders: [] }))],
     [...contacted, ...Array.from({ length: 15 }, () => wait)],
   ],
 };

@@ -10,7 +10,7 @@ import type {
   CorridorPlan,
 } from '../../../integrations/nats/corridor/corridor-messages.ts';
 import { computeOwnPlan } from '../../../integrations/nats/corridor/district-plan.ts';
-import { markPlanReleased } from '../../../machines/coordination/plan-selection.ts';
+import { markPlanReleased } from '../../../machines/replicated-state/plan-ids.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

@@ -1,7 +1,8 @@
 /** Tests that only the leader proposes plans, and when it proposes them. */
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
-import { markPlanReleased, selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
+import { markPlanReleased } from '../../../machines/replicated-state/plan-ids.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';

@@ -230,6 +230,7 @@ test('only messages that do not require a shared cluster are accepted from other
     'genesis.accept',
     'merge.ask',
     'merge.invite',
+    'merge.part',
     'merge.offer',
     'merge.refuse',
     'merge.welcome',

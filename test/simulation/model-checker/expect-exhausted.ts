@@ -12,6 +12,9 @@ import { models } from '../../../simulation/model-checker/models/all-models.ts';
  */
 const RATE_MIN = 10_000;
 
+/** The same for the model `incidents`, each of whose states holds three replicated states. */
+export const INCIDENTS_RATE_MIN = 400;
+
 export const modelOf = (name: string): Model => {
   const model = models.find((one) => one.name === name);
   if (!model) throw new Error(`unknown model ${name}`);
@@ -22,7 +25,7 @@ export const modelOf = (name: string): Model => {
  * Asserts that the search visits every state without a violation, has the expected size, and
  * satisfies every reachability property.
  */
-export const expectExhausted = (model: Model): void => {
+export const expectExhausted = (model: Model, rateMin = RATE_MIN): void => {
   const began = process.cpuUsage();
   const space = new StateSpace(model);
   const { wrong, verdict, states, transitions, depth } = explore(space);
@@ -33,7 +36,7 @@ export const expectExhausted = (model: Model): void => {
     ...model.counts,
   });
   expect([...space.reached].sort()).toEqual(Object.keys(model.sometimes).sort());
-  expect(states / ((user + system) / 1e6)).toBeGreaterThan(RATE_MIN);
+  expect(states / ((user + system) / 1e6)).toBeGreaterThan(rateMin);
 };
 
 /** Timeout for a search that takes 30 seconds on an idle machine, with a margin for shared CPUs. */

@@ -17,16 +17,16 @@ test(
 test.each([
   {
     fault: 'a node moves although its log has changed since its handover',
-    file: 'machines/membership/merge.ts',
+    file: 'machines/merge/merge.ts',
     replace: ' && covers(event.confirmed.version, version)',
     by: '',
     found: /was committed, but is in no store/,
   },
   {
     fault: 'a handover is confirmed before it is committed',
-    file: 'machines/membership/merge.ts',
-    replace: '{ merges, index, term } = context.committed;',
-    by: '{ index, term } = context.committed, merges = mergesOf(replayLog(log).state);',
+    file: 'machines/merge/merge.ts',
+    replace: "store = '', committed } = context;",
+    by: "store = '' } = context, committed = { ...context.committed, merges: mergesOf(readSource(context).state) };",
     found: /was committed, but is in no store/,
   },
   {

@@ -81,16 +81,16 @@ test.each([
   {
     fault: 'a takeover omits the orders',
     invariant: 'commands survive',
-    file: 'machines/consensus/takeover.ts',
-    replace: '...mergeOrders(merge, offer.countdowns)',
-    by: '',
+    file: 'machines/handover/part-entry.ts',
+    replace: 'added.filter(isTrusted)',
+    by: 'added.filter(isFile)',
   },
   {
     fault: 'a node forgets its orders when it moves',
     invariant: 'orders survive merges',
-    file: 'machines/membership/merge.ts',
-    replace: '...selectCarried(context),',
-    by: '...selectCarried(context), orders: [],',
+    file: 'machines/merge/merge.ts',
+    replace: '{ ...own, index, term }',
+    by: '{ ...own, orders: [], index, term }',
   },
   {
     fault: 'a node always runs its file',

@@ -3,20 +3,29 @@
  */
 import { expect, test, vi } from 'vitest';
 import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
-import { isDisputed } from '../../../machines/replicated-state/merges.ts';
+import { isDisputed, isUndecided } from '../../../machines/replicated-state/merges.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/acknowledgement-record.ts';
 import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
-import type { Simulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { changeIntersection, installBoard } from '../../../simulation/scenarios/maintenance.ts';
-import { alarmsOf, expectMerged, give, growDistrict, stateOf, wait } from './merges.ts';
+import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
+import {
+  alarmsOf,
+  expectMerged,
+  give,
+  growDistrict,
+  listCycling,
+  stateOf,
+  wait,
+} from './merges.ts';
 
 vi.setConfig({ testTimeout: 120_000 });
 
 const district = createDistrict(3);
-const [x1, x2] = district.intersections;
 const dark = (intersection: string) =>
   ({ kind: 'order.give', intersection, order: 'dark' }) as const;
 
@@ -55,16 +64,33 @@ test.each([0, 500])(
   },
 );
 
-test('a board with a wrong file is held to a district that never had a command, and keeps its order', async () => {
+test('an intersection whose files differ shows no green until the next change, and no other stops', async () => {
   const city = await growDistrict(district);
   await bootApart(city, 'wrong', 'n1');
+  await expectMerged(city);
+  expect(alarmsOf(city, 'n1')).toContain('descriptionDiffers');
+  expect(alarmsOf(city, 'n2')).toEqual(['mergeConflict']);
+  expect(await listCycling(city)).toEqual(['x2', 'x3']);
+  changeIntersection(city, 'n1');
+  await expectMerged(city);
+  expect(await listCycling(city)).toEqual(['x1', 'x2', 'x3']);
+  expect(alarmsOf(city, 'n2')).toEqual([]);
+});
+
+test('a board with a wrong file is held to an operator’s description, and keeps its order', async () => {
+  const city = await growDistrict(district);
+  changeIntersection(city, 'n1');
+  await wait(city, 8_000);
+  const changed = city.place('n1').description;
+  await bootApart(city, 'wrong', 'n1');
   await give(city, 'n1', dark('x1'));
-  expect((await expectMerged(city)).orders).toMatchObject([{ intersection: 'x1' }]);
-  expect(city.place('n1').description).toEqual(x1);
+  const state = await expectMerged(city);
+  expect(state.orders).toMatchObject([{ intersection: 'x1' }]);
+  expect([descriptionOf(state, 'x1'), isDisputed(state, 'x1')]).toEqual([changed, false]);
   expect(alarmsOf(city, 'n1')).toContain('descriptionDiffers');
 });
 
-test('the last node of a district hands its commands and descriptions over to two new boards', async () => {
+test('the last node of a district hands its commands over to two new boards, whose files do not prevail', async () => {
   const city = await growDistrict(district);
   const plan = { ...stateOf(city, 'n3').plan!, id: 'fair' };
   await give(city, 'n3', { kind: 'plan.adopt', plan });
@@ -75,9 +101,9 @@ test('the last node of a district hands its commands and descriptions over to tw
   await bootApart(city, 'wrong', 'n1', 'n2');
   city.restart('n3');
   const state = await expectMerged(city);
-  expect(state).toMatchObject({ plan, contract: { timing: to }, merges: { conflicts: [] } });
+  expect(state).toMatchObject({ plan, contract: { timing: to } });
   expect(state.orders).toHaveLength(2);
-  expect(['n1', 'n2'].map((id) => city.place(id).description)).toEqual([x1, x2]);
+  expect(['x1', 'x2', 'x3'].filter((id) => isUndecided(state, id))).toEqual(['x1', 'x2']);
 });
 
 test('an order that expired on a node without a leader does not start again', async () => {
@@ -120,12 +146,15 @@ test('of two orders that exclude each other, one is reported until an operator a
 
 test('a cabinet keeps its own approved description until the next change', async () => {
   const city = await growDistrict(district);
+  changeIntersection(city, 'n1');
+  await wait(city, 8_000);
+  const agreed = city.place('n1').description;
   await bootApart(city, 'old', 'n1');
   changeIntersection(city, 'n1');
   await wait(city, 8_000);
   const own = city.place('n1').description;
-  expect(own).not.toEqual(x1);
-  expect(descriptionOf(await expectMerged(city), 'x1')).toEqual(x1);
+  expect(own).not.toEqual(agreed);
+  expect(descriptionOf(await expectMerged(city), 'x1')).toEqual(agreed);
   expect(city.place('n1').description).toEqual(own);
   changeIntersection(city, 'n1');
   const state = await expectMerged(city);
@@ -141,6 +170,8 @@ test('a shared intersection with two approved descriptions shows no green until 
     await wait(city, ms);
     return city.invariants.streets.counts.greens - greens;
   };
+  changeIntersection(city, first);
+  await wait(city, 30_000);
   await bootApart(city, 'old', first);
   changeIntersection(city, first);
   await wait(city, 8_000);
@@ -192,5 +223,51 @@ test('a retirement is handed over, and the retired node does not return through 
   city.heal();
   await wait(city, 30_000);
   expect(stateOf(city, 'n1').members.map(({ node }) => node)).toEqual(['n1', 'n3', 'n4']);
-  expect(alarmsOf(city, 'n2')).toContain('mergeBlocked');
+  expect(alarmsOf(city, 'n2')).toEqual(expect.arrayContaining(['mergeBlocked', 'nodeRetired']));
+  expect(await listCycling(city)).not.toContain('x2');
+});
+
+test('a node that another cluster has retired shows no green, even after a restart without its network', async () => {
+  const city = await growDistrict(district);
+  city.partition([['n3']]);
+  await recover(city, 'n3');
+  const retire = { nodes: ['n1', 'n2'], intersections: [] };
+  await give(city, 'n3', buildRetireCommand(stateOf(city, 'n3'), retire));
+  city.heal();
+  await wait(city, 20_000);
+  city.partition([['n3']]);
+  city.kill('n1');
+  city.restart('n1');
+  expect(await listCycling(city)).toEqual(['x3']);
+});
+
+test('a hundred crossroads are handed over in parts', async () => {
+  const large = createDistrict(100);
+  const crossroads = readDistrict('districts/arterial.json').intersections[0]!;
+  const city = createSimulation({ seed: 5, district: { ...large, expect: 1 } });
+  city.partition([['n100']]);
+  city.start(['n100', 'n001']);
+  await wait(city, 8_000);
+  const { features } = stateOf(city, 'n100').members[0] ?? {};
+  for (const intersection of large.intersections.slice(1, -1)) {
+    const { id, node = '' } = intersection;
+    const member = {
+      node,
+      store: 's',
+      links: [],
+      features: features ?? [],
+    };
+    void city
+      .node('n100')
+      .propose({ kind: 'district.admit', ...member, intersection: { ...crossroads, id, node } });
+  }
+  const ids = large.intersections.slice(1).map(({ id }) => id);
+  await give(city, 'n100', { ...dark('x002'), alsoAt: ids });
+  city.partition([['n100']]);
+  await recover(city, 'n001');
+  city.heal();
+  await wait(city, 20_000);
+  const merged = stateOf(city, 'n001');
+  expect(JSON.stringify(merged).length).toBeGreaterThan(FRAME_BYTES_MAX);
+  expect([merged.members.length, merged.orders?.length, city.counts.yields]).toEqual([100, 99, 1]);
 });

@@ -22,9 +22,19 @@ export const give = async (city: Simulation, node: string, command: Command) => 
   await wait(city, 1_000);
 };
 
+const greensOf = new WeakMap<Simulation, Set<string>>();
+
 /** Starts a district that the last node founds alone, so that every new board has a higher rank. */
 export const growDistrict = async (district: District) => {
-  const city = createSimulation({ seed: 47, district: { ...district, expect: 1 } });
+  const greens = new Set<string>();
+  const city = createSimulation({
+    seed: 47,
+    district: { ...district, expect: 1 },
+    shown: ({ intersection, lamps }) => {
+      if (Object.values(lamps).includes('green')) greens.add(intersection);
+    },
+  });
+  greensOf.set(city, greens);
   city.start(city.ids.slice(-1));
   await wait(city, 6_000);
   city.start();
@@ -41,4 +51,13 @@ export const expectMerged = async (city: Simulation): Promise<State> => {
   city.invariants.maintenance.checkFinalState(state);
   expect(city.violations).toEqual([]);
   return state;
+};
+
+/** Returns the intersections that start a green, once the greens that were queued have ended. */
+export const listCycling = async (city: Simulation): Promise<string[]> => {
+  await wait(city, 10_000);
+  const greens = greensOf.get(city);
+  greens?.clear();
+  await wait(city, 40_000);
+  return [...(greens ?? [])].sort();
 };

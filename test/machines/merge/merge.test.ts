@@ -3,7 +3,7 @@
  * sends.
  */
 import { describe, expect, test } from 'vitest';
-import { mergeMachine } from '../../../machines/membership/merge.ts';
+import { mergeMachine } from '../../../machines/merge/merge.ts';
 import {
   createClusterName,
   parseClusterRank,
@@ -163,6 +163,12 @@ describe('a node that receives a merge request', () => {
       proves: 'responds at the reply address if it is the leader of the requested cluster',
       given: [formed, elected('b')],
       when: ask(OURS),
+      emits: [{ to: reply, message: { type: 'merge.welcome', district: 'town' } }],
+    },
+    {
+      proves: 'welcomes an observer of an earlier release without deciding which cluster yields',
+      given: [formed, elected('b')],
+      when: { ...ask(OURS), group: BELOW, weight: 99 },
       emits: [{ to: reply, message: { type: 'merge.welcome', district: 'town' } }],
     },
     {

@@ -1,6 +1,7 @@
 /**
  * Merges clusters of the same district that were bootstrapped or recovered separately. Nodes move
- * one at a time, and each first hands over what its store holds (`machines/merge/`).
+ * one at a time, and each first hands over what its store holds. `replicated-state/register-values.ts` has the rule
+ * that decides what the merged cluster believes.
  *
  * *Direction.* A node asks to join a cluster whose name ranks higher (`cluster-name.ts`). Within one
  * generation, that cluster then decides in its log, once, which of the two yields: it does so itself
@@ -9,7 +10,7 @@
  * cluster, except one of an earlier generation.
  *
  * *Handover.* The node offers the state at the end of its stored log, because it cannot know which
- * entries are committed. The other leader appends what is new, and confirms the handover's version
+ * entries are committed. The other leader appends what is new (`consensus/takeover.ts`), and confirms the handover's version
  * once that is committed. The node moves only if that version covers its log. Taking over a
  * handover changes a cluster's own digest, so two clusters cannot both be erased in reliance on each
  * other, and the cluster that commits the last takeover keeps its majority. If a handover is
@@ -19,6 +20,8 @@
  * its own intersection's orders to it, all in one durable step. From the moment it requests that
  * reset, it sends no more messages. A voter is identified by node *and* store, so the old cluster
  * sees a voter that has lost its disk, and the new cluster gains a learner that has made no promises.
+ *
+ * *Retirement.* A node that the other cluster has retired stays where it is, and stores that fact.
  *
  * Rejected alternatives:
  * - Comparing sizes on both sides. Sizes change, so two clusters could yield to each other.
@@ -33,28 +36,27 @@ import {
   type Emitted,
   type FactOf,
   type InboundMessageOf,
+  type Message,
   type Stamped,
   type Write,
 } from '../../protocol/cluster/event.ts';
-import type { Merges } from '../../protocol/cluster/merge-record.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';
 import { applyLogWrite, replayLog } from '../consensus/stored-log.ts';
-import { type Carried, pendingCarried } from '../merge/carried.ts';
 import {
-  buildHandover,
+  buildParts,
+  buildWholeHandover,
   computeWeight,
   covers,
-  DISCARD_REMEDY,
-  hasOperatorData,
-  isTooLarge,
-  TOO_LARGE,
+  listCommandValues,
+  type Source,
   takenVersionOf,
-} from '../merge/handover.ts';
-import { decideResponse } from '../merge/merge-response.ts';
+  versionOf,
+} from '../handover/handover.ts';
 import type { StoredCountdowns } from '../orders/countdowns.ts';
-import { descriptionOf } from '../replicated-state/intersection-change.ts';
-import { buildMergeRecord, keptDescriptionOf, mergesOf } from '../replicated-state/merges.ts';
+import { mergesOf } from '../replicated-state/merges.ts';
+import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
+import { type CommittedMerges, decideResponse } from './merge-response.ts';
 
 export interface MergeInput {
   readonly id: string;
@@ -64,12 +66,14 @@ export interface MergeInput {
   readonly store?: string;
   /** The id of the node's intersection. An observer has none, and hands nothing over. */
   readonly intersection?: string;
+  /** True if the node waits for its district, and therefore never offers its file. */
+  readonly isWaiting?: boolean;
   readonly stored?: {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
     readonly carried?: Carried;
   };
-  /** Maximum size of a handover. Defaults to what fits in one TCP frame. */
+  /** Maximum size of a handover to a leader of release 0.3.0. Defaults to one TCP frame. */
   readonly handoverBytesMax?: number;
 }
 
@@ -91,8 +95,7 @@ export interface Context extends Omit<MergeInput, 'stored'> {
   readonly log: StoredLog;
   readonly countdowns: StoredCountdowns;
   readonly carried?: Carried;
-  /** The committed merge records, and a log position that includes them. */
-  readonly committed: { readonly merges: Merges; readonly index: number; readonly term: number };
+  readonly committed: CommittedMerges;
 }
 
 export type Events =
@@ -103,6 +106,8 @@ export type Events =
   | Stamped<Write>;
 
 const RESET_TICKET = 1;
+const RETIREMENT_TICKET = 2;
+const HANDOVER_BYTES_MAX = 250_000;
 const UNBLOCK_TIMER_ID = 'merge:unblock';
 /** A merge no longer counts as blocked if no attempt has failed for this many announcements. */
 const UNBLOCK_ANNOUNCEMENTS = 4;
@@ -113,12 +118,10 @@ const describeObstacle = (event: Events): string => {
   switch (event.type) {
     case 'membership.sighted':
       return 'this recovered cluster has no leader: start its voters, or run "greenwave recover" again';
-    case 'merge.welcome':
-      return 'the other cluster cannot take over the commands of this one: upgrade its nodes';
     case 'merge.refuse':
       return event.reason;
     default:
-      return `${TOO_LARGE}: ${DISCARD_REMEDY}`;
+      return 'the other cluster cannot take over the commands of this one: upgrade its nodes';
   }
 };
 
@@ -138,17 +141,10 @@ const isOtherLedCluster = (context: Context, { group, leader }: FactOf<'membersh
 const isFromTarget = (context: Context, { group, at }: { group: string; at: number }) =>
   group === context.targetCluster && canMergeInto(context, group, at);
 
-const holdsCommands = ({ intersection, log }: Context) =>
-  intersection !== undefined && hasOperatorData(replayLog(log).state);
+const readSource = ({ log, group }: Context): Source => ({ ...replayLog(log), group });
 
-/** Returns what the node needs in order to run its lamps until it has the other cluster's log. */
-const selectCarried = (context: Context): Pick<Carried, 'orders' | 'intersection'> => {
-  const { id, intersection: own = '', log } = context;
-  const { state } = replayLog(log);
-  const intersection = keptDescriptionOf(state, own, id) ?? descriptionOf(state, own);
-  const orders = (state.orders ?? []).filter((order) => order.intersection === own);
-  return pendingCarried(context) ?? { orders, ...(intersection && { intersection }) };
-};
+const holdsCommands = (context: Context) =>
+  context.intersection !== undefined && listCommandValues(readSource(context)).length > 0;
 
 /**
  * Merges separate clusters of one district. Hands this node's replicated state over to the other
@@ -176,18 +172,26 @@ export const mergeMachine = setup({
       assertEvent(event, ['merge.invite', 'merge.refuse']);
       return isFromTarget(context, event);
     },
+    isNextInvitation: ({ context, event }) => {
+      assertEvent(event, 'merge.invite');
+      return isFromTarget(context, event) && (event.part ?? 0) > 0;
+    },
+    isRetirement: ({ context, event }) => {
+      assertEvent(event, 'merge.refuse');
+      const { records = [], unverified = [] } = event;
+      return isFromTarget(context, event) && records.some(({ id }) => !unverified.includes(id));
+    },
     isHandoverTooLarge: ({ context, event }) => {
       assertEvent(event, 'merge.invite');
-      const { log, countdowns, handoverBytesMax } = context;
-      return (
-        isFromTarget(context, event) &&
-        isTooLarge([buildHandover(replayLog(log)), countdowns], handoverBytesMax)
-      );
+      if (!isFromTarget(context, event) || event.part !== undefined) return false;
+      const { countdowns, handoverBytesMax = HANDOVER_BYTES_MAX } = context;
+      const text = JSON.stringify([buildWholeHandover(readSource(context)), countdowns]);
+      return new TextEncoder().encode(text).length > handoverBytesMax;
     },
     isHandoverConfirmed: ({ context, event }) => {
       assertEvent(event, 'merge.welcome');
       if (!isFromTarget(context, event)) return false;
-      const { version } = buildHandover(replayLog(context.log));
+      const version = versionOf(readSource(context));
       return event.confirmed !== undefined && covers(event.confirmed.version, version);
     },
     /** A leader of an earlier release welcomes a node without taking anything over. */
@@ -234,58 +238,66 @@ export const mergeMachine = setup({
     recordMerges: assign(({ event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const { state, index, term } = event;
-      return { committed: { merges: mergesOf(state ?? {}), index, term } };
+      const held = state?.registers?.held ?? [];
+      return { committed: { merges: mergesOf(state ?? {}), held, index, term } };
     }),
     recordTarget: assign(({ event }) => {
       assertEvent(event, 'membership.sighted');
       return { targetCluster: event.group, askedAt: event.at };
     }),
     requestMerge: enqueueActions(({ context, enqueue }) => {
-      const { district, address, targetCluster, intersection, log, askedAt, store } = context;
+      const { district, address, targetCluster, intersection, id, askedAt, store } = context;
       if (!address) return;
-      const { state, version } = buildHandover(replayLog(log));
+      const source = readSource(context);
       const message = {
         type: 'merge.ask' as const,
         district,
         wanted: targetCluster,
         reply: address,
         ...(store !== undefined && { store }),
-        weight: computeWeight(state),
-        ...(intersection !== undefined && { version }),
+        weight: computeWeight(source),
+        ...(intersection !== undefined && {
+          version: versionOf(source),
+          follows: listFollowed(source, { id, intersection }),
+        }),
         ...(isLeaderless(context, askedAt) && { isLeaderless: true }),
       };
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),
     sendHandover: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'merge.invite');
-      const { district, address, log, countdowns } = context;
-      if (!address) return;
-      const message = {
-        type: 'merge.offer' as const,
-        district,
-        wanted: event.group,
-        store: event.store,
-        reply: address,
-        ...buildHandover(replayLog(log)),
-        countdowns,
-      };
-      enqueue.emit({ type: 'wire.send', to: event.reply, message });
+      const { district, address: reply, countdowns, isWaiting, intersection } = context;
+      if (!reply) return;
+      const source = readSource(context);
+      const { store, reply: leader, part } = event;
+      const common = { district, store, reply, version: versionOf(source) };
+      const send = (message: Message) => enqueue.emit({ type: 'wire.send', to: leader, message });
+      if (part === undefined) {
+        const state = buildWholeHandover(source);
+        return send({ type: 'merge.offer', ...common, wanted: event.group, state, countdowns });
+      }
+      const withheld = isWaiting ? intersection : undefined;
+      const parts = buildParts(source, { countdowns, withheld });
+      const content = parts[part];
+      const flags = { isLast: part === parts.length - 1, isInherited: !source.state.registers };
+      if (content) send({ type: 'merge.part', ...common, leader, part, ...flags, ...content });
     }),
     respond: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'merge.ask');
-      const { district, address, store = '', log } = context;
-      const { merges, index, term } = context.committed;
-      const { direction, reply } = decideResponse(event, replayLog(log).state, merges);
-      if (direction) {
-        const command = buildMergeRecord({ direction });
-        enqueue.emit({ type: 'replica.request', owner: 'merge', ticket: 1, command });
-      }
+      const { district, address, store = '', committed } = context;
+      const { merges, index, term } = committed;
+      const {
+        command,
+        reply,
+        retirement = [],
+      } = decideResponse(event, readSource(context), committed);
+      if (command) enqueue.emit({ type: 'replica.request', owner: 'merge', ticket: 1, command });
       if (!reply || !address) return;
       const version = takenVersionOf(merges, event.group);
       const confirmed = version && { confirmed: { version, index, term } };
       const messages = {
-        invite: { type: 'merge.invite', district, store, reply: address },
-        refuse: { type: 'merge.refuse', district, reason: RETIRED },
+        invite: { type: 'merge.invite', district, store, reply: address, part: 0 },
+        refuse: { type: 'merge.refuse', district, reason: RETIRED, records: retirement },
         confirm: { type: 'merge.welcome', district, ...confirmed },
         welcome: { type: 'merge.welcome', district },
       } as const;
@@ -297,13 +309,27 @@ export const mergeMachine = setup({
       enqueue.emit({ type: 'merge.blocked', group: event.group, reason: describeObstacle(event) });
       enqueue.emit({ type: 'clock.wake', id: UNBLOCK_TIMER_ID, atMs });
     }),
+    recordRetirement: enqueueActions(({ enqueue }) => {
+      const puts = [{ key: 'retired', value: true }];
+      enqueue.emit({
+        type: 'storage.write',
+        owner: 'merge',
+        ticket: RETIREMENT_TICKET,
+        puts,
+        removes: [],
+      });
+      enqueue.emit({ type: 'merge.retired' });
+    }),
     reportUnblocked: emit({ type: 'merge.unblocked' as const }),
     resetStore: emit(({ context, event }) => {
       assertEvent(event, 'merge.welcome');
       const puts: Write['puts'] = [{ key: 'group', value: { group: event.group, voters: [] } }];
       if (event.confirmed) {
         const { index, term } = event.confirmed;
-        const carried: Carried = { ...selectCarried(context), index, term };
+        const { id, intersection = '' } = context;
+        const own =
+          pendingCarried(context) ?? selectCarried(readSource(context), { id, intersection });
+        const carried: Carried = { ...own, index, term };
         puts.push({ key: 'carried', value: carried }, { key: 'orders', value: context.countdowns });
       }
       return { type: 'storage.reset' as const, owner: 'merge', ticket: RESET_TICKET, puts };
@@ -327,7 +353,7 @@ export const mergeMachine = setup({
     log: stored?.log ?? { base: null, first: 1, entries: [] },
     countdowns: stored?.orders ?? {},
     ...(stored?.carried && { carried: stored.carried }),
-    committed: { merges: mergesOf({}), index: 0, term: 0 },
+    committed: { merges: mergesOf({}), held: [], index: 0, term: 0 },
   }),
   initial: 'alone',
   on: {
@@ -401,7 +427,7 @@ export const mergeMachine = setup({
         },
         'merge.invite': [
           {
-            description: 'The state is too large to hand over: reports it.',
+            description: 'The state is too large for an older leader: reports it.',
             guard: 'isHandoverTooLarge',
             actions: 'reportBlocked',
           },
@@ -411,11 +437,18 @@ export const mergeMachine = setup({
             target: 'offering',
           },
         ],
-        'merge.refuse': {
-          description: 'The other leader rejects the merge: reports it.',
-          guard: 'isFromTarget',
-          actions: 'reportBlocked',
-        },
+        'merge.refuse': [
+          {
+            description: 'The other cluster has retired this node: stores and reports it.',
+            guard: 'isRetirement',
+            actions: ['recordRetirement', 'reportBlocked'],
+          },
+          {
+            description: 'The other leader rejects the merge: reports it.',
+            guard: 'isFromTarget',
+            actions: 'reportBlocked',
+          },
+        ],
         'merge.welcome': [
           {
             description: 'The other cluster has committed the handover.',
@@ -441,7 +474,7 @@ export const mergeMachine = setup({
         },
         'merge.invite': [
           {
-            description: 'The state is too large to hand over: reports it.',
+            description: 'The state is too large for an older leader: reports it.',
             guard: 'isHandoverTooLarge',
             actions: 'reportBlocked',
           },
@@ -451,11 +484,18 @@ export const mergeMachine = setup({
             target: 'offering',
           },
         ],
-        'merge.refuse': {
-          description: 'The other leader rejects the merge: reports it.',
-          guard: 'isFromTarget',
-          actions: 'reportBlocked',
-        },
+        'merge.refuse': [
+          {
+            description: 'The other cluster has retired this node: stores and reports it.',
+            guard: 'isRetirement',
+            actions: ['recordRetirement', 'reportBlocked'],
+          },
+          {
+            description: 'The other leader rejects the merge: reports it.',
+            guard: 'isFromTarget',
+            actions: 'reportBlocked',
+          },
+        ],
         'merge.welcome': [
           {
             description: 'The other cluster has committed the handover.',
@@ -485,6 +525,12 @@ export const mergeMachine = setup({
       description: 'The other cluster commits the handover, and the node then asks again.',
       entry: 'sendHandover',
       on: {
+        'merge.invite': {
+          description: 'The other leader requests the next part.',
+          guard: 'isNextInvitation',
+          target: 'offering',
+          reenter: true,
+        },
         'merge.refuse': {
           description: 'The other leader rejects the merge: reports it.',
           guard: 'isFromTarget',

@@ -1,0 +1,37 @@
+/** Builds the response to a starting peer that asks about its intersection (`startup.ts`). */
+import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
+import type { Order } from '../../protocol/cluster/orders.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
+import { isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
+import type { Snapshot } from '../replicated-state/snapshot.ts';
+import { findAssignment } from './description-choice.ts';
+
+/** The digest for an intersection that may show no green under any description. */
+const NO_DESCRIPTION = digestOf(null);
+
+const withRemainder = (order: Order, countdowns: StoredCountdowns): Order => {
+  const forMs = countdowns[keyOf(order)];
+  const suspended = order.suspended?.map((one) => withRemainder(one, countdowns));
+  return { ...order, ...(forMs !== undefined && { forMs }), ...(suspended && { suspended }) };
+};
+
+/**
+ * @param log The state at the end of the log, because a node without a leader may not know what is
+ *   committed.
+ */
+export const buildStartupAnswer = (
+  { district, from: node, intersection }: InboundMessageOf<'startup.ask'>,
+  { state, term: lastTerm, index: lastIndex }: Snapshot,
+  countdowns: StoredCountdowns,
+): Message => {
+  const agreed =
+    keptDescriptionOf(state, intersection, node) ?? findAssignment(state, node, intersection);
+  const answer = { type: 'startup.answer' as const, district, node, lastTerm, lastIndex };
+  if (!agreed) return answer;
+  const orders = (state.orders ?? [])
+    .filter((order) => order.intersection === intersection)
+    .map((order) => withRemainder(order, countdowns));
+  const digest = isUndecided(state, intersection) ? NO_DESCRIPTION : digestOf(agreed);
+  return { ...answer, digest, orders };
+};

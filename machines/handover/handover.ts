@@ -1,0 +1,147 @@
+/**
+ * A handover is the part of a node's replicated state that must survive when the node moves to
+ * another cluster: the values of its registers, the roster and the history. It travels in parts, so
+ * that no message limits the size of a district.
+ */
+import type { HistoryEntry } from '../../protocol/cluster/audit.ts';
+import type { MergedMember, State } from '../../protocol/cluster/log-commands.ts';
+import type { HandoverVersion, Merges, Receipt } from '../../protocol/cluster/merge-record.ts';
+import type { CommandRecord } from '../../protocol/cluster/registers.ts';
+import { isVacant, VACANT } from '../../protocol/cluster/roster.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
+import { inheritValues, listFileValues } from '../replicated-state/inherited-values.ts';
+import { byKind } from '../replicated-state/merged-state.ts';
+import { mergesOf } from '../replicated-state/merges.ts';
+import { identifyOrder, toOrder } from '../replicated-state/order-values.ts';
+import { isTimed, withSuspended } from '../replicated-state/orders.ts';
+import { operatorPlanOf } from '../replicated-state/plan-ids.ts';
+import {
+  hasEnded,
+  isFile,
+  toRecords,
+  toValues,
+  type Value,
+} from '../replicated-state/register-values.ts';
+import type { Snapshot } from '../replicated-state/snapshot.ts';
+
+/** Usual size of a part. A single larger command makes a part of its own. */
+const PART_CHARS = 60_000;
+
+export interface Part {
+  readonly records: CommandRecord[];
+  readonly roster: MergedMember[];
+  readonly history: HistoryEntry[];
+}
+
+/** The state at the end of a node's log, and the name of its cluster. */
+export interface Source extends Snapshot {
+  readonly group: string;
+}
+
+/** Returns the commands of a state, including those that it holds back or has no record of. */
+export const listCommandValues = ({ state, group, term, index }: Source): Value[] =>
+  state.registers
+    ? toValues([...state.registers.records, ...state.registers.held])
+    : inheritValues(state, { cluster: group, term, count: index });
+
+/** Measures how established a cluster is, which decides only how many nodes have to move. */
+export const computeWeight = (source: Source): number =>
+  2 * source.state.members.length + (listCommandValues(source).length > 0 ? 1 : 0);
+
+export const versionOf = (source: Source): HandoverVersion => {
+  const { state, term, index } = source;
+  const values = [...listCommandValues(source), ...listFileValues(state)];
+  const content = values.map((value) => [value.id, value.target, hasEnded(value)]);
+  // With the number of records, a node that takes over a handover invalidates its own.
+  const digest = digestOf([content, state.history?.at(-1), mergesOf(state).records]);
+  return { digest, term, index };
+};
+
+/** Earlier releases require `items`, which nothing reads any more. */
+export const buildReceipt = (group: string, { digest, term, index }: HandoverVersion): Receipt => ({
+  group,
+  digest,
+  term,
+  index,
+  items: [],
+});
+
+/**
+ * True if the handover `taken` makes `own` unnecessary: it has the same content, or comes from a log
+ * that is at least as up to date (Raft, section 5.4.1).
+ */
+export const covers = (taken: HandoverVersion, own: HandoverVersion): boolean =>
+  taken.digest === own.digest || (taken.term - own.term || taken.index - own.index) >= 0;
+
+/** Returns the version of the latest handover that a cluster has taken over from `group`. */
+export const takenVersionOf = (
+  { receipts }: Merges,
+  group: string,
+): HandoverVersion | undefined => {
+  const receipt = receipts.find((one) => one.group === group);
+  return receipt && { digest: receipt.digest, term: receipt.term, index: receipt.index };
+};
+
+export const hasReceipt = (merges: Merges, group: string, version: HandoverVersion): boolean => {
+  const taken = takenVersionOf(merges, group);
+  return taken !== undefined && covers(taken, version);
+};
+
+/** Gives each timed override what remains of its duration, so that it does not start again. */
+const withRemainders = (values: Value[], { orders = [] }: State, countdowns: StoredCountdowns) => {
+  const timed = orders.flatMap(withSuspended).filter(isTimed);
+  const remainders = new Map(timed.map((one) => [identifyOrder(one), countdowns[keyOf(one)]]));
+  return values.map((value) => {
+    const order = hasEnded(value) ? undefined : toOrder(value);
+    const leftMs = order && remainders.get(identifyOrder(order));
+    return leftMs === undefined ? value : { ...value, leftMs };
+  });
+};
+
+/** The record of a member that is not upgraded would suspend the registers of the other cluster. */
+const listRoster = ({ members }: State): MergedMember[] =>
+  members.flatMap(({ intersection, ...member }) => {
+    const store =
+      isVacant(member) || member.features?.includes('registers') ? member.store : VACANT;
+    return intersection ? { ...member, store, serves: intersection.id } : [];
+  });
+
+export interface HandoverOptions {
+  readonly countdowns: StoredCountdowns;
+  /** An intersection whose description is not offered if it came only from a file. */
+  readonly withheld?: string | undefined;
+}
+
+/** Divides a handover. Overrides come first, so that no description arrives without them. */
+export const buildParts = (source: Source, { countdowns, withheld }: HandoverOptions): Part[] => {
+  const { state } = source;
+  const values = [...listCommandValues(source), ...listFileValues(state)]
+    .filter((value) => !(isFile(value) && value.target[1] === withheld))
+    .map(({ keptBy: _, ...value }) => value)
+    .sort(byKind);
+  const parts: Part[] = [];
+  let current: Part = { records: [], roster: [], history: [] };
+  let chars = 0;
+  const makeRoom = (item: unknown): Part => {
+    const { length } = JSON.stringify(item);
+    if (chars > 0 && chars + length > PART_CHARS) {
+      parts.push(current);
+      [current, chars] = [{ records: [], roster: [], history: [] }, 0];
+    }
+    chars += length;
+    return current;
+  };
+  for (const record of toRecords(withRemainders(values, state, countdowns)))
+    makeRoom(record).records.push(record);
+  for (const member of listRoster(state)) makeRoom(member).roster.push(member);
+  for (const entry of state.history ?? []) makeRoom(entry).history.push(entry);
+  return [...parts, current];
+};
+
+/** Returns the state that a leader of release 0.3.0 expects in `merge.offer`. */
+export const buildWholeHandover = ({ state }: Source): State => {
+  const { timescales: _, entered: __, rights: ___, plan: ____, registers: _____, ...rest } = state;
+  const plan = operatorPlanOf(state);
+  return { ...rest, voters: [], ...(plan && { plan }) };
+};

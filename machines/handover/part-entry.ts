@@ -1,0 +1,88 @@
+/** Turns a part of another cluster's handover into the log entry that adds what is new in it. */
+import type { State } from '../../protocol/cluster/log-commands.ts';
+import { isVacant, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
+import {
+  digestDescription,
+  listFileValues,
+  toDescription,
+  toFileValue,
+} from '../replicated-state/inherited-values.ts';
+import { descriptionOf } from '../replicated-state/intersection-change.ts';
+import { listNewHistory, type MergeCommand } from '../replicated-state/merged-state.ts';
+import {
+  isFile,
+  listNewValues,
+  registerKeyOf,
+  toRecords,
+  toValues,
+  type Value,
+} from '../replicated-state/register-values.ts';
+import type { Part } from './handover.ts';
+
+/** A part, with what the leader knows about its sender. */
+export interface ReceivedPart extends Part {
+  readonly group: string;
+  /** True if the sender keeps no registers, so that its values say nothing about what they replaced. */
+  readonly isInherited?: boolean;
+  /** The commands, of the part and of this cluster, that lack a valid signature. */
+  readonly unverified?: readonly string[];
+}
+
+/** Returns the reason why a part cannot be merged by the rule, because one side has no registers. */
+export const findUpgradeObstacle = (state: State, part: ReceivedPart): string | undefined => {
+  const theirs = toValues(part.records);
+  const hasCommands = theirs.some((value) => !isFile(value));
+  if (state.registers) {
+    const isOwn = ({ version }: Value) => version.some(({ cluster }) => cluster !== part.group);
+    return part.isInherited && hasCommands && toValues(state.registers.records).some(isOwn)
+      ? 'both clusters hold commands, and this one has members of an earlier release'
+      : undefined;
+  }
+  const differs = theirs
+    .flatMap((value) => toDescription(value) ?? [])
+    .some(
+      (one) => digestDescription(descriptionOf(state, one.id) ?? one) !== digestDescription(one),
+    );
+  if (!hasCommands && !differs) return undefined;
+  const [outdated = 'a member'] = listOutdatedMembers(state, 'registers');
+  return `${outdated} of the other cluster runs an earlier release`;
+};
+
+/** Returns the entry that adds what is new in a part, if anything is. */
+export const buildEntry = (state: State, part: ReceivedPart): MergeCommand | undefined => {
+  const { registers } = state;
+  if (!registers) return undefined;
+  const { unverified = [] } = part;
+  const own = [...toValues(registers.records), ...listFileValues(state)];
+  const identify = (value: Value) => `${registerKeyOf(value)} ${value.id}`;
+  const known = new Set(own.map(identify));
+  const isTrusted = (value: Value) =>
+    isFile(value) || !unverified.includes(value.id) || known.has(identify(value));
+  const added = listNewValues(own, toValues(part.records));
+  const held = listNewValues(
+    toValues(registers.held),
+    added.filter((value) => !isTrusted(value)),
+  );
+  // A description that is held back still says what the other cluster's cabinet has shown.
+  const files = held
+    .filter(({ target }) => target[0] === 'description')
+    .flatMap((value) => toDescription(value) ?? [])
+    .map((description) => toFileValue(description));
+  const records = toRecords([...added.filter(isTrusted), ...listNewValues(own, files)]);
+  const roster = part.roster.filter(
+    ({ node }) => !state.members.some((member) => member.node === node && !isVacant(member)),
+  );
+  const history = listNewHistory(state, part.history);
+  if (records.length + held.length + roster.length + history.length === 0) return undefined;
+  const distrusted = registers.records
+    .filter(({ id, command }) => command.kind === 'order.give' && unverified.includes(id))
+    .map(({ id }) => id);
+  return {
+    kind: 'merge.record',
+    records,
+    held: toRecords(held),
+    roster,
+    history,
+    unverified: distrusted,
+  };
+};
