@@ -9,7 +9,7 @@ import { assert } from '../protocol/assert.ts';
 interface DeliveryRule {
   readonly first: string;
   readonly second: string;
-  readonly reason: string;
+  readonly purpose: string;
 }
 
 /** The steps are those of `docs/design/safety.md`. */
@@ -17,29 +17,29 @@ export const DELIVERY_RULES: readonly DeliveryRule[] = [
   {
     first: 'description',
     second: 'startup',
-    reason: 'a wrong description is blocked before the lamps are released (step 45)',
+    purpose: 'a wrong description is blocked before the lamps are released (step 45)',
   },
   {
     first: 'description',
     second: 'holder',
-    reason: 'a wrong description is blocked before a lease of the same state is shown (step 42)',
+    purpose: 'a wrong description is blocked before a lease of the same state is shown (step 42)',
   },
   {
     first: 'description',
     second: 'phases',
-    reason: 'a wrong description is blocked before a stage of the same state is shown (step 42)',
+    purpose: 'a wrong description is blocked before a stage of the same state is shown (step 42)',
   },
   {
     first: 'fallback',
     second: 'phases',
-    reason: 'the fallback cycle is withdrawn before a preemption is confirmed (step 54)',
+    purpose: 'the fallback cycle is withdrawn before a preemption is confirmed (step 54)',
   },
 ];
 
 /** Throws `AssertionError` unless the machines with these names are in a safe order. */
 export const assertDeliveryOrder = (names: readonly string[]): void => {
-  for (const { first, second, reason } of DELIVERY_RULES) {
+  for (const { first, second, purpose } of DELIVERY_RULES) {
     const isInOrder = names.includes(first) && names.indexOf(first) < names.indexOf(second);
-    assert(isInOrder, `${first} must receive events before ${second}, so that ${reason}`);
+    assert(isInOrder, `${first} must receive events before ${second}, so that ${purpose}`);
   }
 };
