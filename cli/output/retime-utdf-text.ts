@@ -6,6 +6,7 @@ import {
 } from '../../studies/capacity/output/finding.ts';
 import type { SheetCell } from '../../studies/capacity/output/sheets.ts';
 import {
+  formatCycle,
   formatPair,
   STREET_HEADINGS,
   tabulateStreets,
@@ -41,16 +42,16 @@ export const formatUtdfRetiming = (
 ): string => {
   const rows = [
     ['signal', 'cycle (s)', 'offset (s)', 'delay (s), LOS', 'streets'],
-    ...summary.signals.map(({ id, name, cycleS, offsetS, performance }) => [
-      id,
-      formatPair(cycleS),
-      formatPair(offsetS),
-      performance
+    ...summary.signals.map((signal) => [
+      signal.id,
+      formatCycle(signal),
+      formatPair(signal.offsetS),
+      signal.performance
         ? formatPair(
-            mapSides(performance, (one) => `${one.delayS.toFixed(1)} ${one.levelOfService}`),
+            mapSides(signal.performance, (one) => `${one.delayS.toFixed(1)} ${one.levelOfService}`),
           )
         : 'no counts',
-      name,
+      signal.name,
     ]),
   ];
   const directions = tabulateStreets(summary);

@@ -5,6 +5,7 @@
 import type { Warn } from '../../integrations/synchro/cells.ts';
 import { type Controller, readControllers } from '../../integrations/synchro/controllers.ts';
 import { importTables, isUsable } from '../../integrations/synchro/import-utdf.ts';
+import { checkStreets } from '../../integrations/synchro/street-checks.ts';
 import { readStreets } from '../../integrations/synchro/streets.ts';
 import type { SynchroInput } from '../../integrations/synchro/synchro-input.ts';
 import { readTables, SynchroError, type Tables } from '../../integrations/synchro/tables.ts';
@@ -67,6 +68,11 @@ export const retimeUtdf = (
     );
   }
   const streets = readStreets(input.tables, warn);
+  checkStreets(
+    streets,
+    chosen.flatMap(({ nodes }) => nodes),
+    warn,
+  );
   const links = findSignalLinks(streets, input.controllers);
   const studies = buildNetwork(chosen, { streets, links, warn }).map((signal) =>
     prepareSignal(signal, { ...limits, tables: input.tables, ids: input.ids, links, warn }),

@@ -41,6 +41,10 @@ const ROLLING_S = 6;
 /** The distance of the 95th percentile from the mean, in standard deviations. */
 const Z_95 = 1.645;
 
+/** Returns the 95th percentile of the length of a queue with a Poisson count of vehicles. */
+export const computeQueue95M = (meanVehicles: number): number =>
+  (meanVehicles + Z_95 * Math.sqrt(meanVehicles)) * VEHICLE_SPACING_M;
+
 /** Returns the performance of the signalised lane groups that have traffic. */
 export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance[] =>
   signal.approaches.flatMap((approach) =>
@@ -67,7 +71,7 @@ export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance
         delayS,
         levelOfService: degree > 1 ? 'F' : levelOfServiceOf(delayS),
         queueM: ((cyclic + residual) * VEHICLE_SPACING_M) / group.effectiveLanes,
-        queue95M: (perLane + Z_95 * Math.sqrt(perLane)) * VEHICLE_SPACING_M,
+        queue95M: computeQueue95M(perLane),
         stoppedShare: Math.min(1, stopped),
       };
     }),

@@ -15,6 +15,7 @@ export const describeOutcome = (summary: UtdfSummary, verification?: Verificatio
   return [
     isNew && delayS && verification && describeDisagreement(verification, delayS.changePercent),
     describePrediction(summary),
+    !verification && describeBlockingRisk(summary),
     describeBandLosses(summary),
   ]
     .filter(Boolean)
@@ -43,6 +44,11 @@ const describePrediction = ({ signals, skipped, delayS }: UtdfSummary): string =
     `The predicted control delay ${delayS.changePercent > 0 ? 'rises' : 'falls'} by ${percent} %, from ${before} to ${after} s per vehicle and signal.${remark}`
   );
 };
+
+const describeBlockingRisk = ({ shortLinks }: UtdfSummary): string | undefined =>
+  shortLinks.length > 0
+    ? `Queues on ${pluralise(shortLinks.length, 'short link')} may block a signal and turn a gain into a loss; check with --verify.`
+    : undefined;
 
 const hasRisen = ({ before, after }: BeforeAndAfter<number>, least: number) =>
   after - before >= Math.max(least, CLEAR_CHANGE.share * before);
@@ -120,6 +126,17 @@ export const listReservations = (summary: UtdfSummary) => {
       items: collect((signal) => listOverflows(signal, summary)),
     },
     {
+      topic: 'Queues that reach the previous signal (95th percentile)',
+      items: collect((signal) => listLinkOverflows(signal, summary)),
+    },
+    {
+      topic: 'Short links, which cannot store the traffic of one cycle',
+      items: summary.shortLinks.map(
+        ({ to, name, lengthM }) =>
+          `${labelPlace(to)}: ${name} is ${formatLength(summary, lengthM)} long`,
+      ),
+    },
+    {
       topic: 'Neighbours that lose coordination',
       items: lostCoordination.map(
         (one) => `${labelSignal(one)}, with signal ${one.with}: ${one.cause}`,
@@ -158,9 +175,23 @@ const listLosses = ({ approaches, laneGroups }: SignalSummary): string[] =>
         `${name} falls from level of service ${before.levelOfService} to ${after.levelOfService} (${before.delayS.toFixed(0)} to ${after.delayS.toFixed(0)} s)`,
     );
 
-const listOverflows = ({ laneGroups }: SignalSummary, summary: UtdfSummary): string[] => {
+const formatLength = (summary: UtdfSummary, lengthM = 0): string => {
   const unit = lengthUnitOf(summary);
-  const format = (lengthM = 0) => `${unit.convert(lengthM)} ${unit.name}`;
+  return `${unit.convert(lengthM)} ${unit.name}`;
+};
+
+const listLinkOverflows = ({ laneGroups }: SignalSummary, summary: UtdfSummary): string[] => {
+  const format = (lengthM?: number) => formatLength(summary, lengthM);
+  return laneGroups
+    .filter(({ after }) => after.overflowsLink)
+    .map(
+      ({ name, linkRoomM, before, after }) =>
+        `${name} queues ${format(after.queue95M)} with room for ${format(linkRoomM)} (${before.overflowsLink ? 'existing' : 'new'} overflow; before: ${format(before.queue95M)})`,
+    );
+};
+
+const listOverflows = ({ laneGroups }: SignalSummary, summary: UtdfSummary): string[] => {
+  const format = (lengthM?: number) => formatLength(summary, lengthM);
   return laneGroups
     .filter(({ after }) => after.overflowsBay)
     .map(

@@ -8,7 +8,7 @@ import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
 import { describeCounts, describeFlags, describeOutcome, listReservations } from './finding.ts';
 import { buildStreetDiagrams, type StreetDiagrams } from './planned-diagrams.ts';
 import { describeStatus, tabulatePhases } from './sheets.ts';
-import { STREET_HEADINGS, tabulateStreets, tabulateTotals } from './street-table.ts';
+import { formatCycle, STREET_HEADINGS, tabulateStreets, tabulateTotals } from './street-table.ts';
 import {
   labelSignal,
   lengthUnitOf,
@@ -87,16 +87,13 @@ const renderGrades = (grades: SignalSummary['performance']): Content[] =>
       ]
     : ['no counts', ''];
 
-const renderCycle = ({ cycleS, averageCycleS }: SignalSummary): Markup =>
-  html`${renderPair(cycleS, String)}${Math.abs(averageCycleS.after - cycleS.after) >= 0.5 && ` (average ${averageCycleS.after.toFixed(0)})`}`;
-
 const renderOverview = ({ signals }: UtdfSummary): Markup =>
   table(
     ['Intersection', 'Cycle (s)', 'Offset (s)', 'Delay (s)', 'LOS', 'Pedestrian delay (s)'],
     signals.map((signal) =>
       row([
         html`<a href="#signal-${signal.id}">${labelSignal(signal)}</a>`,
-        renderCycle(signal),
+        formatCycle(signal),
         renderPair(signal.offsetS, String),
         ...renderGrades(signal.performance),
         signal.pedestrianDelayS
@@ -129,8 +126,8 @@ const renderSignal = (signal: SignalSummary, summary: UtdfSummary): Markup => {
       renderPair(group, ({ volumeToCapacity }) => volumeToCapacity.toFixed(2)),
       ...renderGrades(group),
       renderPair(group, ({ queueM }) => unit.convert(queueM)),
-      renderPair(group, ({ queue95M, overflowsBay }) =>
-        overflowsBay
+      renderPair(group, ({ queue95M, overflowsBay, overflowsLink }) =>
+        overflowsBay || overflowsLink
           ? html`<span class="worse">${unit.convert(queue95M)}#</span>`
           : unit.convert(queue95M),
       ),
@@ -157,7 +154,7 @@ const renderSignal = (signal: SignalSummary, summary: UtdfSummary): Markup => {
   )}</div>
 ${describeFlags(signal).map((text) => html`<p class="remark">Check ${text}.</p>`)}
 ${groups.length > 0 && html`<div class="lane-groups">${table(headings, groups)}</div>`}
-${signal.laneGroups.some(({ before, after }) => before.overflowsBay || after.overflowsBay) && html`<p class="note"># The queue is longer than the bay.</p>`}`;
+${signal.laneGroups.some(({ before, after }) => [before, after].some((one) => one.overflowsBay || one.overflowsLink)) && html`<p class="note"># The queue is longer than the bay, or reaches the previous signal.</p>`}`;
 };
 
 const renderMethod = ({ method, notModelled }: UtdfSummary): Markup => html`<h2>Method</h2>

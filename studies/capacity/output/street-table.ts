@@ -1,7 +1,7 @@
 /** The figures that a client checks first, as rows of text for the terminal and the report. */
 import type { BeforeAndAfter } from '../retime-utdf.ts';
 import type { DirectionResult } from './street-results.ts';
-import { mapSides, type UtdfSummary } from './summary.ts';
+import { mapSides, type SignalSummary, type UtdfSummary } from './summary.ts';
 
 export const formatPair = ({ before, after }: BeforeAndAfter<string | number>): string =>
   before === after ? `${after}` : `${before} → ${after}`;
@@ -42,3 +42,10 @@ export const tabulateStreets = ({ streets }: UtdfSummary): string[][] =>
       ];
     }),
   );
+
+/** Adds the average cycle of a signal that has no fixed one. */
+export const formatCycle = ({ cycleS, averageCycleS }: SignalSummary): string =>
+  formatPair(cycleS) +
+  (Math.abs(averageCycleS.after - cycleS.after) >= 0.5
+    ? ` (average ${averageCycleS.after.toFixed(0)})`
+    : '');

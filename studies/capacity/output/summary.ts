@@ -4,6 +4,7 @@ import { formatMovement } from '../../../integrations/synchro/movements.ts';
 import { readUnits } from '../../../integrations/synchro/streets.ts';
 import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
+import { isShortLink, measureLinkRoomM } from '../analysis/link-storage.ts';
 import { listPedestrianDelaysS } from '../analysis/pedestrian-delay.ts';
 import { averageDelayS, averageStops, type GroupPerformance } from '../analysis/performance.ts';
 import { nameLanes } from '../analysis/volume-checks.ts';
@@ -73,6 +74,7 @@ export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
         : undefined,
     pedestrianDelayS: averagePedestrianDelayS(signals),
     streets: summariseStreets(retiming),
+    shortLinks: listShortLinks(retiming),
     signals: summaries,
     /** The chosen controllers that cannot be analysed. A warning gives the reason. */
     skipped: input.ids.filter((id) => !signals.some(({ signal }) => signal.controller.id === id)),
@@ -80,6 +82,25 @@ export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
     warnings,
   };
 };
+
+/** Lists the streets at retimed signals that cannot store the traffic of one cycle. */
+const listShortLinks = ({ signals }: UtdfRetiming) =>
+  signals.flatMap((to) =>
+    to.signal.approaches.flatMap((approach) => {
+      const { feeder } = approach;
+      const from = signals.find(({ signal }) => signal === feeder?.signal);
+      if (!feeder || !from || (from.kept && to.kept)) return [];
+      const cycleS = Math.max(from.running.after.cycleS, to.running.after.cycleS);
+      return isShortLink(approach, cycleS)
+        ? {
+            from: from.signal.controller.id,
+            to: to.signal.controller.id,
+            name: nameLanes(approach),
+            lengthM: feeder.lengthM,
+          }
+        : [];
+    }),
+  );
 
 /** Every crossing has the same weight. Returns undefined if there is none. */
 const averagePedestrianDelayS = (signals: readonly SignalResult[]) => {
@@ -129,11 +150,15 @@ const summariseSignal = (result: SignalResult) => {
       flowVph: before.flowVph,
       saturationFlowVph: Math.round(before.group.saturationVph),
       storageM: before.group.column.storageM,
+      /** The room for a queue behind the previous signal, if that signal was chosen. */
+      linkRoomM: measureLinkRoomM(before.approach),
       ...mapSides(
         { before, after: performance.after[k] ?? before },
         ({ approach, group, flowVph, ...figures }) => ({
           ...figures,
           overflowsBay: figures.queue95M > (group.column.storageM ?? Number.POSITIVE_INFINITY),
+          overflowsLink:
+            figures.queue95M > (measureLinkRoomM(approach) ?? Number.POSITIVE_INFINITY),
         }),
       ),
     })),

@@ -6,6 +6,7 @@
  */
 import { DEFAULT_CYCLES } from '../../retime/retime.ts';
 import { type CycleRange, sumOf } from '../../retime/timing.ts';
+import { hasCloseNeighbour } from '../analysis/link-storage.ts';
 import { HillClimb, type SignalSystem, type Timings } from './hill-climb.ts';
 import {
   compareViolations,
@@ -149,7 +150,10 @@ const screenCycles = (system: SignalSystem, cycles: CycleRange): Timings[] => {
   return leaders.map(({ timings }) => timings);
 };
 
-/** Returns the timings with the common cycle and, if they differ, those with half cycles. */
+/**
+ * Returns the timings with the common cycle and, if they differ, those with half cycles. A half
+ * cycle stops a part of each platoon, so the streets to the neighbours must be able to store it.
+ */
 const listStarts = (system: SignalSystem, cycleS: number, cycles: CycleRange): Timings[] => {
   const { existing, searches } = system;
   const mayHalve =
@@ -161,7 +165,7 @@ const listStarts = (system: SignalSystem, cycleS: number, cycles: CycleRange): T
   for (const [signal, search] of searches) {
     const timing = search.findTiming(cycleS);
     if (!timing) continue;
-    const half = mayHalve && search.findTiming(cycleS / 2);
+    const half = mayHalve && !hasCloseNeighbour(signal, cycleS) && search.findTiming(cycleS / 2);
     const isBetter =
       half &&
       search.computeIsolatedCost(half) <

@@ -1,6 +1,7 @@
 /** A file needs only what a timing sheet, a count and a map state. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { formatUtdfRetiming } from '../../../cli/output/retime-utdf-text.ts';
 import { readControllers } from '../../../integrations/synchro/controllers.ts';
 import { readTables } from '../../../integrations/synchro/tables.ts';
 import { corridor } from '../corridor/corridor-fixture.ts';
@@ -73,4 +74,20 @@ test('a number that a spreadsheet turned into a date is named', () => {
   expect(() => read(example.replace('Yellow,1,3,4,,3.5', 'Yellow,1,3,4,,03. Mai'))).toThrow(
     'phase 4 of node 1 has Yellow “03. Mai”',
   );
+});
+
+test.each([
+  ['Up ID,1,12,11,', 'Up ID,1,11,12,', /^NB of node 1 has Up ID 11 .* lies ahead of it/],
+  ['Up ID,1,12,11,10,2', 'Up ID,1,12,11,2,10', /^EB of node 1 has Up ID 2 .* lies ahead of it/],
+  ['Up ID,2,22,21,1,', 'Up ID,2,22,21,3,', /^EB of node 2 has Up ID 3 .* not in \[Nodes\]/],
+  ['Distance,2,800,800,1300', 'Distance,2,800,800,130', /^EB of node 2 has Distance 130 .* 1300/],
+])('a street that contradicts the map is named: %s typed as %s', (row, edited, message) => {
+  const { warnings } = describeResult(example.replace(row, edited));
+  expect(warnings.map((one) => one.message)).toContainEqual(expect.stringMatching(message));
+});
+
+test('the terminal shows the average cycle of a free-running signal', () => {
+  const result = retime(example.replace('Control Type,1,3', 'Control Type,1,2'));
+  const averageS = result.signals[0]?.averageCycleS.after ?? 0;
+  expect(formatUtdfRetiming(result, [])).toContain(`120 (average ${averageS.toFixed(0)})`);
 });
