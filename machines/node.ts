@@ -269,6 +269,7 @@ export const nodeMachine = setup({
           systemId: 'replica',
           input: ({ context }) => ({
             ...baseInput(context),
+            incarnation: context.incarnation,
             stored: context.stored.log,
             planIds: context.filedPlans.map(({ id }) => id),
             isObserver: context.isObserver,

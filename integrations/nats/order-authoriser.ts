@@ -205,7 +205,9 @@ const formatSeconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
  */
 const isAllowedRemotely = (command: RemoteCommand): boolean =>
   command.kind === 'alarm.acknowledge' ||
-  (command.kind === 'preempt.clear' ? !command.merge : isOperatorCommand(command));
+  (command.kind === 'preempt.clear'
+    ? !command.merge
+    : isOperatorCommand(command) && command.kind !== 'merge.record');
 
 /** Returns the reason why a key with these permissions may not give the command. */
 export const checkKeyLimits = (

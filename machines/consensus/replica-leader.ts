@@ -58,7 +58,7 @@ const WRITES_MAX = 2;
  * Starts a term by appending a `term.open` entry (Raft's no-op), because entries of earlier terms
  * can only be committed through an entry of the current term.
  */
-export const openTerm = (replica: Replica, term: number, at: number): Step => {
+export const openTerm = (replica: Replica, term: number): Step => {
   const opened: Replica = {
     ...replica,
     term,
@@ -70,7 +70,7 @@ export const openTerm = (replica: Replica, term: number, at: number): Step => {
     sent: lastIndexOf(replica.log),
   };
   return flush(
-    withEntry(opened, { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened, at) }),
+    withEntry(opened, { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened) }),
   );
 };
 
@@ -78,10 +78,10 @@ export const openTerm = (replica: Replica, term: number, at: number): Step => {
  * Versions order the commands of one origin as Raft does. A sole voter starts a new origin in each
  * term, because a copy of its store could lead the same terms with other commands.
  */
-const selectOrigin = (replica: Replica, at = 0): Origin => {
-  const { store, term, log } = replica;
+const selectOrigin = (replica: Replica): Origin => {
+  const { store, incarnation, term, log } = replica;
   const current = votersOf(replica).voters.length > 1 && tentativeState(replica).registers?.cluster;
-  return { cluster: current || digestOf([store, term, lastIndexOf(log), at]), term };
+  return { cluster: current || digestOf([store, incarnation, term, lastIndexOf(log)]), term };
 };
 
 /** Begins the registers if the log has just admitted or retired the last outdated member. */

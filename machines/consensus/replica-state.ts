@@ -44,6 +44,7 @@ export interface Follower {
 export interface Replica {
   readonly id: string;
   readonly store: string;
+  readonly incarnation?: number;
   readonly timing: Timing;
   /** The plans of this node's district file, which are the ones that a timetable may name. */
   readonly planIds?: readonly string[];

@@ -81,6 +81,8 @@ export interface ReplicaInput {
   readonly store: string;
   readonly timing: Timing;
   readonly stored: StoredLog;
+  /** Tells this start from that of a copy of the store. */
+  readonly incarnation?: number;
   /** The plans that a proposed timetable may name. If absent, it may name any plan. */
   readonly planIds?: readonly string[];
   /** True if the node follows the cluster without becoming a member. */
@@ -99,7 +101,7 @@ export type Events =
   | Stamped<AppendRequest>;
 
 const createInitialContext = (input: ReplicaInput): Replica => {
-  const { id, store, timing, stored, planIds, isObserver } = input;
+  const { id, store, timing, stored, planIds, isObserver, incarnation } = input;
   const base = stored.base ?? { index: 0, term: 0, state: initialState([]) };
   const entries = stored.entries.slice(Math.max(0, base.index + 1 - stored.first));
   const log = { offset: base.index, offsetTerm: base.term, entries };
@@ -107,6 +109,7 @@ const createInitialContext = (input: ReplicaInput): Replica => {
     id,
     store,
     timing,
+    ...(incarnation !== undefined && { incarnation }),
     ...(planIds && { planIds }),
     ...(isObserver && { isObserver }),
     term: entries.at(-1)?.term ?? base.term,
@@ -305,7 +308,7 @@ export const replicaMachine = setup({
     }),
     openTerm: replicaAction((replica, event) => {
       assertEvent(event, 'election.elected');
-      return openTerm(replica, event.term, event.at);
+      return openTerm(replica, event.term);
     }),
     /** Persists the unflushed entries without sending them, so that the stored log has no gaps. */
     writeUnsent: replicaAction((replica) => writeUnsent(replica)),

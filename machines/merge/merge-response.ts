@@ -2,11 +2,13 @@
 
 import { compareGenerations, ranksAbove } from '../../protocol/cluster/cluster-name.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
-import type { Merges } from '../../protocol/cluster/merge-record.ts';
+import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { FOLLOWED_MAX, type Merges } from '../../protocol/cluster/merge-record.ts';
 import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import { isRetired, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
 import { computeWeight, hasReceipt, listCommandValues, type Source } from '../handover/handover.ts';
+import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import { digestDescription } from '../replicated-state/inherited-values.ts';
 import { buildMergeRecord } from '../replicated-state/merges.ts';
 import { stopsSignals } from '../replicated-state/order-values.ts';
@@ -30,8 +32,17 @@ export interface MergeResponse {
   readonly retirement?: CommandRecord[];
 }
 
+/** A node of release 0.3.0 does not say what it follows, which is what its cluster has handed over. */
+const inferFollowed = ({ from, group }: Request, state: State, { held }: CommittedMerges) => {
+  const own = intersectionsOf(state).find((one) => nodesOf(one).includes(from));
+  return toValues(held)
+    .filter(({ target, version }) => target[1] === own?.id && version[0]?.cluster === group)
+    .map(({ id }) => id)
+    .slice(0, FOLLOWED_MAX);
+};
+
 /** True if a node follows a disputed description or a held override, and is not listed there yet. */
-const isUnlisted = ({ from, follows = [] }: Request, { merges, held }: CommittedMerges): boolean =>
+const isUnlisted = (from: string, follows: string[], { merges, held }: CommittedMerges): boolean =>
   merges.disputes.some(
     ({ description, nodes }) =>
       follows.includes(digestDescription(description)) && !nodes.includes(from),
@@ -70,6 +81,7 @@ export const decideResponse = (
     );
     return { reply: 'refuse', retirement: toRecords(values) };
   }
-  if (!state.registers || !isUnlisted(request, committed)) return { reply: 'confirm' };
-  return { command: { kind: 'merge.record', keeper: { node, follows: request.follows ?? [] } } };
+  const follows = request.follows ?? inferFollowed(request, state, committed);
+  if (!state.registers || !isUnlisted(node, follows, committed)) return { reply: 'confirm' };
+  return { command: { kind: 'merge.record', keeper: { node, follows } } };
 };

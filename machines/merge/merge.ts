@@ -72,6 +72,7 @@ export interface MergeInput {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
     readonly carried?: Carried;
+    readonly isRetired?: boolean;
   };
   /** Maximum size of a handover to a leader of release 0.3.0. Defaults to one TCP frame. */
   readonly handoverBytesMax?: number;
@@ -95,6 +96,8 @@ export interface Context extends Omit<MergeInput, 'stored'> {
   readonly log: StoredLog;
   readonly countdowns: StoredCountdowns;
   readonly carried?: Carried;
+  /** True once the store records that another cluster has retired this node. */
+  readonly isRetired?: boolean;
   readonly committed: CommittedMerges;
 }
 
@@ -179,6 +182,7 @@ export const mergeMachine = setup({
     isRetirement: ({ context, event }) => {
       assertEvent(event, 'merge.refuse');
       const { records = [], unverified = [] } = event;
+      if (context.isRetired) return false;
       return isFromTarget(context, event) && records.some(({ id }) => !unverified.includes(id));
     },
     isHandoverTooLarge: ({ context, event }) => {
@@ -318,6 +322,7 @@ export const mergeMachine = setup({
         puts,
         removes: [],
       });
+      enqueue.assign({ isRetired: true });
       enqueue.emit({ type: 'merge.retired' });
     }),
     reportUnblocked: emit({ type: 'merge.unblocked' as const }),
@@ -353,6 +358,7 @@ export const mergeMachine = setup({
     log: stored?.log ?? { base: null, first: 1, entries: [] },
     countdowns: stored?.orders ?? {},
     ...(stored?.carried && { carried: stored.carried }),
+    ...(stored?.isRetired && { isRetired: true }),
     committed: { merges: mergesOf({}), held: [], index: 0, term: 0 },
   }),
   initial: 'alone',

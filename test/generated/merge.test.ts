@@ -346,6 +346,7 @@ given('a node; genesis.formed; membership.sighted', `
     says merge.retired
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
+    isRetired = true
   merge.refuse, unverified r → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
@@ -488,16 +489,18 @@ given('a node; genesis.formed; membership.sighted; merge.invite', `
   wait → asking; retry of asking in 600 ms; no retry of offering
 `);
 
+given('a node; genesis.formed; membership.sighted; merge.refuse, records r', `
+  in asking
+  merge.refuse, records r → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 20000}
+`);
+
 given('a node; genesis.formed; membership.sighted; merge.welcome', `
   in yielding
   storage.written → yielded; says merge.yielded {group: 2.1.a.0}
   storage.written, ticket 0 → stays
   storage.written, owner other → stays
-`);
-
-given('a node; genesis.formed; membership.sighted; stall 10000', `
-  in asking
-  election.lost → stays; leaderlessSinceAt = 10000
 `);
 
 given('a node with an order; wire.opened; election.elected; genesis.formed', `
@@ -520,6 +523,11 @@ given('a node; wire.opened; genesis.formed; membership.sighted; merge.invite', `
     says wire.send {to: *, message: merge.ask {district: d, wanted: 2.1.a.0, reply: {host:
       127.0.0.1, port: 6000}, weight: 0}}
     retry of asking in 600 ms; no retry of offering
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.invite; stall 10000', `
+  in offering
+  election.lost → stays; leaderlessSinceAt = 10000
 `);
 
 given('a node; genesis.formed; membership.sighted; merge.refuse; merge.welcome', `
@@ -554,23 +562,13 @@ given('a node; genesis.formed; membership.sighted; merge.refuse; merge.invite; w
     says merge.retired
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 21200}
+    isRetired = true
   merge.refuse, unverified r → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 21200}
   merge.welcome, confirmed 293d0e34df59f94e 0 0 3 1 → yielding
     says storage.reset {owner: merge, ticket: 1, puts: [{key: group, value: {group: 2.1.a.0, voters:
       []}}, {key: carried, value: {orders: [], index: 3, term: 1}}, {key: orders, value: {}}]}
-`);
-
-given('a node; genesis.formed; membership.sighted; stall 10000; merge.refuse; stall 10000; wait', `
-  in watching
-  membership.sighted, group 2.1.z.0 → asking
-    targetCluster = 2.1.z.0; askedAt = 20000
-    retry of asking in 600 ms
-  membership.sighted, group 1.1.a.0 → stays
-    says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: start its
-      voters, or run \\"greenwave recover\\" again"}
-    says clock.wake {id: merge:unblock, atMs: 40000}
 `);
 
 given('a node with an order; genesis.formed; membership.sighted; merge.refuse; merge.invite; wait × 2', `
@@ -609,19 +607,20 @@ given('a node with too much to hand over; genesis.formed; membership.sighted; me
     says clock.wake {id: merge:unblock, atMs: 21200}
 `);
 
-given('a node; genesis.formed; membership.sighted; stall 10000; merge.refuse; stall 10000; wait; wire.opened', `
+given('a node; genesis.formed; membership.sighted; merge.refuse; merge.invite; wait × 2; merge.refuse, records r', `
   in watching
-  membership.sighted → asking
-    says wire.send {to: *, message: merge.ask {district: d, wanted: 2.1.a.0, reply: {host:
-      127.0.0.1, port: 6000}, weight: 0, isLeaderless: true}}
-    askedAt = 20000
+  merge.refuse, records r → stays
+    says merge.blocked {group: 2.1.a.0, reason: a reason}
+    says clock.wake {id: merge:unblock, atMs: 21200}
+`);
+
+given('a node; genesis.formed; membership.sighted; merge.refuse; merge.invite; wait × 2; stall 10000', `
+  in watching
+  membership.sighted, group 2.1.z.0 → asking
+    targetCluster = 2.1.z.0; askedAt = 11200
     retry of asking in 600 ms
-  merge.invite → offering
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.offer {district: d, store: sa,
-      reply: {host: 127.0.0.1, port: 6000}, version: {digest: 293d0e34df59f94e, term: 0, index: 0},
-      wanted: 2.1.a.0, state: {voters: [], members: []}, countdowns: {}}}
-    retry of offering in 600 ms
-  merge.invite, part 0 → offering
-    says wire.send of 304 characters, digest b7914e0d8ef0197f
-    retry of offering in 600 ms
+  membership.sighted, group 1.1.a.0 → stays
+    says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: start its
+      voters, or run \\"greenwave recover\\" again"}
+    says clock.wake {id: merge:unblock, atMs: 31200}
 `);

@@ -68,7 +68,7 @@ given('a node', `
     spawns 7.node.running from merge with 658 characters, digest d43ada9453a91409
     spawns 8.node.running from detector with 467 characters, digest 89d5de77c9a08f22
     spawns 9.node.running from election with 502 characters, digest 16f76c4fdd20aa35
-    spawns 10.node.running from replica with 525 characters, digest b7c14bbdc19238c1
+    spawns 10.node.running from replica with 560 characters, digest 3ab251126ad7cf45
     spawns 11.node.running from progress with 467 characters, digest 89d5de77c9a08f22
     spawns 12.node.running from lease with 467 characters, digest 89d5de77c9a08f22
     spawns 13.node.running from enrolment with 943 characters, digest 49b72b467aaec01a

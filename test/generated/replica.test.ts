@@ -388,24 +388,24 @@ given('a node; genesis.formed', `
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     term = 1; leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket:
       1, index: 1}]
   election.elected, term 0 → primary
     says replica.appended {index: 1, term: 0, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 0,
-      command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term: 0}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: 8523e235fd9e98c5, term: 0}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 0, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 0, command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term:
+      [{term: 0, command: {kind: term.open, leader: b, origin: {cluster: 8523e235fd9e98c5, term:
       0}}}], commit: 0}}
     leader = b; log.entries = [{term: 0, command: {kind: term.open, leader: b, origin: {cluster:
-      8f457a26aad5b8e8, term: 0}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index:
+      8523e235fd9e98c5, term: 0}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index:
       1}]
   election.elected, term -1 → stays
   election.elected, leader a → stays; term = 1; leader = a
@@ -483,25 +483,25 @@ given('a node; genesis.formed, no voters', `
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     term = 1; leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket:
       1, index: 1}]
     no retry of catchingUp
   election.elected, term 0 → primary
     says replica.appended {index: 1, term: 0, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 0,
-      command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term: 0}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: 8523e235fd9e98c5, term: 0}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 0, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 0, command: {kind: term.open, leader: b, origin: {cluster: 8f457a26aad5b8e8, term:
+      [{term: 0, command: {kind: term.open, leader: b, origin: {cluster: 8523e235fd9e98c5, term:
       0}}}], commit: 0}}
     leader = b; log.entries = [{term: 0, command: {kind: term.open, leader: b, origin: {cluster:
-      8f457a26aad5b8e8, term: 0}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index:
+      8523e235fd9e98c5, term: 0}}}]; matched = 1; sent = 1; ticket = 1; writes = [{ticket: 1, index:
       1}]
     no retry of catchingUp
   election.elected, term -1 → stays
@@ -558,26 +558,26 @@ given('a node; genesis.formed; election.elected', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 2}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       2}}}], commit: 0}}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]
   election.elected, term 0 → stays
   election.elected, leader a, term 2 → backup
@@ -597,11 +597,11 @@ given('a node; genesis.formed; election.elected', `
   replica.ack, index 2 → stays
   replica.nack, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.nack, from c, no lost, term 1 → stays
     says wire.send {to: c, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.nack, no lost, term 2 → stays
   replica.nack, index 1, no lost, term 1 → stays
@@ -613,7 +613,7 @@ given('a node; genesis.formed; election.elected', `
       run \\"greenwave recover\\" on its store", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
@@ -623,7 +623,7 @@ given('a node; genesis.formed; election.elected', `
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}
   node.stopping → draining.waiting
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     drain of draining.waiting in 250 ms
   replica.request → stays
@@ -635,7 +635,7 @@ given('a node; genesis.formed; election.elected', `
       [{term: 1, command: {kind: district.admit, node: z, store: sz, links: []}}], commit: 0}}
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: district.admit, node: z, store: sz,
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: district.admit, node: z, store: sz,
       links: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1}, {ticket: 2,
       index: 2}]
   merge.offer → stays
@@ -647,7 +647,7 @@ given('a node; genesis.formed; election.elected', `
       [{term: 1, command: {kind: merge.record, receipts: [{group: g, digest: "0000000000000000",
       term: 1, index: 1, items: []}]}}], commit: 0}}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: merge.record, receipts: [{group: g,
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: merge.record, receipts: [{group: g,
       digest: "0000000000000000", term: 1, index: 1, items: []}]}}]; matched = 2; sent = 2; ticket =
       2; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
   merge.part → stays
@@ -786,7 +786,7 @@ given('a node; genesis.formed, no voters; election.elected', `
   in primary
   node.stopping → draining.drained
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     says replica.drained {holders: []}
 `);
@@ -856,25 +856,25 @@ given('a node; genesis.formed; election.elected × 2', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
-      origin: {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 3
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 3
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
-      origin: {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 3
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 3
   replica.request → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 3}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: district.admit, node: z,
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: district.admit, node: z,
       store: sz, links: []}}]; matched = 3
   merge.offer → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    log.entries = 316 characters, digest 9dbd2ce2e4a3f06b; matched = 3
+    log.entries = 316 characters, digest 6b2f18c762f6da4f; matched = 3
 `);
 
 given('a node; genesis.formed; election.elected; node.stopping', `
@@ -902,35 +902,35 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 2}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0,
       term: 2}}}], commit: 0}}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]
     drain of draining.waiting in 250 ms
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0,
       term: 1}}}], commit: 0}}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]
     drain of draining.waiting in 250 ms
   election.elected, term 0 → stays
@@ -968,11 +968,11 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.ack, index 2 → stays
   replica.nack, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.nack, from c, no lost, term 1 → stays
     says wire.send {to: c, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.nack, no lost, term 2 → stays
   replica.nack, index 1, no lost, term 1 → stays
@@ -984,7 +984,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
       run \\"greenwave recover\\" on its store", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.fetch, offset 0, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 0,
@@ -1018,7 +1018,7 @@ given('a node; genesis.formed; election.elected; replica.request', `
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
       index: 3}}
-    log.entries = 317 characters, digest ace817c4c83e12ab; matched = 4
+    log.entries = 317 characters, digest 2870cc83abd1d245; matched = 4
 `);
 
 given('a node; genesis.formed, no voters; election.elected; node.stopping', `
@@ -1028,36 +1028,36 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: b77f050f1c5a572b, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: b46fbe26b2192cc6, term: 2}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: b77f050f1c5a572b, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: b46fbe26b2192cc6, term:
       2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: b77f050f1c5a572b,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: b46fbe26b2192cc6,
       term: 2}}}], commit: 0}}
     says replica.drained {holders: []}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: b77f050f1c5a572b, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: b46fbe26b2192cc6, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 9107b82e70839a38, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df62b03e2c354e15, term: 1}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 9107b82e70839a38, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df62b03e2c354e15, term:
       1}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: 9107b82e70839a38,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: df62b03e2c354e15,
       term: 1}}}], commit: 0}}
     says replica.drained {holders: []}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 9107b82e70839a38, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df62b03e2c354e15, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]
   election.elected, term 0 → stays
   replica.ack, from c, store sc → stays; followers.c = {store: sc, match: 1, beatIndex: -1}
@@ -1066,7 +1066,7 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
   replica.ack, index 2 → stays
   replica.nack, from c, no lost, term 1 → stays
     says wire.send {to: c, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
   replica.nack, no lost, term 2 → stays
   replica.nack, index 1, no lost, term 1 → stays
@@ -1078,7 +1078,7 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
       run \\"greenwave recover\\" on its store", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
 `);
 
@@ -1097,24 +1097,24 @@ given('a node; genesis.formed; election.elected, leader a; replica.request', `
   election.elected, term 2 → primary
     says replica.appended {index: 1, term: 2, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: b46c7a26b2168363, term: 2}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: b46c7a26b2168363, term:
       2}}}], commit: 0}}
     term = 2; leader = b; log.entries = [{term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 80929f18ab7b4a06, term: 2}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket:
+      {cluster: b46c7a26b2168363, term: 2}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket:
       2, index: 1}]; asked = []
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
+      df65ec3e2c37e9e0, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
       1}]; asked = []
   replica.answer → stays
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 3}
@@ -1125,10 +1125,10 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1', `
   in primary
   replica.ack → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed of 317 characters, digest d1656a3bf2e21999
+    says replica.committed of 317 characters, digest 4205cadc10f00465
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
-    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+    state.registers = {cluster: df65ec3e2c37e9e0, term: 1, count: 0, records: [], held: [],
       conflicts: []}; commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
 `);
 
@@ -1191,19 +1191,19 @@ given('a node; genesis.formed; election.elected × 2; node.stopping', `
   in draining.waiting
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send of 390 characters, digest 430db8f67ab6ec60
+    says wire.send of 390 characters, digest 5974c9b2f3414b55
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
-      origin: {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 3
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 3
     drain of draining.waiting in 250 ms
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send of 390 characters, digest 71b229c9ea16fa8b
+    says wire.send of 390 characters, digest 772682c81a2af896
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
-      origin: {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 3
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 3
     drain of draining.waiting in 250 ms
 `);
 
@@ -1211,11 +1211,11 @@ given('a node; genesis.formed; election.elected; node.stopping; storage.written,
   in draining.waiting
   replica.ack → draining.drained
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed of 317 characters, digest d1656a3bf2e21999
+    says replica.committed of 317 characters, digest 4205cadc10f00465
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
     says replica.drained {holders: [a]}
-    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+    state.registers = {cluster: df65ec3e2c37e9e0, term: 1, count: 0, records: [], held: [],
       conflicts: []}; commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
     no drain of draining.waiting
 `);
@@ -1225,40 +1225,40 @@ given('a node; genesis.formed; election.elected; node.stopping; detector.beat, c
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 2}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0,
       term: 2}}}], commit: 0}}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]; followers.b = null
     drain of draining.waiting in 250 ms
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0,
       term: 1}}}], commit: 0}}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]; followers.b = null
     drain of draining.waiting in 250 ms
   detector.beat, commit 1, from b, index 1, leader b, store sb, t → stays
     says wire.send {to: b, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
 `);
 
@@ -1266,34 +1266,34 @@ given('a node; genesis.formed; election.elected; node.stopping; replica.ack', `
   in draining.drained
   storage.written, ticket 1 → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed of 317 characters, digest d1656a3bf2e21999
+    says replica.committed of 317 characters, digest 4205cadc10f00465
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
-    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+    state.registers = {cluster: df65ec3e2c37e9e0, term: 1, count: 0, records: [], held: [],
       conflicts: []}; commit = 1; durable = 1; writes = []
   election.elected, term 2 → draining.waiting
     says replica.appended {index: 2, term: 2, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 2}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       2}}}], commit: 0}}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
-      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd,
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
+      1}}}, {term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0,
       term: 2}}}], commit: 0}}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       1, index: 1}, {ticket: 2, index: 2}]; followers.a = null
     drain of draining.waiting in 250 ms
   replica.ack, from c, store sc → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
-    says replica.committed of 317 characters, digest d1656a3bf2e21999
+    says replica.committed of 317 characters, digest 4205cadc10f00465
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
       [], commit: 1}}
-    state.registers = {cluster: 20bc4e25a430cffd, term: 1, count: 0, records: [], held: [],
+    state.registers = {cluster: df65ec3e2c37e9e0, term: 1, count: 0, records: [], held: [],
       conflicts: []}; commit = 1; followers.c = {store: sc, match: 1, beatIndex: -1}
 `);
 
@@ -1301,27 +1301,27 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping; elect
   in draining.drained
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send of 390 characters, digest e3b71a1ba62bfa19
+    says wire.send of 390 characters, digest d35e0ab3b056f236
     says replica.drained {holders: []}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 9107b82e70839a38, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
-      origin: {cluster: 4b1fd729a666ff68, term: 2}}}]; matched = 3
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df62b03e2c354e15, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: b473be26b21d159d, term: 2}}}]; matched = 3
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send of 390 characters, digest 253d81d6a7c268ec
+    says wire.send of 390 characters, digest c76e304fcfb25bed
     says replica.drained {holders: []}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 9107b82e70839a38, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
-      origin: {cluster: 507226165905f93b, term: 1}}}]; matched = 3
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df62b03e2c354e15, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: df5fb03e2c33183e, term: 1}}}]; matched = 3
 `);
 
 given('a node; genesis.formed; election.elected; replica.request × 2', `
   in primary
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 4}
-    log.entries = 321 characters, digest 8f57c5e0f450a583; matched = 4
+    log.entries = 321 characters, digest 81845c1d55b630e2; matched = 4
 `);
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack', `
@@ -1330,26 +1330,26 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
   election.elected, term 2 → stays
     says replica.appended {index: 2, term: 2, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 2}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       2}}}], commit: 1}}
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       2, index: 2}]; followers.a = null
   election.elected → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 1}}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket:
       2, index: 2}]; followers.a = null
   election.elected, leader a, term 2 → backup; term = 2; leader = a
   election.elected, leader a → backup; leader = a
@@ -1371,25 +1371,25 @@ given('a restarted node; genesis.formed; election.elected, leader a; replica.chu
   election.elected, term 2 → primary
     says replica.appended {index: 1, term: 2, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 2,
-      command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term: 2}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: b46c7a26b2168363, term: 2}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 2, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: 80929f18ab7b4a06, term:
+      [{term: 2, command: {kind: term.open, leader: b, origin: {cluster: b46c7a26b2168363, term:
       2}}}], commit: 0}}
     term = 2; leader = b; log.entries = [{term: 2, command: {kind: term.open, leader: b, origin:
-      {cluster: 80929f18ab7b4a06, term: 2}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket:
+      {cluster: b46c7a26b2168363, term: 2}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket:
       2, index: 1}]; asked = []
     no retry of catchingUp
   election.elected → primary
     says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000001, value: {term: 1,
-      command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term: 1}}}}],
+      command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term: 1}}}}],
       removes: [{from: log/000000000001, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: 20bc4e25a430cffd, term:
+      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
       1}}}], commit: 0}}
     leader = b; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
+      df65ec3e2c37e9e0, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
       1}]; asked = []
     no retry of catchingUp
 `);
@@ -1406,7 +1406,7 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
   replica.propose, command district.dismiss z, ticket 2 → stays
     says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
       index: 5}}
-    log.entries = 467 characters, digest a2c558761e71ab2f; matched = 6
+    log.entries = 467 characters, digest f67131387f18ae4a; matched = 6
   election.advanced, term 2 → backup
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write of 316 characters, digest a2144fe59adc5d5e
@@ -1420,10 +1420,10 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
       4}]
   election.elected, term 2 → stays
     says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
-    term = 2; log.entries = 417 characters, digest 7aa936f6a27bc954; matched = 5; sent = 4
+    term = 2; log.entries = 417 characters, digest 2ddf1cb8641798af; matched = 5; sent = 4
   election.elected → stays
     says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
-    log.entries = 417 characters, digest 44716efea32a28be; matched = 5; sent = 4
+    log.entries = 417 characters, digest 12b5cea318b4a913; matched = 5; sent = 4
   election.elected, leader a, term 2 → backup
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write of 316 characters, digest a2144fe59adc5d5e
@@ -1444,7 +1444,7 @@ given('a node; genesis.formed; election.elected; replica.request × 3', `
   node.stopping → draining.waiting
     says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
     says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says wire.send of 423 characters, digest e414f852c01c093d
+    says wire.send of 423 characters, digest e064126ac226d776
     sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
       4}]
     drain of draining.waiting in 250 ms
@@ -1454,18 +1454,18 @@ given('a restarted node; genesis.formed; election.elected × 2; node.stopping; r
   in draining.drained
   election.elected, term 2 → draining.waiting
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send of 390 characters, digest 430db8f67ab6ec60
+    says wire.send of 390 characters, digest 5974c9b2f3414b55
     term = 2; log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
-      origin: {cluster: 20bc4e25a430cffd, term: 2}}}]; matched = 3; followers.a = null
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 2, command: {kind: term.open, leader: b,
+      origin: {cluster: df65ec3e2c37e9e0, term: 2}}}]; matched = 3; followers.a = null
     drain of draining.waiting in 250 ms
   election.elected → draining.waiting
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send of 390 characters, digest 71b229c9ea16fa8b
+    says wire.send of 390 characters, digest 772682c81a2af896
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: 20bc4e25a430cffd, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
-      origin: {cluster: 20bc4e25a430cffd, term: 1}}}]; matched = 3; followers.a = null
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b,
+      origin: {cluster: df65ec3e2c37e9e0, term: 1}}}]; matched = 3; followers.a = null
     drain of draining.waiting in 250 ms
 `);

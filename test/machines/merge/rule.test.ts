@@ -2,16 +2,17 @@
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
 import { coversDistrict } from '../../../machines/coordination/plan-selection.ts';
-import { buildParts } from '../../../machines/handover/handover.ts';
-import { findUpgradeObstacle } from '../../../machines/handover/part-entry.ts';
+import { buildParts, buildReceipt, versionOf } from '../../../machines/handover/handover.ts';
+import { buildEntry, findUpgradeObstacle } from '../../../machines/handover/part-entry.ts';
 import { listFollowed } from '../../../machines/merge/carried.ts';
+import { decideResponse } from '../../../machines/merge/merge-response.ts';
 import { keyOf } from '../../../machines/orders/countdowns.ts';
 import {
   intersectionsOf,
   validateCommand,
 } from '../../../machines/replicated-state/apply-command.ts';
 import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
-import { isDisputed, isUndecided } from '../../../machines/replicated-state/merges.ts';
+import { isDisputed, isUndecided, mergesOf } from '../../../machines/replicated-state/merges.ts';
 import { withSuspended } from '../../../machines/replicated-state/orders.ts';
 import { operatorPlanOf } from '../../../machines/replicated-state/plan-ids.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/acknowledgement-record.ts';
@@ -19,6 +20,7 @@ import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
 import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
 import { buildRetireCommand, isRetired } from '../../../protocol/cluster/roster.ts';
 import { shiftMaximumGreens } from '../../../simulation/scenarios/maintenance.ts';
+import { receivedFrom } from '../machine-runner.ts';
 import {
   admit,
   change,
@@ -235,6 +237,40 @@ describe('with keys', () => {
       expect(darkAt(merged)).toEqual(['x3']);
       expect(conflictsOf(merged)).toContain('held back without a valid signature: x1: dark');
     }
+  });
+
+  test('a cabinet of release 0.3.0 keeps its order too, although it does not say what it follows', () => {
+    const { registers: _, ...old } = bench;
+    const [part] = buildParts(toSource(old, 'g'), { countdowns: {} });
+    const unverified = part?.records.map(({ id }) => id) ?? [];
+    const entry = part && buildEntry(town, { ...part, group: 'g', unverified });
+    const version = versionOf(toSource(old, 'g'));
+    const state = run(town, {
+      kind: 'merge.record',
+      ...entry,
+      receipts: [buildReceipt('g', version)],
+    });
+    const message = {
+      district: 'd',
+      wanted: 'own',
+      reply: { host: 'h', port: 1 },
+      weight: 3,
+      version,
+    };
+    const request = {
+      ...receivedFrom('n3', { type: 'merge.ask', ...message }),
+      at: 0,
+      group: 'g',
+      isLeaderless: true,
+    };
+    const committed = {
+      merges: mergesOf(state),
+      held: state.registers?.held ?? [],
+      index: 1,
+      term: 1,
+    };
+    const { command, reply } = decideResponse(request, toSource(state), committed);
+    expect([reply, darkAt(run(state, ...(command ? [command] : [])))]).toEqual([undefined, ['x3']]);
   });
 
   test('a kept order ends by the next command, and does not return', () => {
