@@ -44,7 +44,7 @@ export const createNode = (
 
 const validate = ({ id, district, isObserver }: NodeOptions): Problem[] => {
   const problems: Problem[] = [];
-  if (id === ALL || id.length === 0 || id.length > 64) {
+  if (typeof id !== 'string' || id === ALL || id.length === 0 || id.length > 64) {
     problems.push({ path: ['id'], message: `${JSON.stringify(id)} is not a valid node id` });
   }
   // An application's own cluster has no intersections.

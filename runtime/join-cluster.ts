@@ -2,14 +2,26 @@
  * Runs a node without an intersection for an application: as a member of the application's own
  * cluster, or as an observer of a district. It has no lamps, sensors or local sockets.
  */
+import { realClock } from '../actors/bus/clock.ts';
 import type { OpenLamps } from '../actors/lamps.ts';
 import type { GreenwaveNode } from '../actors/node.ts';
+import { ConfigError } from '../protocol/assert.ts';
 import { type Fact, facts } from '../protocol/cluster/event.ts';
+import { findSchemaProblems } from '../protocol/district/check-district.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
-import { type Discovery, discoveryDefault, lan } from '../protocol/district/timing.ts';
+import {
+  type Discovery,
+  discoveryDefault,
+  discoverySchema,
+  lan,
+} from '../protocol/district/timing.ts';
 import { UNJOURNALED_FACTS } from '../protocol/journal/journal.ts';
+import { Type } from '../protocol/schema.ts';
+import { schemaCheck } from '../protocol/schema-check.ts';
 import { validateUnicastAddress } from '../transport/host-addresses.ts';
 import { udpTcp } from '../transport/sockets/udp-tcp.ts';
+import { depart } from './ad-hoc/departure.ts';
+import { createRequestListener } from './ad-hoc/retirement-requests.ts';
 import { createNode } from './create-node.ts';
 import { OperatorError } from './files/operator-error.ts';
 import { createStoreOpener, type NodeFactory, runIncarnations } from './incarnations.ts';
@@ -19,6 +31,15 @@ import type { RunNodeOptions, RunningNode } from './run-node.ts';
 
 /** Keeps an application from becoming a voter of a district that has the same name. */
 const NAME_PREFIX = 'application-';
+/** The longest name of a district. */
+const NAME_LENGTH_MAX = 64;
+
+const applicationValidator = schemaCheck(
+  Type.Object({
+    cluster: Type.String({ minLength: 1, maxLength: NAME_LENGTH_MAX - NAME_PREFIX.length }),
+    discovery: discoverySchema,
+  }),
+);
 
 /** Options for {@link joinCluster}. */
 export interface JoinClusterOptions
@@ -40,9 +61,11 @@ const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () =
 
 const toDistrict = ({ cluster, discovery }: JoinClusterOptions): District => {
   const empty = { intersections: [], links: [], plans: [] };
-  if (typeof cluster !== 'string') return { ...cluster, ...empty };
-  const name = `${NAME_PREFIX}${cluster}`;
-  return { name, ...empty, timing: lan(), discovery: { ...discoveryDefault, ...discovery } };
+  if (typeof cluster === 'object') return { ...cluster, ...empty };
+  const own = { cluster, discovery: { ...discoveryDefault, ...discovery } };
+  const { problems } = findSchemaProblems(own, applicationValidator);
+  if (problems.length > 0) throw new ConfigError(problems);
+  return { name: `${NAME_PREFIX}${cluster}`, ...empty, timing: lan(), discovery: own.discovery };
 };
 
 const isReported = (event: { readonly type: string }): event is Fact =>
@@ -54,6 +77,7 @@ const isReported = (event: { readonly type: string }): event is Fact =>
  *
  * @param options The cluster, this process's id in it, and the listener for its events.
  * @returns A handle for reading the node's machines and for leaving the cluster.
+ * @throws `ConfigError` if the cluster's name, the id or `discovery` is invalid.
  * @throws `OperatorError` if the interface, the seed peers, the store or the keys cannot be used.
  * @example
  * ```ts
@@ -67,6 +91,7 @@ export const joinCluster = async (
   const { id, interface: address = '127.0.0.1', peers } = options;
   const { onEvent = () => {}, onError = console.error } = options;
   const district = toDistrict(options);
+  const isObserver = typeof options.cluster !== 'string';
   const fault = validateUnicastAddress(address);
   if (fault !== undefined) throw new OperatorError(`interface ${address}: ${fault}`);
   assertSeeds(peers);
@@ -87,10 +112,11 @@ export const joinCluster = async (
       transport: udpTcp({ discovery: district.discovery, interface: address, peers, keys }),
       seal: keys,
       lamps: noLamps,
-      isObserver: typeof options.cluster !== 'string',
+      isObserver,
       failed: onError,
       ...next,
     });
+    if (!isObserver) current.watch(createRequestListener(current, realClock));
     current.watch((event) => {
       if (event.type === 'membership.joined') known.add(event.peer);
       if (event.type === 'membership.left') known.delete(event.peer);
@@ -104,11 +130,22 @@ export const joinCluster = async (
     open,
     onError: (error) => onError(`${id} cannot restart: ${String(error)}`),
   });
+  // `runIncarnations` has created the first incarnation.
+  const getNode = () => current as GreenwaveNode;
+  const leave = async () => {
+    // Without a store, the vote never returns, and the others must not depend on it.
+    if (!isObserver && options.data === undefined)
+      await new Promise((resolve) => depart(getNode, realClock, resolve));
+    await stop();
+  };
+  let left: Promise<void> | undefined;
   return {
     get currentNode() {
-      // `runIncarnations` has created the first incarnation.
-      return current as GreenwaveNode;
+      return getNode();
     },
-    stop,
+    stop: () => {
+      left ??= leave();
+      return left;
+    },
   };
 };

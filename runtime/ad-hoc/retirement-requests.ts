@@ -1,7 +1,7 @@
 /**
  * Retires ad hoc nodes at their own request. A node registers again with the feature `leaving`, and
- * the leader then proposes an ordinary retirement. Only ad hoc leaders do so: in a configured
- * district, retiring remains the operator's decision.
+ * the leader then proposes an ordinary retirement. Only the leaders of ad hoc nodes and of an
+ * application's cluster do so: in a configured district, retiring remains the operator's decision.
  *
  * A node does not propose the retirement itself, because that needs the operator key, and because
  * nodes that leave together would each count on the others to stay.

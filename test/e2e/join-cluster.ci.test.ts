@@ -46,3 +46,34 @@ test('the snapshot of a machine has the types of its states and its context', ()
   expectTypeOf<'primary'>().not.toExtend<Parameters<Election['matches']>[0]>();
   expectTypeOf<Election['context']['term']>().toEqualTypeOf<number>();
 });
+
+test('a member becomes leader after all the others have stopped at once, and they can return', async () => {
+  const all = await Promise.all(['a', 'b', 'c'].map(join));
+  await expect.poll(() => all.map(({ countVoters }) => countVoters()), WAIT).toEqual([3, 3, 3]);
+  await expect
+    .poll(() => all.some(({ election }) => election()?.matches('leader')), WAIT)
+    .toBe(true);
+  const survivor = all.find(({ election }) => !election()?.matches('leader'));
+  const leavers = all.filter((one) => one !== survivor);
+  await Promise.all(leavers.map(({ member }) => member.stop()));
+  await expect.poll(() => survivor?.election()?.matches('leader'), WAIT).toBe(true);
+  expect(survivor?.countVoters()).toBe(1);
+  await Promise.all(leavers.map(({ id }) => join(id)));
+  await expect.poll(() => survivor?.countVoters(), WAIT).toBe(3);
+  expect(all.flatMap(({ errors }) => errors)).toEqual([]);
+}, 120_000);
+
+test.each([
+  ['cluster', { cluster: '' }],
+  ['cluster', { cluster: 'x'.repeat(53) }],
+  ['cluster', { cluster: undefined }],
+  ['id', { id: undefined }],
+  ['discovery.port', { discovery: { port: -1 } }],
+  ['discovery.address', { discovery: { address: '127.0.0.1' } }],
+])('an invalid %s is rejected by name: %j', async (name, invalid) => {
+  const joined = joinCluster(Object.assign({ cluster: 'workers', id: 'a' }, invalid));
+  await expect(joined).rejects.toMatchObject({
+    name: 'ConfigError',
+    message: expect.stringContaining(name),
+  });
+});
