@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { computeSuspicionLevels } from '../../visualizer/views/cluster/suspicion-level.ts';
+import { listPeerSuspicions } from '../../visualizer/views/statecharts/peer-suspicion.ts';
 import { simulateJournal } from './simulated-journal.ts';
 
 test('φ is low for a node that sends heartbeats, and rises above the threshold after it is killed', async () => {
@@ -17,4 +18,19 @@ test('φ is low for a node that sends heartbeats, and rises above the threshold 
   for (const phi of before.values()) expect(phi).toBeLessThan(3);
   expect(at(11_400).get('n4')).toBeGreaterThan(8);
   expect(at(11_400).get(leaderOf(history.at(9_000))?.node ?? '')).toBeUndefined();
+});
+
+test("the detector's view keeps a failed peer until it returns", async () => {
+  const { opening, lines } = await simulateJournal(3, 18_000, (city) => {
+    city.at(6_000, () => city.kill('n3', { silent: true }));
+    city.at(13_000, () => city.start(['n3']));
+  });
+  const history = new History({ ...opening, lines });
+  const at = (t: number) =>
+    listPeerSuspicions('n1', { t, district: history.at(t), history }).map(
+      ({ peer, verdict }) => `${peer} ${verdict}`,
+    );
+  expect(at(5_900)).toEqual(['n2 trusted', 'n3 trusted']);
+  expect(at(12_900)).toEqual(['n2 trusted', 'n3 failed']);
+  expect(at(17_900)).toEqual(['n2 trusted', 'n3 trusted']);
 });

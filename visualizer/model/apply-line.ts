@@ -144,19 +144,22 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
   const { t } = line;
   switch (event.type) {
     case 'membership.joined':
-      updateNode(district, line, ({ view }) => {
+      updateNode(district, line, ({ view, departures }) => {
         const { peer, peerIncarnation: incarnation } = event;
         const joined = { peer, incarnation, sinceMs: t, suspected: undefined };
-        return { view: new Map(view).set(peer, joined) };
+        const rest = new Map(departures);
+        rest.delete(peer);
+        return { view: new Map(view).set(peer, joined), departures: rest };
       });
       // A node's incarnation number appears only in the journals of its peers, not in its own.
       updateNode(district, { node: event.peer }, () => ({ incarnation: event.peerIncarnation }));
       return;
     case 'membership.left':
-      updateNode(district, line, ({ view }) => {
+      updateNode(district, line, ({ view, departures }) => {
         const rest = new Map(view);
         rest.delete(event.peer);
-        return { view: rest };
+        const departure = { hasFailed: event.how === 'failed', reason: event.reason };
+        return { view: rest, departures: new Map(departures).set(event.peer, departure) };
       });
       return;
     case 'detector.suspected':

@@ -98,6 +98,11 @@ export interface NodeView {
    */
   readonly phi: number | undefined;
   readonly view: ReadonlyMap<string, PeerView>;
+  /** The peers that have left `view` and not returned. */
+  readonly departures: ReadonlyMap<
+    string,
+    { readonly hasFailed: boolean; readonly reason: string }
+  >;
   /** Current state of each machine, keyed by machine name. */
   readonly machines: Readonly<Record<string, unknown>>;
   /** Time and source state of each machine's most recent transition. */
@@ -204,6 +209,7 @@ export const createNodeView = (node: string, intersection: string | undefined): 
   groupAheadMs: undefined,
   phi: undefined,
   view: new Map(),
+  departures: new Map(),
   machines: {},
   steps: {},
   sent: initialRate,

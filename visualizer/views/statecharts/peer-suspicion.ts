@@ -16,8 +16,9 @@ export interface PeerSuspicion {
   readonly peer: string;
   /** Undefined if the node receives no heartbeats from the peer, as in a large district. */
   readonly phi: number | undefined;
-  /** The reason for the suspicion. Undefined if the peer is trusted. */
-  readonly suspicion: string | undefined;
+  readonly verdict: 'trusted' | 'suspected' | 'failed' | 'left';
+  /** Undefined if the peer is trusted. */
+  readonly reason: string | undefined;
 }
 
 interface JournalPosition {
@@ -49,11 +50,24 @@ export const listPeerSuspicions = (
     const stats = intervalStatsOf(timing, { intervalsMs, expectedIntervalMs: timing.beatMs });
     return Math.max(0, phiAfter(nowMs - lastAt, stats));
   };
-  return [...(district.nodes.get(node)?.view.values() ?? [])]
-    .map(({ peer, suspected }) => ({
+  const own = district.nodes.get(node);
+  const members = [...(own?.view.values() ?? [])].map(
+    ({ peer, suspected }): PeerSuspicion => ({
       peer,
       phi: computePhi(peer) ?? suspected?.phi,
-      suspicion: suspected?.reason,
-    }))
-    .sort((a, b) => a.peer.localeCompare(b.peer, 'en', { numeric: true }));
+      verdict: suspected ? 'suspected' : 'trusted',
+      reason: suspected?.reason,
+    }),
+  );
+  const former = [...(own?.departures ?? [])].map(
+    ([peer, { hasFailed, reason }]): PeerSuspicion => ({
+      peer,
+      phi: undefined,
+      verdict: hasFailed ? 'failed' : 'left',
+      reason,
+    }),
+  );
+  return [...members, ...former].sort((a, b) =>
+    a.peer.localeCompare(b.peer, 'en', { numeric: true }),
+  );
 };

@@ -21,12 +21,12 @@ export const PeerTable = ({ node, playback }: { node: string; playback: Playback
             </tr>
           </thead>
           <tbody>
-            {peers.map(({ peer, phi, suspicion }) => (
+            {peers.map(({ peer, phi, verdict, reason }) => (
               <tr key={peer} data-peer={peer}>
                 <th scope="row">{peer}</th>
                 <td>{phi?.toFixed(1) ?? '–'}</td>
-                <td class={suspicion === undefined ? '' : 'bad'} title={suspicion}>
-                  {suspicion === undefined ? 'trusted' : 'suspected'}
+                <td class={verdict === 'trusted' ? '' : 'bad'} title={reason}>
+                  {verdict}
                 </td>
               </tr>
             ))}
