@@ -255,7 +255,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
   Develop: [
     {
       name: 'inspect',
-      description: 'Show live statecharts in the Stately inspector, for nodes run with --inspect',
+      description: 'Show the live statecharts of local nodes in the Stately inspector',
       import: async () => (await import('./commands/inspect.ts')).inspectCommand,
     },
     {

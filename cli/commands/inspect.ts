@@ -90,7 +90,9 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const stream = `ws://127.0.0.1:${port}`;
     if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', page, stream, frame }));
     else print(formatInspectorAddresses(page, stream, frame));
-    const feeds = inspectLocalNodes(server, listFeedSockets, options);
+    const feeds = inspectLocalNodes(server, listFeedSockets, options, (node) =>
+      log({ kind: 'nodeSkipped', node }),
+    );
     await stopped;
     feeds.close();
     server.close();

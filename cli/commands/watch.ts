@@ -6,7 +6,7 @@
 
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
+import { waitForDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
@@ -58,18 +58,22 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
   .action(async (file: string | undefined, options: Options) => {
-    const district = await selectDistrict(file, options);
-    const stream = new PageStream(district, 'greenwave watch is read-only');
     const print = createLivePrinter(options.json && journalNotice(() => 'watch'));
+    const log = options.json ? printError : print;
+    const stopped = waitForStopSignal();
+    const district = await Promise.race([
+      waitForDistrict(file, options, () => log('Waiting for a node to start')),
+      stopped,
+    ]);
+    if (!district) process.exit();
+    const stream = new PageStream(district, 'greenwave watch sends no commands');
     const server = await servePage(stream, { port: options.pagePort });
     const journals = followLocalJournals(district, stream);
     const write = (line: JournalLine) => {
       if (options.json) print(JSON.stringify(line));
       journals.appendObserved(line);
     };
-    const stopped = waitForStopSignal();
     try {
-      const log = options.json ? printError : print;
       log(`Web UI: ${pc.underline(server.url)} (press Ctrl-C to stop)`);
       const keyring = loadAndWatchKeyring(district.name, options.interface, options, log);
       await watchDistrict(district, { ...options, keyring, write, stopped });

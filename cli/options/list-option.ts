@@ -5,12 +5,13 @@ import { InvalidArgumentError } from 'commander';
 export const commaSeparatedList =
   (allowed?: readonly string[]) =>
   (text: string, previous: readonly string[] = []): string[] => {
-    const items = text.split(',').filter((item) => item !== '');
-    const invalid = allowed && items.find((item) => !allowed.includes(item));
-    if (invalid !== undefined || items.length === 0) {
-      throw new InvalidArgumentError(
-        `"${invalid ?? text}" is not one of ${allowed?.join(', ') ?? 'the allowed values'}.`,
-      );
-    }
+    const items = text
+      .split(',')
+      .map((item) => item.trim())
+      .filter((item) => item !== '');
+    const invalid = items.length === 0 ? text : items.find((item) => !allowed?.includes(item));
+    if (allowed && invalid !== undefined)
+      throw new InvalidArgumentError(`"${invalid}" is not one of ${allowed.join(', ')}.`);
+    if (items.length === 0) throw new InvalidArgumentError('The list is empty.');
     return [...previous, ...items];
   };

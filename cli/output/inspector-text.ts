@@ -42,6 +42,8 @@ export const formatInspectorEvent = (event: InspectorEvent): string => {
       return `${time} ${pc.bold(event.node)} connected`;
     case 'nodeWent':
       return `${time} ${pc.bold(event.node)} disconnected`;
+    case 'nodeSkipped':
+      return `${time} ${event.node} is not shown, because --nodes does not name it`;
     case 'viewerCame':
       return `${time} viewer ${event.viewer} connected`;
     case 'viewerWent':

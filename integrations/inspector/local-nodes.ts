@@ -20,12 +20,16 @@ export const inspectLocalNodes = (
   server: Pick<InspectorServer, 'openFeed'>,
   listPaths: () => readonly string[],
   selection: Selection,
+  onSkipped: (node: string) => void = () => {},
 ): { close(): void } =>
   followFeeds({
     listPaths,
     onOpen: ({ district, node }) => {
       const name = `${district}/${node}`;
-      if (selection.nodes?.every((one) => one !== node && one !== name)) return undefined;
+      if (selection.nodes?.every((one) => one !== node && one !== name)) {
+        onSkipped(name);
+        return undefined;
+      }
       const feed = server.openFeed(name);
       return {
         onRecord: (record) => {

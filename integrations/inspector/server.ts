@@ -38,7 +38,7 @@ const PING_INTERVAL_MS = 15_000;
 
 /** A server event that is reported to the operator. */
 export type InspectorEvent =
-  | { readonly kind: 'nodeCame' | 'nodeWent'; readonly node: string }
+  | { readonly kind: 'nodeCame' | 'nodeWent' | 'nodeSkipped'; readonly node: string }
   | { readonly kind: 'viewerCame'; readonly viewer: number }
   | { readonly kind: 'viewerWent'; readonly viewer: number; readonly reason?: string }
   | { readonly kind: 'dropped'; readonly viewer: number; readonly count: number }

@@ -6,7 +6,9 @@ import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../files/district-file.ts';
+import { OperatorError } from '../files/operator-error.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
+import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { type Probe, probeDistrict } from '../operator/district-probe.ts';
 import { AD_HOC_IDS, createAdHocDistrict } from './district.ts';
@@ -15,6 +17,8 @@ import { AD_HOC_IDS, createAdHocDistrict } from './district.ts';
 const PROBE_MS = 1_000;
 /** Extra time if its lamp drivers run on this host, because its nodes may be starting or busy. */
 const LOCAL_PROBE_MS = 5_000;
+/** How long a viewer waits for the first node of either district. */
+const SEARCH_MS = 15_000;
 
 interface SelectionOptions extends KeyOptions, NetworkOptions {
   /** Ad hoc nodes have no NATS gateway. */
@@ -40,6 +44,20 @@ const probe = async (district: District, options: SelectionOptions): Promise<Pro
   return probeDistrict(district, { ...options, forMs: LOCAL_PROBE_MS }, hasNodes);
 };
 
+/** Returns the district whose nodes respond, or undefined if both are silent. */
+const findDistrict = async (
+  bundled: District,
+  options: SelectionOptions,
+): Promise<District | undefined> => {
+  const first = await probe(bundled, options);
+  if (hasNodes(first)) return bundled;
+  const second = await probe(createAdHocDistrict(AD_HOC_IDS), options);
+  if (hasNodes(second)) return createAdHocDistrict(second.nodes.map(({ node }) => node));
+  // With a missing or wrong key, the command then explains what to do.
+  if (first.rejections.length > 0) return bundled;
+  return second.rejections.length > 0 ? createAdHocDistrict() : undefined;
+};
+
 /** Reads `file`, or looks for a running district if there is none. */
 export const selectDistrict = async (
   file: string | undefined,
@@ -53,12 +71,30 @@ export const selectDistrict = async (
     const nodes = await listLocalNodes(createAdHocDistrict(AD_HOC_IDS));
     return nodes.length > 0 ? createAdHocDistrict(nodes) : bundled;
   }
-  const first = await probe(bundled, options);
-  if (hasNodes(first)) return bundled;
-  const second = await probe(createAdHocDistrict(AD_HOC_IDS), options);
-  // With a missing or wrong key, the command then explains what to do.
-  const needsKey = second.rejections.length > 0 && first.rejections.length === 0;
-  return hasNodes(second) || needsKey
-    ? createAdHocDistrict(second.nodes.map(({ node }) => node))
-    : bundled;
+  return (await findDistrict(bundled, options)) ?? bundled;
+};
+
+/**
+ * Like `selectDistrict`, for a viewer, which may be started before the nodes.
+ *
+ * @param onWaiting Called once if no node responds at first.
+ * @throws `OperatorError` if no node responds in time.
+ */
+export const waitForDistrict = async (
+  file: string | undefined,
+  options: SelectionOptions,
+  onWaiting: () => void,
+): Promise<District> => {
+  if (file !== undefined) return readDistrict(file);
+  const bundled = readDistrict(shippedDistrict);
+  const endMs = performance.now() + SEARCH_MS;
+  let found = await findDistrict(bundled, options);
+  if (!found) onWaiting();
+  while (!found && performance.now() < endMs) found = await findDistrict(bundled, options);
+  if (found) return found;
+  throw new OperatorError(
+    `no ad hoc node and no node of the district ${bundled.name} was found within ${SEARCH_MS / 1000} s. ` +
+      'Start one with "greenwave node", or name the file of your district. ' +
+      multicastAdvice(options.interface, bundled.discovery, options.peers),
+  );
 };

@@ -285,7 +285,7 @@ test('greenwave watch shows a running district in read-only mode', async () => {
   const { page, errors } = await open(fixture.browser, url);
   expect(await waitForLeader(page)).toBe(leader);
   await expect.poll(() => readIntersections(page), { timeout: 20_000 }).toHaveLength(3);
-  await page.getByText('Read-only: greenwave watch is read-only').waitFor();
+  await page.getByText('Read-only: greenwave watch sends no commands').waitFor();
   await page.keyboard.press('2');
   await page.locator('tr[data-role=backup]').nth(1).waitFor();
   await page.getByText(/φ \d/).first().waitFor();
