@@ -627,14 +627,14 @@ class LampDriver implements Driver {
 
   /** Returns true if the fallback cycle or its bridge has replaced the timelines. */
   #startFallback(nowMs: number): boolean {
-    const isPossible = this.#fallback.holdsRed && this.#isInNormalOperation();
+    const hasSequence = this.#history.isComplete;
+    const isPossible = this.#fallback.holdsRed({ hasSequence }) && this.#isInNormalOperation();
     if (!isPossible || nowMs < this.#greenFromMs) return false;
     const wasPlaying = this.#isPlaying();
-    const situation = { heads: this.#heads, timelines: this.#timelines, nowMs };
+    const situation = { heads: this.#heads, timelines: this.#timelines, nowMs, hasSequence };
     const timelines = this.#fallback.advance({ ...situation, isIdle: this.#isIdle(nowMs) });
     if (!timelines) return false;
     this.#timelines = timelines;
-    this.#history.begin();
     if (!wasPlaying) this.#options.onFallback?.();
     return true;
   }
@@ -644,11 +644,12 @@ class LampDriver implements Driver {
    * shutdown or changeover, or otherwise flashes unless the fallback cycle or a node is about to start.
    */
   #handleIdle(nowMs: number): void {
+    const hasSequence = this.#history.isComplete;
     if (this.#mode === 'ending') {
       this.#finish();
     } else if (this.#next) {
       this.#changeOver(this.#next, nowMs);
-    } else if (this.#override || !this.#fallback.holdsRed) {
+    } else if (this.#override || !this.#fallback.holdsRed({ hasSequence })) {
       const entryMs = Math.max(this.#greenFromMs, this.#heads.flasher.earliestEntryMs());
       if (nowMs >= entryMs) this.#enterFlash(nowMs);
     }

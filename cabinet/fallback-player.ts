@@ -6,6 +6,9 @@
  * A running node replaces its sequence before the last green ends. A sequence without any green left
  * therefore means that the node has crashed, hangs or was stopped. The player then runs the bridge
  * that came with the sequence, if any, and joins the cycle as soon as the rules allow.
+ *
+ * The cycle only continues a node's sequences. It never supplies the first green after a start-up or
+ * a flash, because the driver does not know which stage must get it (MUTCD 4G.04).
  */
 import type {
   Bridge,
@@ -41,6 +44,8 @@ interface Armed {
 
 /** The lamps and the timelines of a driver in normal operation. */
 interface Situation {
+  /** True if the driver has accepted a sequence since its last start-up all-red interval began. */
+  readonly hasSequence: boolean;
   readonly heads: SignalHeads;
   readonly timelines: ReadonlyMap<string, Timeline>;
   readonly nowMs: number;
@@ -73,8 +78,8 @@ export class FallbackPlayer {
   }
 
   /** True if lamps without a sequence must stay red instead of flashing. */
-  get holdsRed(): boolean {
-    return this.#armed !== undefined || this.#takeover !== undefined;
+  holdsRed({ hasSequence }: Pick<Situation, 'hasSequence'>): boolean {
+    return (this.#armed !== undefined && hasSequence) || this.#takeover !== undefined;
   }
 
   get deadlineMs(): number | undefined {
@@ -149,7 +154,7 @@ export class FallbackPlayer {
 
   /** Returns the timelines of the bridge or the cycle, if it starts now. */
   advance(situation: Situation): Map<string, Timeline> | undefined {
-    const { heads, timelines, nowMs, isIdle } = situation;
+    const { heads, timelines, nowMs, isIdle, hasSequence } = situation;
     this.#retryMs = undefined;
     if (this.#takeover) {
       if (isIdle) this.#takeover.untilMs ??= nowMs + TAKEOVER_RED_MS;
@@ -157,7 +162,7 @@ export class FallbackPlayer {
       this.#takeover = undefined;
     }
     const armed = this.#armed;
-    if (!armed || typeof this.#playing === 'object') return undefined;
+    if (!armed || !hasSequence || typeof this.#playing === 'object') return undefined;
     const remaining = [...timelines.values()];
     const hasGreenLeft = remaining.some((steps) =>
       steps.some(({ lamp, untilMs }) => untilMs > nowMs && lamp !== 'red' && lamp !== 'amber'),

@@ -117,6 +117,36 @@ test('the cycle resumes if a node that takes over sends no sequence', () => {
   expect(history('east')).toMatch(/green 60, amber 65, red 68, green 100$/);
 });
 
+test.each<[string, (fixture: ReturnType<typeof setUpDriver>) => unknown]>([
+  ['its start', () => {}],
+  ['a host suspension', ({ driver }) => driver.handleSuspension(10_000)],
+  ['a changeover', ({ driver }) => driver.load({ ...crossing(), maxWaitS: 99 })],
+  [
+    'a cleared latch',
+    ({ driver }) => {
+      driver.fail('a relay');
+      driver.clear();
+    },
+  ],
+])('after %s, the driver leaves the first green to a node (MUTCD 4G.04)', (_, restart) => {
+  for (const hasCrashed of [true, false]) {
+    const fixture = setUpDriver();
+    const { driver, clock, history, send } = fixture;
+    restart(fixture);
+    const command = { incarnation: 1, counter: 0, cycle: createCycle() };
+    expect(driver.setFallback('n1', command)).toEqual({});
+    if (hasCrashed) driver.handleDisconnect(1);
+    while (clock.step(100_000));
+    expect(driver.status().mode).toBe('flashing');
+    expect(history('north') + history('east')).not.toContain('green');
+    if (hasCrashed) continue;
+    // The node has only hung. Its cycle stays armed, and follows its first sequence.
+    expect(send({ north: ['red', 120, 'green', 135, 'amber', 138, 'red', 150] })).toBeUndefined();
+    while (clock.step(145_000));
+    expect(history('east')).toMatch(/green 140$/);
+  }
+});
+
 test('a technician’s flash completes the green, and no node can end it', () => {
   const { driver, runUntil, history, latch, send } = setUpOrphan();
   runUntil(62);
