@@ -203,14 +203,20 @@ const checkIntergreens = (first: Group, second: Group, observation: Observation)
     .map(({ fromMs }) => `intergreen: ${first.id} to ${second.id} at ${formatTime(fromMs)}`);
 };
 
-/** Of two groups that yield to each other, neither starts just after the other's protected green. */
+/**
+ * Of two groups that yield to each other, neither starts just after the other's protected green. One
+ * that a stage shows beside that green yields to all of its traffic, and may start during its amber.
+ */
 const checkMutualClearance = ({ intersection, greensOf, toleranceMs }: Observation): string[] =>
   intersection.yields.flatMap((pair) => {
     const [first, second] = pair.map((id) => intersection.groups.find((group) => group.id === id));
     if (!first || !second || !hasPair(intersection.yields, second.id, first.id)) return [];
     const gapMs = requiredIntergreenMs(intersection, first, second) - toleranceMs;
+    const runsBeside = [...intersection.stages, ...(intersection.adaptiveStages ?? [])].some(
+      ({ green, permissive }) => green.includes(first.id) && permissive?.includes(second.id),
+    );
     const endsMs = greensOf(first.id)
-      .flatMap(({ parts }) => parts)
+      .flatMap(({ parts }) => (runsBeside ? parts.slice(0, -1) : parts))
       .flatMap(({ isPermissive, untilMs }) => (isPermissive ? [] : [untilMs]));
     return greensOf(second.id)
       .filter(({ fromMs }) => endsMs.some((endMs) => endMs <= fromMs && fromMs < endMs + gapMs))

@@ -1,12 +1,12 @@
 /** Tests the rules that hold without being stated, in the controller and in the safety checker. */
 import { expect, test } from 'vitest';
 import { ownProgramOf } from '../../../machines/signal-control/own-program.ts';
-import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import { DisturbedRun } from '../../../simulation/timing-check/disturbed-run.ts';
-import { listGreens } from '../../../simulation/timing-check/rules-oracle.ts';
+import { findBrokenRules, listGreens } from '../../../simulation/timing-check/rules-oracle.ts';
 import { createSetup } from '../../../simulation/timing-check/setup.ts';
 import { SITES, type Site } from '../../../simulation/timing-check/sites.ts';
 
@@ -38,6 +38,28 @@ test.each<[string, Site, Lamps[]]>([
     };
     expect(findViolations({})).toEqual([expect.stringContaining(message)]);
     expect(findViolations({ statedRulesOnly: true })).toEqual([]);
+  },
+);
+
+test.each<[Lamp, boolean, boolean]>([
+  ['amber', false, true],
+  ['amber', true, false],
+  ['greenPermissive', false, true],
+  ['greenPermissive', true, true],
+])(
+  'the oracle judges a start as a protected green turns %s (in one stage: %s, broken: %s)',
+  (north, runsBeside, isBroken) => {
+    const { groups, stages } = crossroads.intersection;
+    const beside = runsBeside ? [{ id: 'both', green: ['north'], permissive: ['south'] }] : [];
+    const intersection = { ...crossroads.intersection, stages: [...stages, ...beside] };
+    const red: Lamps = Object.fromEntries(groups.map(({ id }) => [id, 'red']));
+    const changes: { atMs: number; lamps: Lamps }[] = [
+      { atMs: 0, lamps: { ...red, north: 'green' } },
+      { atMs: 20_000, lamps: { ...red, north, south: 'greenPermissive' } },
+    ];
+    const options = { toleranceMs: 0, allowsFiledTraps: false };
+    const broken = findBrokenRules(intersection, changes, options);
+    expect(broken.includes('no clearance: north to south at 20.00 s')).toBe(isBroken);
   },
 );
 
