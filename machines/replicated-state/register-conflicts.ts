@@ -60,7 +60,8 @@ export const describeConflict = (
   { values, held }: { readonly values: readonly Value[]; readonly held: readonly Value[] },
 ): string | undefined => {
   const [first, ...others] = listRivals(target, values);
-  const unsigned = held.find((value) => differs(value, first));
+  // An old cancellation that would change nothing is not worth an alarm.
+  const unsigned = held.find((value) => differs(value, undefined) || differs(value, first));
   const displaced = others.find((value) => differs(value, first));
   const describe = () => {
     if (unsigned) return `held back without a valid signature: ${describeValue(unsigned)}`;

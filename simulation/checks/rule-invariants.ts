@@ -50,6 +50,9 @@ export interface RuleCheckerOptions {
 
 type Display = 'dark' | 'flash' | 'green' | 'other';
 
+/** The simulated lamp driver outlives its board, and may start a green that the old one had sent. */
+const LAST_SEQUENCE_MS = 8_000;
+
 const URGENT_ALARMS = new Set(
   Object.entries(alarmTable).flatMap(([alarm, severity]) => (severity === 'urgent' ? alarm : [])),
 );
@@ -71,6 +74,8 @@ export class RuleChecker {
   readonly ledger = new CommandLedger();
   /** For each board that waits for its district, what the district held when it was installed. */
   readonly waiting = new Map<string, Holdings>();
+  /** When each board was last replaced. */
+  readonly installedMs = new Map<string, number>();
   /** The nodes that have had time to learn of their retirement. */
   readonly retired = new Set<string>();
   /** The nodes whose file differs from the district's, where no operator has set a description. */
@@ -154,7 +159,8 @@ export class RuleChecker {
       const message = `${id} shows green${board} during the order ${describe(order)}`;
       return { invariant: 'orders hold', node, message };
     }
-    if (!this.waiting.has(node)) return undefined;
+    const ageMs = this.#options.now() - (this.installedMs.get(node) ?? Number.NEGATIVE_INFINITY);
+    if (!this.waiting.has(node) || ageMs < LAST_SEQUENCE_MS) return undefined;
     const { description } = this.#options.readReport(node);
     const isApproved = description === this.#options.cabinets.get(id)?.file;
     if (isApproved || this.ledger.hasValue(description)) return undefined;

@@ -187,6 +187,7 @@ export class Field {
     const changes = listCurrent(this.common, { kind: 'description', intersection: own.id });
     if (start === 'alone' && isWrong && changes.length === 0) rule.disputed.add(node);
     rule.retired.delete(node);
+    rule.installedMs.set(node, simulation.now());
     rule.ledger.replace(node);
     simulation.restart(node, { wipe: true });
   }

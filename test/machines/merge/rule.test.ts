@@ -278,6 +278,11 @@ describe('with keys', () => {
     expect(darkAt(merge(ended, bench, keys))).toEqual([]);
   });
 
+  test('an unsigned order raises the alarm even if the same one is in force', () => {
+    const merged = merge(run(town, dark), run(found('bench', x1), dark), keys);
+    expect(conflictsOf(merged)).toEqual(['held back without a valid signature: x1: dark']);
+  });
+
   test('an unsigned end does not end an order, and a signed one does', () => {
     const ours = run(town, dark);
     const results = ['unsigned', 'signed'].map((requestId) =>
