@@ -1,3 +1,4 @@
+/** Tests the parser for comma-separated lists. */
 import { expect, test } from 'vitest';
 import { commaSeparatedList } from '../../../cli/options/list-option.ts';
 

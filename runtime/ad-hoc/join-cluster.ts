@@ -2,32 +2,32 @@
  * Runs a node without an intersection for an application: as a member of the application's own
  * cluster, or as an observer of a district. It has no lamps, sensors or local sockets.
  */
-import { realClock } from '../actors/bus/clock.ts';
-import type { OpenLamps } from '../actors/lamps.ts';
-import type { GreenwaveNode } from '../actors/node.ts';
-import { ConfigError } from '../protocol/assert.ts';
-import { type Fact, facts } from '../protocol/cluster/event.ts';
-import { findSchemaProblems } from '../protocol/district/check-district.ts';
-import type { District } from '../protocol/district/resolved-district.ts';
+import { realClock } from '../../actors/bus/clock.ts';
+import type { OpenLamps } from '../../actors/lamps.ts';
+import type { GreenwaveNode } from '../../actors/node.ts';
+import { ConfigError } from '../../protocol/assert.ts';
+import { type Fact, facts } from '../../protocol/cluster/event.ts';
+import { findSchemaProblems } from '../../protocol/district/check-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import {
   type Discovery,
   discoveryDefault,
   discoverySchema,
   lan,
-} from '../protocol/district/timing.ts';
-import { UNJOURNALED_FACTS } from '../protocol/journal/journal.ts';
-import { Type } from '../protocol/schema.ts';
-import { schemaCheck } from '../protocol/schema-check.ts';
-import { validateUnicastAddress } from '../transport/host-addresses.ts';
-import { udpTcp } from '../transport/sockets/udp-tcp.ts';
-import { depart } from './ad-hoc/departure.ts';
-import { createRequestListener } from './ad-hoc/retirement-requests.ts';
-import { createNode } from './create-node.ts';
-import { OperatorError } from './files/operator-error.ts';
-import { createStoreOpener, type NodeFactory, runIncarnations } from './incarnations.ts';
-import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from './keys/keyring.ts';
-import { assertSeeds } from './network-options.ts';
-import type { RunNodeOptions, RunningNode } from './run-node.ts';
+} from '../../protocol/district/timing.ts';
+import { UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
+import { Type } from '../../protocol/schema.ts';
+import { schemaCheck } from '../../protocol/schema-check.ts';
+import { validateUnicastAddress } from '../../transport/host-addresses.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
+import { createNode } from '../create-node.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { createStoreOpener, type NodeFactory, runIncarnations } from '../incarnations.ts';
+import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
+import { assertSeeds } from '../network-options.ts';
+import type { RunNodeOptions, RunningNode } from '../run-node.ts';
+import { depart } from './departure.ts';
+import { createRequestListener } from './retirement-requests.ts';
 
 /** Keeps an application from becoming a voter of a district that has the same name. */
 const NAME_PREFIX = 'application-';
