@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
+import { createSnapshot, restoreView } from '../../visualizer/model/snapshot.ts';
 import { computeSuspicionLevels } from '../../visualizer/views/cluster/suspicion-level.ts';
 import { listPeerSuspicions } from '../../visualizer/views/statecharts/peer-suspicion.ts';
 import { simulateJournal } from './simulated-journal.ts';
@@ -32,5 +33,8 @@ test("the detector's view keeps a failed peer until it returns", async () => {
     );
   expect(at(5_900)).toEqual(['n2 trusted', 'n3 trusted']);
   expect(at(12_900)).toEqual(['n2 trusted', 'n3 failed']);
+  // A page receives the state as JSON.
+  const state = history.at(12_900);
+  expect(restoreView(JSON.parse(JSON.stringify(createSnapshot(state)))).nodes).toEqual(state.nodes);
   expect(at(17_900)).toEqual(['n2 trusted', 'n3 trusted']);
 });

@@ -48,6 +48,11 @@ export interface PeerView {
   readonly suspected: { readonly phi: number; readonly reason: string } | undefined;
 }
 
+export interface PeerDeparture {
+  readonly hasFailed: boolean;
+  readonly reason: string;
+}
+
 /** Byte count of the current one-second window, and the byte rate of the previous window. */
 export interface Rate {
   readonly sinceMs: number;
@@ -99,10 +104,7 @@ export interface NodeView {
   readonly phi: number | undefined;
   readonly view: ReadonlyMap<string, PeerView>;
   /** The peers that have left `view` and not returned. */
-  readonly departures: ReadonlyMap<
-    string,
-    { readonly hasFailed: boolean; readonly reason: string }
-  >;
+  readonly departures: ReadonlyMap<string, PeerDeparture>;
   /** Current state of each machine, keyed by machine name. */
   readonly machines: Readonly<Record<string, unknown>>;
   /** Time and source state of each machine's most recent transition. */

@@ -9,6 +9,7 @@ import {
   createEmptyView,
   type DistrictView,
   type NodeView,
+  type PeerDeparture,
   type PeerView,
   type Streets,
 } from './district-view.ts';
@@ -20,7 +21,10 @@ import {
 export type SerialisedView = Omit<DistrictView, 'nodes' | 'intersections' | 'alarms' | 'orders'> & {
   readonly alarms?: DistrictView['alarms'];
   readonly orders?: DistrictView['orders'];
-  readonly nodes: readonly (Omit<NodeView, 'view'> & { view: readonly PeerView[] })[];
+  readonly nodes: readonly (Omit<NodeView, 'view' | 'departures'> & {
+    view: readonly PeerView[];
+    departures?: readonly (readonly [string, PeerDeparture])[];
+  })[];
   readonly intersections: readonly (readonly [
     string,
     DistrictView['intersections'] extends Map<string, infer I> ? I : never,
@@ -44,7 +48,11 @@ export const createSnapshot = (district: DistrictView): JournalSnapshot => {
   const { nodes, intersections, name, streets } = district;
   const serialised: SerialisedView = {
     ...district,
-    nodes: [...nodes.values()].map((node) => ({ ...node, view: [...node.view.values()] })),
+    nodes: [...nodes.values()].map((node) => ({
+      ...node,
+      view: [...node.view.values()],
+      departures: [...node.departures],
+    })),
     intersections: [...intersections],
   };
   return { name, streets, picture: serialised };
@@ -55,7 +63,11 @@ export const restoreView = ({ name, streets, picture }: JournalSnapshot): Distri
   if (!picture) return createEmptyView(name, streets);
   const nodes = picture.nodes.map((node): [string, NodeView] => [
     node.node,
-    { ...node, view: new Map(node.view.map((peer) => [peer.peer, peer])) },
+    {
+      ...node,
+      view: new Map(node.view.map((peer) => [peer.peer, peer])),
+      departures: new Map(node.departures),
+    },
   ]);
   return {
     ...picture,

@@ -190,6 +190,8 @@ test('a link can be disconnected, delayed and restored, a link fault survives a 
   const { page, errors } = await open(fixture.browser, url);
   await waitForLeader(page);
   await page.keyboard.press('2');
+  // A node suspects only a peer that has joined its view.
+  await waitForViews(page, { n1: '2 / 2', n2: '2 / 2', n3: '2 / 2' });
   await page.getByRole('button', { name: 'n2', exact: true }).click();
   await page.getByRole('combobox', { name: 'Peer node' }).selectOption('n3');
   const from = up.lines.length;
