@@ -82,7 +82,7 @@ describe('in a simulation', () => {
     history = new History(run.snapshot);
     await run.run(150_000);
     history.append(run.takeLines());
-  }, 120_000);
+  });
 
   test('vehicles enter and leave the network, and demand can be increased', async () => {
     const { traffic } = history.at(150_000);

@@ -1,5 +1,5 @@
 /** Runs seeds of `simulate --maintenance` that are successions of incidents. */
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
@@ -7,8 +7,6 @@ import { Field } from '../../../simulation/scenarios/incident-field.ts';
 import { foundDistrict } from '../../../simulation/scenarios/incident-founding.ts';
 import { incidents } from '../../../simulation/scenarios/incidents.ts';
 import { generateRunSchedule, simulate } from '../../../simulation/scenarios/run-seed.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 const runs = [
   { nodes: 2, seed: 54 },

@@ -2,15 +2,13 @@
  * Runs seeds with maintenance faults, and shows that each invariant of maintenance detects a fault
  * in a copy of the real machines.
  */
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import type * as Simulations from '../../../simulation/district/simulation.ts';
 import { installBoard, submitAsOperator } from '../../../simulation/scenarios/maintenance.ts';
 import { generateFaults, simulate } from '../../../simulation/scenarios/run-seed.ts';
 import { type Copy, copyOf, original } from '../model-checker/sabotaged-copy.ts';
 import { stateOf } from './merges.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 const runs = [3, 4, 5].map(
   (nodes) =>

@@ -1,7 +1,7 @@
 /**
  * Tests that merges keep what operators committed, with complete nodes in virtual time.
  */
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
 import { isDisputed, isUndecided } from '../../../machines/replicated-state/merges.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/acknowledgement-record.ts';
@@ -22,8 +22,6 @@ import {
   stateOf,
   wait,
 } from './merges.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const district = createDistrict(3);
 const dark = (intersection: string) =>

@@ -115,7 +115,7 @@ const countArrivals = (model: QueueModel, lamps: Lamps) => {
   }
 };
 
-beforeAll(run, 120_000);
+beforeAll(run);
 
 const numbers = () => numbersOf(district).intersections.get(INTERSECTION);
 const phaseOf = (group: string) => numbers()?.groups.get(group) ?? 0;
