@@ -5,6 +5,7 @@
  *
  * It covers the district and the whole command with its request id, but not the audit data or the
  * version vector. A node that lies can therefore present an old signed command as a new one.
+ * A key rotation voids no signature: the certificate in an old command never shows its renewals.
  */
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
@@ -41,7 +42,9 @@ export const signCommand = (command: Command, seal: MessageAuthenticator): Comma
 
 const isVerified = ({ command }: CommandRecord, seal: MessageAuthenticator): boolean => {
   const { proof, grant } = readSignature('by' in command && command.by);
-  const signer = proof !== undefined && seal.verifySigner?.(toSignedText(command), proof, grant);
+  const signer =
+    proof !== undefined &&
+    seal.verifySigner?.(toSignedText(command), proof, grant, { isStored: true });
   if (!signer) return false;
   return (
     !signer.limits || (!!seal.objection && seal.objection(signer.limits, command) === undefined)

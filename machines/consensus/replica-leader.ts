@@ -69,9 +69,8 @@ export const openTerm = (replica: Replica, term: number): Step => {
     matched: lastIndexOf(replica.log),
     sent: lastIndexOf(replica.log),
   };
-  return flush(
-    withEntry(opened, { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened) }),
-  );
+  const command: Command = { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened) };
+  return flush(withRegisters(withEntry(opened, command), command));
 };
 
 /**
@@ -86,10 +85,16 @@ const selectOrigin = (replica: Replica): Origin => {
 
 /** Begins the registers if the log has just admitted or retired the last outdated member. */
 const withRegisters = (replica: Replica, { kind }: Command): Replica => {
-  if (kind !== 'district.admit' && kind !== 'district.dismiss') return replica;
+  if (!['district.admit', 'district.dismiss', 'term.open'].includes(kind)) return replica;
   const state = tentativeState(replica);
   if (state.registers || !supportsRegisters(state)) return replica;
-  return withEntry(replica, { kind: 'registers.begin', origin: selectOrigin(replica) });
+  // The entry repeats this field, because a member that ran an earlier release may lack it.
+  const seen = state.suspendedRegisters;
+  return withEntry(replica, {
+    kind: 'registers.begin',
+    origin: selectOrigin(replica),
+    ...(seen && { seen }),
+  });
 };
 
 /**

@@ -99,6 +99,10 @@ const isRedForChangeover = (context: Context): boolean => {
   return changeover?.waiting.includes(id) === true && runsAgreed(context) && hasDriver && isRed;
 };
 
+/** True if the driver may hold a sequence that the district does not stand behind. */
+const isDisowned = ({ isWrongFile, isContradicted, isRetiredElsewhere, objection }: Descriptions) =>
+  isWrongFile || isContradicted || isRetiredElsewhere || objection === 'retired';
+
 const buildReport = (descriptions: Descriptions | null): Emitted => {
   const reason = descriptions && describeDifference(descriptions);
   return { type: 'description.compared', ...(reason !== null && { reason }) };
@@ -122,10 +126,8 @@ export const descriptionMachine = setup({
   guards: {
     hasIntersection: ({ context }) => context.descriptions !== null,
     allowsGreen: ({ context }) => runsAgreed(context) && !awaitsOtherCabinets(context),
-    /** True if the driver may hold a sequence that only this node's file has justified. */
-    mayRunWrongFile: ({ context: { descriptions, display } }) =>
-      (descriptions?.isWrongFile || descriptions?.isContradicted) === true &&
-      display !== 'outOfService',
+    mustEndGreens: ({ context: { descriptions, display } }) =>
+      descriptions !== null && isDisowned(descriptions) && display !== 'outOfService',
     hasRestartCause: ({ context }) => context.hasRestartCause,
     isOutdated: ({ context: { descriptions } }) =>
       descriptions !== null && isOutdated(descriptions),
@@ -153,9 +155,10 @@ export const descriptionMachine = setup({
       const { isContradicted, at: comparedAt } = event;
       return { ...withDescriptions(context, { isContradicted }), comparedAt };
     }),
-    recordRetirement: assign(({ context }) =>
-      withDescriptions(context, { isRetiredElsewhere: true }),
-    ),
+    recordRetirement: assign(({ context, event }) => ({
+      ...withDescriptions(context, { isRetiredElsewhere: true }),
+      comparedAt: event.at,
+    })),
     recordRefusal: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.refused');
       return withDescriptions(context, { refusal: event.reason });
@@ -293,8 +296,9 @@ export const descriptionMachine = setup({
               entry: 'allowGreens',
               always: [
                 {
-                  description: 'The file is wrong: ends the greens in red flash.',
-                  guard: 'mayRunWrongFile',
+                  description:
+                    'The file is wrong, or the node is retired: ends the greens in red flash.',
+                  guard: 'mustEndGreens',
                   target: 'blocked',
                   actions: 'endGreens',
                 },

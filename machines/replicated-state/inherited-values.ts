@@ -4,14 +4,20 @@
  */
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
-import type { Origin, Position, Registers, Target } from '../../protocol/cluster/registers.ts';
+import type {
+  Origin,
+  Position,
+  Registers,
+  SuspendedRegisters,
+  Target,
+} from '../../protocol/cluster/registers.ts';
 import { VACANT } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { mergesOf } from './merges.ts';
 import { orderTargetOf } from './order-values.ts';
 import { withSuspended } from './orders.ts';
-import { operatorPlanOf } from './plan-ids.ts';
+import { markPlanReleased, operatorPlanOf } from './plan-ids.ts';
 import {
   groupByRegister,
   joinVersions,
@@ -106,8 +112,54 @@ export const inheritValues = (state: State, position: Position): Value[] => {
   return [...orders, ...listSettings(state).map((setting) => toValue(...setting))];
 };
 
-export const createRegisters = (state: State, { cluster, term }: Origin): Registers => {
+/** The kinds of register whose former values matter, and whose number the roster bounds. */
+const LASTING_KINDS = ['order', 'description', 'plan', 'timetable'];
+/** Keeps `registers.begin` within one message. */
+const SUSPENDED_MAX = 1_000;
+
+export const suspendRegisters = ({ records }: Registers): SuspendedRegisters =>
+  [...groupByRegister(toValues(records)).values()]
+    .flatMap(([first, ...others]) => {
+      if (!first || !LASTING_KINDS.includes(first.target[0] ?? '')) return [];
+      const version = joinVersions([first, ...others].map((value) => value.version));
+      return { target: first.target, version };
+    })
+    .slice(-SUSPENDED_MAX);
+
+const NO_PLAN = { id: 'none', cycleS: 60, intersections: [] };
+
+/** Returns a command that leaves a register as it is, if `inheritValues` finds none for it. */
+const restate = (state: State, [kind, id = '']: Target): Command => {
+  const intersection = state.members.find((one) => one.intersection?.id === id)?.intersection;
+  if (kind === 'order') return { kind: 'order.end', intersection: id };
+  if (kind === 'timetable') return { kind: 'timetable.set' };
+  if (kind === 'plan') return { kind: 'plan.adopt', plan: markPlanReleased(state.plan ?? NO_PLAN) };
+  if (!intersection)
+    return { kind: 'district.dismiss', node: VACANT, retire: { nodes: [], intersections: [id] } };
+  const change = { id: 'upgrade', from: digestDescription(intersection) };
+  return { kind: 'district.admit', node: VACANT, store: VACANT, intersection, links: [], change };
+};
+
+export const createRegisters = (
+  state: State,
+  { cluster, term }: Origin,
+  seen: SuspendedRegisters = [],
+): Registers => {
   const position = { cluster, term, count: 0 };
-  const records = toRecords(inheritValues(state, position));
-  return { ...position, records, held: [], conflicts: [] };
+  const registers = groupByRegister(inheritValues(state, position));
+  for (const { target, version } of seen) {
+    const key = registerKeyOf({ target });
+    const id = ` ${digestOf([cluster, target])}`;
+    const values = registers.get(key) ?? [{ id, command: restate(state, target), target }];
+    registers.set(
+      key,
+      values.map((value) => ({ ...value, version: joinVersions([version, [position]]) })),
+    );
+  }
+  return {
+    ...position,
+    records: toRecords([...registers.values()].flat()),
+    held: [],
+    conflicts: [],
+  };
 };

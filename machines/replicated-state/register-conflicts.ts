@@ -1,4 +1,5 @@
 /** Finds the registers about which an operator must decide after a merge, and describes them. */
+import { readAudit } from '../../protocol/cluster/audit.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Target } from '../../protocol/cluster/registers.ts';
@@ -40,7 +41,10 @@ const differs = (a: Value, b: Value | undefined): boolean =>
 
 const describeValue = (value: Value): string => {
   const [kind, subject] = value.target;
-  if (kind !== 'order') return formatLogCommand(value.command);
+  if (kind !== 'order') {
+    const { user } = readAudit('by' in value.command && value.command.by);
+    return formatLogCommand(value.command) + (user === undefined ? '' : ` (by ${user})`);
+  }
   const order = hasEnded(value) ? undefined : toOrder(value);
   return `${subject}: ${order ? formatOverride(order) : 'end of the override'}`;
 };

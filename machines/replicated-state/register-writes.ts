@@ -16,7 +16,7 @@ import { MERGE_SUBJECT } from '../../protocol/cluster/merge-record.ts';
 import { targetsOf } from '../../protocol/cluster/orders.ts';
 import type { Registers, Target } from '../../protocol/cluster/registers.ts';
 import { supportsRegisters } from '../../protocol/cluster/roster.ts';
-import { createRegisters } from './inherited-values.ts';
+import { createRegisters, suspendRegisters } from './inherited-values.ts';
 import { orderTargetOf, setsAnyOf } from './order-values.ts';
 import { isEndedBy } from './orders.ts';
 import { isPlanReleased, operatorPlanOf } from './plan-ids.ts';
@@ -166,7 +166,11 @@ const updateRegisters = (transition: Transition): Registers | undefined => {
   if (command.kind === 'term.open' || command.kind === 'registers.begin') {
     if (!command.origin || !supportsRegisters(after)) return undefined;
     const { cluster, term } = command.origin;
-    return registers ? { ...registers, cluster, term } : createRegisters(after, command.origin);
+    if (registers) return { ...registers, cluster, term };
+    if (command.kind === 'registers.begin')
+      return createRegisters(after, command.origin, command.seen);
+    // Only a new cluster begins here. In any other, the leader appends `registers.begin`.
+    return after.members.length === 0 ? createRegisters(after, command.origin) : undefined;
   }
   if (!registers || command.kind === 'merge.record') return registers;
   if (command.kind === 'district.admit' && !supportsRegisters(after)) return undefined;
@@ -180,6 +184,8 @@ const updateRegisters = (transition: Transition): Registers | undefined => {
 export const recordInRegisters = (transition: Transition): State => {
   const registers = updateRegisters(transition);
   if (registers === transition.after.registers) return transition.after;
-  const { registers: _, ...rest } = transition.after;
-  return { ...rest, ...(registers && { registers }) };
+  const { registers: former, suspendedRegisters: _, ...rest } = transition.after;
+  if (registers) return { ...rest, registers };
+  const suspendedRegisters = former ? suspendRegisters(former) : [];
+  return { ...rest, ...(suspendedRegisters.length > 0 && { suspendedRegisters }) };
 };

@@ -15,7 +15,12 @@ import {
 } from './intersection-change.ts';
 import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
 import { ORDERS_MAX, orderEndFields, orderGiveFields, orderSchema } from './orders.ts';
-import { commandRecordSchema, originSchema, registersSchema } from './registers.ts';
+import {
+  commandRecordSchema,
+  originSchema,
+  registersSchema,
+  suspendedRegistersSchema,
+} from './registers.ts';
 import {
   grantSchema,
   lastStageSchema,
@@ -131,9 +136,12 @@ export const commandTable = {
   'term.open': Type.Object({ leader: nameSchema, origin: Type.Optional(originSchema) }),
   /**
    * Creates the registers from what is in force, once the last member has been upgraded. A new
-   * cluster does that with its first `term.open`.
+   * cluster does that with its first `term.open`. The values have `seen` the cluster's earlier ones.
    */
-  'registers.begin': Type.Object({ origin: originSchema }),
+  'registers.begin': Type.Object({
+    origin: originSchema,
+    seen: Type.Optional(suspendedRegistersSchema),
+  }),
   /**
    * Records a step of a merge with another cluster: its `direction`, a part of a handover, the
    * `receipts` for whole handovers, or a `keeper`, whose cabinet keeps the disputed description or the
@@ -420,6 +428,7 @@ export const stateSchema = Type.Object(
       }),
     ),
     registers: Type.Optional(registersSchema),
+    suspendedRegisters: Type.Optional(suspendedRegistersSchema),
     merges: Type.Optional(mergesSchema),
     history: Type.Optional(
       Type.Array(historyEntrySchema, {

@@ -90,6 +90,7 @@ export interface MessageAuthenticator {
     text: string,
     proof: string,
     grant?: string,
+    options?: { readonly isStored?: boolean },
   ): Pick<Authorship, 'limits'> | undefined;
 }
 

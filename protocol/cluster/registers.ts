@@ -55,6 +55,12 @@ const writeSchema = Type.Object({
 });
 export type Write = Static<typeof writeSchema>;
 
+export const suspendedRegistersSchema = Type.Array(
+  Type.Object({ target: targetSchema, version: writeSchema.properties.version }),
+  { description: 'What each register had seen when a member of an earlier release joined.' },
+);
+export type SuspendedRegisters = Static<typeof suspendedRegistersSchema>;
+
 export interface CommandRecord {
   readonly id: string;
   readonly command: Command;

@@ -4,6 +4,8 @@
  */
 
 import type { Store } from '../../actors/storage.ts';
+import { replayLog } from '../../machines/consensus/stored-log.ts';
+import { isRetired } from '../../protocol/cluster/roster.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { openExistingStore } from './level-store.ts';
 import { buildRecoveredStore, type StoreSummary, summariseStore } from './new-cluster.ts';
@@ -44,6 +46,12 @@ export const recoverStore = async (
     if (summary.group === '' && !store.recovered.ballot?.accepted) {
       throw new OperatorError(
         `${data} belongs to no cluster, so there is nothing to recover: start ${node} normally`,
+      );
+    }
+    const { state } = replayLog(store.recovered.log);
+    if (store.recovered.isRetired || isRetired(state, { node, store: store.id })) {
+      throw new OperatorError(
+        `${node} was retired, so its store cannot be recovered: recover a member's store, or start ${node} with an empty data directory`,
       );
     }
     if (!yes) return summary;

@@ -615,6 +615,10 @@ given('a node; membership.settled; lamps.shown', `
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.isContradicted = true
+  merge.retired → tracking.greens.blocked
+    says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
+    says description.checked {allowsGreen: false}
+    descriptions.isRetiredElsewhere = true
 `);
 
 given('a node; membership.settled; lamps.ready', `
@@ -853,6 +857,10 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; lamps.s
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.isContradicted = true
+  merge.retired → tracking.greens.blocked
+    says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
+    says description.checked {allowsGreen: false}
+    descriptions.isRetiredElsewhere = true
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; lamps.ready', `
@@ -1216,7 +1224,7 @@ given('a node; membership.settled; replica.committed; node.fileChanged; wait', `
     says description.compared {reason: "the file of b differs from the district, so it shows no
       green; restore the file, and restart the node with an empty data directory"}
     descriptions.isContradicted = true; comparedAt = 300
-  merge.retired → stays; descriptions.isRetiredElsewhere = true
+  merge.retired → stays; descriptions.isRetiredElsewhere = true; comparedAt = 300
 `);
 
 given('a node; membership.settled; replica.restored, state a b c a; node.fileChanged; wait', `
@@ -1316,6 +1324,9 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
     says description.compared {reason: "the file of b differs from the district, so it shows no
       green; restore the file, and restart the node with an empty data directory"}
     descriptions.isContradicted = true; comparedAt = 5000
+    no retry of tracking.changeover.red.confirming
+  merge.retired → tracking.changeover.idle
+    descriptions.isRetiredElsewhere = true; comparedAt = 5000
     no retry of tracking.changeover.red.confirming
   wait → stays
     says replica.request {owner: description, ticket: 1, command: {kind: order.ready, intersection:
@@ -1492,7 +1503,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
     descriptions.isContradicted = true; comparedAt = 300
     no clearance of tracking.changeover.red.clearing
   merge.retired → tracking.changeover.idle
-    descriptions.isRetiredElsewhere = true
+    descriptions.isRetiredElsewhere = true; comparedAt = 300
     no clearance of tracking.changeover.red.clearing
 `);
 

@@ -258,14 +258,20 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
    * Verifies the signature of a text. Returns an empty object if the main operator key signed it,
    * or the key's restrictions and name if a delegated key with a valid certificate (`grant`) signed it.
    * Returns undefined if verification fails.
+   *
+   * @param options.isStored True for a signature that may be older than the last key rotations.
    */
   verifySigner(
     text: string,
     proof: string,
     grant?: string,
+    { isStored = false } = {},
   ): { limits?: OperatorLimits; keyName?: string } | undefined {
     if (grant === undefined) return this.hasSigned(text, proof) ? {} : undefined;
-    const granted = readValidGrant(grant, this.#keySet);
+    const granted = readValidGrant(grant, {
+      ...this.#keySet,
+      ...(isStored && { generationMin: 0 }),
+    });
     const signature = Buffer.from(proof, 'base64url');
     if (!granted || !verify(null, this.#encodeText(text), granted.key, signature)) return undefined;
     return { limits: granted.limits, keyName: granted.name };

@@ -54,4 +54,6 @@ test.each<[string, Command, boolean]>([
 ])('a merge accepts or holds back a command that was signed by %s', (_, command, isVerified) => {
   const records = [{ id: 'r', command, writes: [] }];
   expect(listUnverified(records, undefined, createKeyring({}))).toEqual(isVerified ? [] : ['r']);
+  const rotated = createKeyring({ generationMin: 3 });
+  expect(listUnverified(records, undefined, rotated)).toEqual(isVerified ? [] : ['r']);
 });

@@ -322,6 +322,23 @@ describe('a member of an earlier release', () => {
     expect(merge(run(upgraded, end), recover(upgraded, 'recovered')).orders).toBeUndefined();
   });
 
+  test('that joins for a while lets no earlier order, plan or description come back', () => {
+    const plan = buildPlan(town, 'fair');
+    const before = run(town, dark, change(town, x1, 1), { kind: 'plan.adopt', plan });
+    const copy = recover(before, 'recovered');
+    const automatic: Command = { kind: 'plan.adopt', plan: { ...plan, id: 'auto.t1.1' } };
+    const during = run(before, outdated, end, change(before, x1, 2), automatic, admit(x3, 'town'));
+    const after = run(during, { ...begin, seen: during.suspendedRegisters ?? [] });
+    for (const merged of [merge(after, copy), merge(copy, after)]) {
+      expect([merged.orders, operatorPlanOf(merged), conflictsOf(merged)]).toEqual([
+        undefined,
+        undefined,
+        [],
+      ]);
+      expect(descriptionOf(merged, 'x1')).toEqual(descriptionOf(during, 'x1'));
+    }
+  });
+
   test.each<[string, State, State, boolean]>([
     ['its commands go to a new board', found('board', x1), mixed, false],
     ['a new board joins its cluster', mixed, found('board', x1), false],

@@ -105,6 +105,14 @@ test('a second recovery creates another generation', async () => {
   expect(recovered?.group).toMatch(/^3\.1\.b\./);
 });
 
+test('the store of a retired node cannot be recovered', async () => {
+  await fill();
+  const store = await open();
+  await put(store, { retired: true });
+  await store.close();
+  await expect(recoverStore('b', { data: data(), yes: true })).rejects.toThrow(/b was retired/);
+});
+
 test('a store with an unfinished bootstrap ballot can be recovered, but an empty store cannot', async () => {
   const store = await open();
   await store.close();
