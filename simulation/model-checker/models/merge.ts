@@ -43,10 +43,10 @@ const createSetup = (nodes: readonly string[]): NodeSetup => ({
   machines: { merge: mergeMachine, replica: replicaMachine },
   nodes,
   inputs: (id, disk) => {
-    const [common, stored] = [{ id, store: storeOf(id), timing }, recover(disk)];
+    const [common, stored] = [{ id, store: storeOf(id) }, recover(disk)];
     return {
-      merge: { ...common, district: 'd', intersection: `x${id}`, stored },
-      replica: { ...common, stored: stored.log },
+      merge: { ...common, timing, district: 'd', intersection: `x${id}`, stored },
+      replica: { ...common, timing: lan(), stored: stored.log },
     };
   },
   startEvents: (id, disk) => {
