@@ -9,7 +9,13 @@ import { COMMITTED, darkOrder, FaultyDistrict, replicaOf } from './faulty-distri
 const NODES = ['n1', 'n2', 'n3'];
 
 const createWatch = ({ district, network, clock }: FaultyDistrict) =>
-  createObserverNode({ id: 'watch', district, transport: network.transport('watch'), clock, decode });
+  createObserverNode({
+    id: 'watch',
+    district,
+    transport: network.transport('watch'),
+    clock,
+    decode,
+  });
 
 /** Returns a function that announces an observer as `status` and earlier releases do. */
 const openAnnouncer = async (town: FaultyDistrict) => {
