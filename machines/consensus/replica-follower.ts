@@ -134,8 +134,16 @@ export const handleLeaderHeartbeat = (
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const committed = commitMatched(following, event.commit, []);
-  if (committed.next.matched >= event.index) return committed;
-  const requested = requestMissing(committed.next, committed.next.matched, event.at);
+  const { matched, log, awaitedTerm } = committed.next;
+  if (matched >= event.index) {
+    // Only its first heartbeat can precede the entry that opens the leader's term. If a later one
+    // ends at an older entry of ours, the logs have forked, which the leader's last entry will show.
+    if (termAt(log, matched) === event.term) return committed;
+    if (awaitedTerm !== event.term)
+      return { ...committed, next: { ...committed.next, awaitedTerm: event.term } };
+  }
+  const known = Math.max(0, Math.min(matched, event.index - 1));
+  const requested = requestMissing(committed.next, known, event.at);
   return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
 };
 

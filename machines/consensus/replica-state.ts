@@ -95,6 +95,8 @@ export interface Replica {
   readonly fetched: { readonly index: number; readonly text: string };
   /** The nodes that have led without entries that this node knows to be committed. */
   readonly staleLeaders?: readonly string[];
+  /** The last term whose leader's heartbeat arrived before any entry of that term. */
+  readonly awaitedTerm?: number;
   readonly isObserver?: boolean;
 }
 

@@ -35,7 +35,7 @@ import type {
 import type { Timing } from '../../protocol/district/timing.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
-import { lastIndexOf } from './log.ts';
+import { lastIndexOf, termAt } from './log.ts';
 import {
   detectFork,
   forgetStaleLeader,
@@ -243,16 +243,16 @@ export const replicaMachine = setup({
     },
     hasBase: ({ context }) => hasBase(context),
     /**
-     * True if a leader's heartbeat carries a new term, leader, commit index or last index. Most
-     * heartbeats do not.
+     * True if a leader's heartbeat carries a new term, leader, commit index or last index, or if no
+     * entry of its term has arrived. Most heartbeats change nothing.
      */
-    hasLeaderUpdate: ({ context: { term, leader, commit, matched }, event }) => {
+    hasLeaderUpdate: ({ context: { term, leader, commit, matched, log }, event }) => {
       assertEvent(event, 'detector.beat');
+      const isBehind = event.index > matched || termAt(log, matched) !== term;
       return (
         event.leader === event.from &&
         (event.term > term ||
-          (event.term === term &&
-            (event.from !== leader || event.commit > commit || event.index > matched)))
+          (event.term === term && (event.from !== leader || event.commit > commit || isBehind)))
       );
     },
     isCurrentTerm: ({ context, event }) => {

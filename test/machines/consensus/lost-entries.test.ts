@@ -49,6 +49,12 @@ describe('a follower with three committed entries', () => {
       context: { leader: null, log: { entries: three } },
     },
     {
+      proves: 'asks for the last entry of a later leader whose log is equally long',
+      given: [beat('c', 2, { leader: 'c', index: 3, commit: 3 })],
+      when: beat('c', 2, { leader: 'c', index: 3, commit: 3 }),
+      emits: [sends('c', { type: 'replica.nack', term: 2, index: 2 })],
+    },
+    {
       proves: 'does not follow that leader in a later term',
       given: [other],
       when: elected('c', 3),
