@@ -72,4 +72,4 @@ test('unread output is bounded and delays no timer, and the number of dropped li
   expect(missing?.message).toBe(
     `${printed - (received.length - 1)} lines of this journal were dropped: the reader was too slow`,
   );
-}, 60_000);
+});

@@ -99,7 +99,7 @@ test('the web UI is served only under its own host name, with a strict content s
   const slow = connect(Number(url.port), url.hostname);
   slow.write('GET / HTTP/1.1\r\nHost:');
   await once(slow.resume(), 'close');
-}, 60_000);
+});
 
 test('connections over the limit are closed, and new ones are accepted after others disconnect', async () => {
   const { url } = await startUp(9, 1);
@@ -225,7 +225,7 @@ test('a client that does not read is disconnected, while another client receives
   good.close();
   journal.close();
   server.close();
-}, 60_000);
+});
 
 test('heartbeats stay on schedule while connected clients do not read', async () => {
   const { up, url } = await startUp(6, 5);
@@ -260,7 +260,7 @@ test('heartbeats stay on schedule while connected clients do not read', async ()
     expect(bytesRead).toBeLessThan(100_000);
   }
   for (const socket of stalled) socket.destroy();
-}, 150_000);
+});
 
 test('a client can request preemption along a route, and gets an error for an unknown intersection', async () => {
   const { up, url, token } = await startUp(7, 3);
@@ -289,7 +289,7 @@ test('a client can request preemption along a route, and gets an error for an un
     'unknown intersection x9; the district has x1, x2, x3',
   );
   socket.close();
-}, 90_000);
+});
 
 /** Opens a WebSocket stream and never reads from it. */
 const connectWithoutReading = async (port: number): Promise<Socket> => {

@@ -122,7 +122,7 @@ describe('greenwave conform', () => {
       }),
     ]);
     expect(found.map(({ node }) => node)).toEqual(['n1', 'n1', 'py']);
-  }, 150_000);
+  });
 
   test('reports which nodes were detected if none has the target address, and exits with code 2', async () => {
     const { file, port, target } = await createTestDistrict('nobody');
@@ -229,4 +229,4 @@ test('detects each bug that is injected into the Python node', async () => {
     expect(results[k]?.bug).toBe(bug);
     expect(results[k]?.failed, bug).toContain(found);
   }
-}, 150_000);
+});

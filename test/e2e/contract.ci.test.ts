@@ -15,7 +15,7 @@ const sandbox = new Sandbox();
 let run: RunningDistrict;
 beforeAll(async () => {
   run = await startDistrict(sandbox, crossroads(3, discoveryPort(13), 'contracted'));
-}, 60_000);
+});
 afterAll(() => sandbox.clear());
 
 const greenwave = async (...args: readonly string[]) => {
@@ -55,7 +55,7 @@ describe('greenwave contract', () => {
     const withdrawal = await greenwave(run.file, '--withdraw');
     expect(withdrawal).toMatchObject({ code: 2 });
     expect(withdrawal.stderr).toContain('no contract change is pending');
-  }, 90_000);
+  });
 
   test('reconfigures all nodes, and prints when each node was ready and when it applied the change', async () => {
     const before = await statusOf();
@@ -85,7 +85,7 @@ describe('greenwave contract', () => {
     const repeated = await greenwave(file({ beatMs: beatMs - 40 }), run.file);
     expect(repeated).toMatchObject({ code: 0 });
     expect(repeated.stdout).toContain('already uses this configuration');
-  }, 90_000);
+  });
 
   test('lists absent nodes, which learn the active configuration on restart, with or without their store', async () => {
     const { leader = '' } = (await run.nodes.get('n1')?.fact('election.elected')) ?? {};
@@ -113,5 +113,5 @@ describe('greenwave contract', () => {
     const checker = createSafetyChecker(run.district.intersections);
     for (const line of run.lamps.lines) if (line.kind === 'lamps') checker.see(line);
     expect(checker.verdict().unsafe).toEqual([]);
-  }, 120_000);
+  });
 });

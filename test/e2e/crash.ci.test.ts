@@ -93,7 +93,7 @@ test('a node that crashes leaves its lamps in a safe state, writes a crash repor
       .map(({ how }) => how)
       .sort(),
   ).toEqual(['uncaughtException', 'unhandledRejection']);
-}, 90_000);
+});
 
 const litBulbsOf = (group: string) =>
   ['red', 'amber', 'green'].filter((bulb) => {
@@ -120,7 +120,7 @@ test('a lamp driver that crashes leaves its lamps red, and stays latched until a
     0,
   );
   await next.until('green', () => isGreen(next), 60_000);
-}, 120_000);
+});
 
 test('greenwave up restarts a crashed node with exponential backoff, but never restarts a killed node', async () => {
   const file = sandbox.file('district.json', crossroads(2, discoveryPort(8), 'crash-up'));
@@ -153,4 +153,4 @@ test('greenwave up restarts a crashed node with exponential backoff, but never r
   up.signal('SIGTERM');
   expect(await up.ended()).toBe(0);
   expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
-}, 120_000);
+});

@@ -71,7 +71,7 @@ test('a node reports a disk that is full at startup, and still controls its lamp
   await waitForError(node, /cannot be used as a store: the disk is full.*runs its lamps/);
   await greenAfter(node, 0);
   expect(node.code).toBeUndefined();
-}, 60_000);
+});
 
 test('when the disk fills up, the node reports it once, stops voting, and continues to control its lamps', async (test) => {
   if (!isMounted) test.skip('no permission to mount a file system');
@@ -94,7 +94,7 @@ test('when the disk fills up, the node reports it once, stops voting, and contin
   );
   expect(diskErrors).toHaveLength(1);
   expect(node.code).toBeUndefined();
-}, 60_000);
+});
 
 test('a journal on a full disk resumes with complete lines once space is available', async (test) => {
   if (!isMounted) test.skip('no permission to mount a file system');
@@ -135,4 +135,4 @@ test('a journal on a full disk resumes with complete lines once space is availab
     expect(kinds.filter((kind) => kind === 'refused')).toHaveLength(sentCount);
   }, 20_000);
   expect(driver.code).toBeUndefined();
-}, 60_000);
+});

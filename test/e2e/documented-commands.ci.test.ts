@@ -55,7 +55,7 @@ describe('on a running district', () => {
     const isPlan = (command: { kind: string }) => command.kind === 'plan.adopt';
     const plan = () => up.findFact('replica.committed', ({ command }) => isPlan(command));
     await up.until('a plan', plan, 120_000);
-  }, 130_000);
+  });
   afterAll(() => sandbox.clear());
 
   test.for(online)('greenwave %s succeeds', options, async (line) => {

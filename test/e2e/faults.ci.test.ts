@@ -65,7 +65,7 @@ test('when the leader is killed, a new leader is elected, the plan is unchanged,
     expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
   }
   expect(findViolations(run)).toEqual([]);
-}, 90_000);
+});
 
 test('when a minority of voters is killed simultaneously, the plan is unchanged and the restarted nodes catch up', async () => {
   const run = await startDistrict(sandbox, crossroads(5, discoveryPort(2)));
@@ -97,7 +97,7 @@ test('when a minority of voters is killed simultaneously, the plan is unchanged 
     expect(node.findFact('replica.committed', isPlan, marks.get(id))).toBeUndefined();
   }
   expect(findViolations(run)).toEqual([]);
-}, 90_000);
+});
 
 test('a node that shuts down is removed from every membership view immediately', async () => {
   const run = await startDistrict(sandbox, crossroads(3, discoveryPort(3)));
@@ -112,7 +112,7 @@ test('a node that shuts down is removed from every membership view immediately',
     expect(left.how).toBe('goodbye');
   }
   expect(findViolations(run)).toEqual([]);
-}, 60_000);
+});
 
 test('a leader that shuts down transfers its leadership', async () => {
   const { nodes, leader } = await startDistrict(sandbox, crossroads(3, discoveryPort(4)));
@@ -125,4 +125,4 @@ test('a leader that shuts down transfers its leadership', async () => {
     expect(elected.term).toBe(2);
     expect(node.findFact('detector.suspected')).toBeUndefined();
   }
-}, 60_000);
+});

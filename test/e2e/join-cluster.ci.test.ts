@@ -38,7 +38,7 @@ test('members find each other, commit their roster, and replace a leader that is
     await expect.poll(() => events.map(({ type }) => type), WAIT).toContain('replica.committed');
     expect(errors).toEqual([]);
   }
-}, 120_000);
+});
 
 test('the snapshot of a machine has the types of its states and its context', () => {
   type Election = NonNullable<ReturnType<Awaited<ReturnType<typeof join>>['election']>>;
@@ -61,7 +61,7 @@ test('a member becomes leader after all the others have stopped at once, and the
   await Promise.all(leavers.map(({ id }) => join(id)));
   await expect.poll(() => survivor?.countVoters(), WAIT).toBe(3);
   expect(all.flatMap(({ errors }) => errors)).toEqual([]);
-}, 120_000);
+});
 
 test.each([
   ['cluster', { cluster: '' }],

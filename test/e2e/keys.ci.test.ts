@@ -37,7 +37,7 @@ beforeAll(async () => {
   );
   socket.addMembership(discoveryDefault.address, '127.0.0.1');
   socket.setMulticastInterface('127.0.0.1');
-}, 60_000);
+});
 afterAll(async () => {
   socket.close();
   await sandbox.clear();
@@ -146,7 +146,7 @@ describe('an unauthorised peer', () => {
     const back = run.start('n3');
     await back.fact('membership.joined', ({ peer }) => peer === 'n1');
     (run.nodes as Map<string, Process>).set('n2', restarted).set('n3', back);
-  }, 90_000);
+  });
 });
 
 describe('an operator', () => {
@@ -159,7 +159,7 @@ describe('an operator', () => {
     expect(byNode.stderr).toContain('requires the operator key');
     const byOperator = await call('--key-file', keys.operator);
     expect(byOperator).toMatchObject({ code: 0, stderr: '' });
-  }, 90_000);
+  });
 
   test('without a key gets an explanation of why no district was found', async () => {
     const { code, stderr } = await call();
@@ -167,7 +167,7 @@ describe('an operator', () => {
     expect(stderr).toMatch(
       /no leader of the district keyed .*\.\nA district was found, but it requires a key: add --key-file FILE\./,
     );
-  }, 60_000);
+  });
 });
 
 test('a non-loopback interface requires a key or --insecure', async () => {
@@ -210,7 +210,7 @@ test('keys are rotated while the nodes are running, and no node leaves the clust
       () => node.lines.slice(received).filter((line) => line.kind === 'heard').length > 5,
     );
   }
-}, 60_000);
+});
 
 /** Returns a secret in every encoding in which it could appear in the output. */
 const encodingsOf = (secret: string): Buffer[] => {
@@ -266,4 +266,4 @@ test('a key appears only in its key file, and not in any journal, error, store, 
   const [secret = ''] = secrets;
   const planted = Buffer.concat([Buffer.from('x'), Buffer.from(secret, 'base64url')]);
   expect(encodingsOf(secret).some((encoding) => planted.includes(encoding))).toBe(true);
-}, 60_000);
+});

@@ -58,7 +58,7 @@ test('a node that bootstrapped its own cluster merges into the larger cluster wi
   for (const node of [n1, n2]) await waitForPeers(node, 2);
   expect(n3.code).toBeUndefined();
   expect(n3.stderr).toBe('');
-}, 90_000);
+});
 
 test('other nodes join the cluster of a recovered store', async () => {
   const file = sandbox.file('town.json', crossroads(3, discoveryPort(0)));
@@ -87,4 +87,4 @@ test('other nodes join the cluster of a recovered store', async () => {
   expect(await group(restarted[0], /^2\.1\.n2\./)).toBe(result.recovered.group);
   expect(await group(restarted[1], /^2\.1\.n2\./)).toBe(result.recovered.group);
   await waitForEnrolment(restarted[1]);
-}, 90_000);
+});

@@ -12,7 +12,7 @@ const sandbox = new Sandbox();
 let run: RunningDistrict;
 beforeAll(async () => {
   run = await startDistrict(sandbox, crossroads(3, discoveryPort(14), 'operated'));
-}, 60_000);
+});
 afterAll(() => sandbox.clear());
 
 const greenwave = async (...args: readonly string[]) => {
@@ -62,7 +62,7 @@ describe('greenwave preempt', () => {
       expect(cleared.json()).toMatchObject({ cleared: true, calls: [{ id: `x2/${group}` }] });
     }
     expectSafeLamps();
-  }, 120_000);
+  });
 
   test('along a route, starts each call ahead of the arrival by the worst-case transition time', async () => {
     const stops = 'x1:EW,x2:EW,x3:NS';
@@ -81,7 +81,7 @@ describe('greenwave preempt', () => {
     }
     await greenwave('preempt', '--route', stops, run.file, '--clear');
     expectSafeLamps();
-  }, 120_000);
+  });
 
   test('with --local, bypasses consensus and takes precedence over a district preemption', async () => {
     await greenwave('preempt', 'x3', 'EW', run.file, '--for', '600');
@@ -94,7 +94,7 @@ describe('greenwave preempt', () => {
     await run.lamps.until('EW to be green again', () => lampAt('x3', 'EW', Date.now()) === 'green');
     expect((await greenwave('preempt', 'x3', 'EW', run.file, '--clear')).code).toBe(0);
     expectSafeLamps();
-  }, 120_000);
+  });
 
   test('and other commands reject invalid arguments and list the valid values', async () => {
     sandbox.file('empty.json', { id: 'empty', cycleS: 12, intersections: [] });
@@ -122,7 +122,7 @@ describe('greenwave preempt', () => {
       }),
     );
     expect(refusals).toEqual(cases.map(([line]) => ({ line, code: 2, hasReason: true })));
-  }, 60_000);
+  });
 });
 
 test('greenwave priority reports when the vehicle gets its green', async () => {
@@ -131,7 +131,7 @@ test('greenwave priority reports when the vehicle gets its green', async () => {
   expect(json()).toMatchObject({ intersection: 'x1', group: 'EW' });
   expect(json().greenMs).toBeLessThan(15_000);
   expectSafeLamps();
-}, 60_000);
+});
 
 describe('greenwave order', () => {
   const order = (...args: readonly string[]) => greenwave('order', ...args, run.file, '--json');
@@ -159,7 +159,7 @@ describe('greenwave order', () => {
     expect(lampAt('x2', 'NS', Date.now())).toMatch(/^(red|green|amber)$/);
     expect((await order()).json()).toEqual({ orders: [] });
     expectSafeLamps();
-  }, 120_000);
+  });
 
   test('advances to the next stage manually and holds it', async () => {
     const first = await order('x1', 'stage', '--next');
@@ -172,7 +172,7 @@ describe('greenwave order', () => {
     for (let k = 0; k < 10_000; k += 250) expect(lampAt('x1', group, t + k)).toBe('green');
     expect((await order('--all', 'normal')).json().orders).toHaveLength(1);
     expectSafeLamps();
-  }, 120_000);
+  });
 
   test('rejects invalid overrides with a remedy', async () => {
     const cases = [
@@ -191,7 +191,7 @@ describe('greenwave order', () => {
       }),
     );
     expect(refusals).toEqual(cases.map(([line, stderr]) => ({ line, code: 2, stderr })));
-  }, 60_000);
+  });
 });
 
 describe('greenwave plan', () => {
@@ -222,7 +222,7 @@ describe('greenwave plan', () => {
     const repeated = await greenwave('plan', file, run.file);
     expect(repeated.stderr).toContain('id: rush is already active');
     expect(repeated.code).toBe(2);
-  }, 90_000);
+  });
 
   test('rejects an invalid plan, lists every problem, and proposes nothing', async () => {
     const bad = plan('bad', 2);
@@ -235,14 +235,14 @@ describe('greenwave plan', () => {
     expect(stderr).toContain('4 problems; nothing was proposed');
     expect(stderr).toMatch(/bad\.json:1:\d+ intersections\[3\]\.id: no intersection x9/);
     expect(stderr).toContain('2 s is less than the sum of minimum green');
-  }, 30_000);
+  });
 
   test('rejects a file that does not match the plan schema, and lists every problem', async () => {
     const file = sandbox.file('shape.json', { id: '', cycleS: 3, more: 1, intersections: [] });
     const { code, stderr } = await greenwave('plan', file, run.file);
     expect(code).toBe(2);
     expect(stderr).toContain('3 problems; nothing was proposed');
-  }, 30_000);
+  });
 
   test('warns that a plan with hours is active at all times when an operator submits it', async () => {
     const hours = { from: '07:00', to: '09:30' };
@@ -252,7 +252,7 @@ describe('greenwave plan', () => {
       'greenwave: early is now active at all times, not only from 07:00 to 09:30\n',
     );
     expect(code).toBe(0);
-  }, 90_000);
+  });
 
   test('modifies the active plan until it is released with --automatic', async () => {
     const split = await greenwave('plan', run.file, '--split', 'x1:ns=6.5', '--json');
@@ -267,7 +267,7 @@ describe('greenwave plan', () => {
     expect(automatic.code).toBe(0);
     expect(automatic.json().released).toBe(offset.json().plan);
     expect(automatic.json().plan).toMatch(/t\d+\.[1-9]\d*$/);
-  }, 120_000);
+  });
 
   test('adopts a plan that stays active under the next leader', async () => {
     const next = sandbox.file('night.json', plan('night', 6));
@@ -294,7 +294,7 @@ describe('greenwave plan', () => {
       node.findFact('replica.committed', ({ command }) => command.kind === 'plan.adopt', after),
     ).toBeUndefined();
     expectSafeLamps();
-  }, 90_000);
+  });
 });
 
 test('a command reports an error if it finds no district', async () => {
@@ -302,4 +302,4 @@ test('a command reports an error if it finds no district', async () => {
   const { code, stderr } = await greenwave('preempt', 'x1', 'NS', file);
   expect(stderr).toContain('no leader of the district nobody was found');
   expect(code).toBe(2);
-}, 40_000);
+});

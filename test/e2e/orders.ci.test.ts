@@ -64,4 +64,4 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
     { text: 'x1, x2, x3: override set: dark for 1 h', by: { key: 'night shift', user: 'ann' } },
     { text: `retires ${absent}`, by: { key: 'operator', user: 'bob' } },
   ]);
-}, 120_000);
+});

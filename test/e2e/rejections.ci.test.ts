@@ -44,7 +44,7 @@ test('a node with a different cluster configuration is rejected, and both sides 
     expect([...viewOf(node)]).not.toContain('n7');
   }
   expect(mismatchedNode.code).toBeUndefined();
-}, 60_000);
+});
 
 test('a node with a different description of its intersection stays a member, and its alarm names the difference and the remedy', async () => {
   const run = await startDistrict(sandbox, crossroads(3, discoveryPort(6)));
@@ -65,7 +65,7 @@ test('a node with a different description of its intersection stays a member, an
   });
   await waitForPeers(restarted, 2);
   expect([...viewOf(run.nodes.get(run.leader) as Process)]).toContain(id);
-}, 60_000);
+});
 
 test('two districts on the same network do not interfere with each other', async () => {
   const port = discoveryPort(7);
@@ -78,7 +78,7 @@ test('two districts on the same network do not interfere with each other', async
       expect(node.findFact('election.lost')).toBeUndefined();
     }
   }
-}, 60_000);
+});
 
 test('malformed messages on every port are rejected and logged, and no node stops', async () => {
   const port = discoveryPort(8);
@@ -122,7 +122,7 @@ test('malformed messages on every port are rejected and logged, and no node stop
   }
   call.destroy();
   socket.close();
-}, 60_000);
+});
 
 test('a second node with the id of a running node reports the conflict and exits, and the first node keeps running', async () => {
   const run = await startDistrict(sandbox, crossroads(2, discoveryPort(9)));
@@ -134,7 +134,7 @@ test('a second node with the id of a running node reports the conflict and exits
   const other = run.nodes.get('n1') as Process;
   await waitForPeers(other, 1);
   expect(other.findFact('membership.left')).toBeUndefined();
-}, 60_000);
+});
 
 test('an invalid district file is reported with every problem and its location, and nothing starts', async () => {
   const bad = structuredClone(crossroads(2, 5007)) as unknown as {
@@ -169,4 +169,4 @@ test('an invalid district file is reported with every problem and its location, 
       /bad\.json:\d+:\d+ intersections\[1\]\.groups\[0\]\.amberS: must be > 0/,
     );
   }
-}, 60_000);
+});

@@ -67,7 +67,7 @@ describe('earlier releases', () => {
   test('the bundled district resumes from the stores of 98450e7 with its plan', async () => {
     const { firstPlans } = await resume('98450e7', 6);
     expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], 'kept-by-98450e7'));
-  }, 120_000);
+  });
 
   test.each([
     ['29cc434', 'progression+1', 'arterial.json'],

@@ -60,7 +60,7 @@ beforeAll(async () => {
     nodes.set(id, sandbox.start('node', file, id, '--json', '--data', sandbox.path(id)));
   }
   await lamps.until('greens', () => greensOf('a') > 0 && greensOf('b') > 0, 80_000);
-}, 90_000);
+});
 afterAll(() => sandbox.clear());
 
 test('greenwave preempt reports when each node received the call, gave way and showed green', async () => {
@@ -74,7 +74,7 @@ test('greenwave preempt reports when each node received the call, gave way and s
     for (const { takenMs } of call.nodes) expect(takenMs).toBeLessThan(5_000);
     await greenwave('preempt', 's1', group, file, '--clear');
   }
-}, 120_000);
+});
 
 test('greenwave plan waits for the lamps of all nodes that share an intersection', async () => {
   const splits = [
@@ -95,7 +95,7 @@ test('greenwave plan waits for the lamps of all nodes that share an intersection
   for (const { onCall, takenMs, litMs } of followed) {
     if (!onCall) expect(litMs).toBeGreaterThan(takenMs);
   }
-}, 120_000);
+});
 
 test('an on-call signal group stays red until the button is pressed, and then turns green once', async () => {
   const t = Date.now();
@@ -104,13 +104,13 @@ test('an on-call signal group stays red until the button is pressed, and then tu
   const { code, json } = await greenwave('call', 's1', 'c', file);
   expect(code).toBe(0);
   expect(json().walkMs).toBeGreaterThan(0);
-}, 120_000);
+});
 
 test('greenwave priority reports when the vehicle gets its green', async () => {
   const { code, json } = await greenwave('priority', 's1', 'b', file);
   expect(code).toBe(0);
   expect(json().greenMs).toBeLessThan(45_000);
-}, 60_000);
+});
 
 test('a cabinet input requests and releases a preemption through the replicated log', async () => {
   const { code, json } = await greenwave('preempt', 's1', 'b', file, '--local');
@@ -125,7 +125,7 @@ test('a cabinet input requests and releases a preemption through the replicated 
   await node.fact('replica.committed', isOurs, mark);
   const t = Date.now();
   await lamps.until('a green of signal group a', () => greensOf('a', t) > 0, 60_000);
-}, 120_000);
+});
 
 test('greenwave preempt waits for an unreachable node that holds a conflicting green, and reports that node', async () => {
   const held = await withObserver(
@@ -148,4 +148,4 @@ test('greenwave preempt waits for an unreachable node that holds a conflicting g
   const checker = createSafetyChecker(district.intersections);
   for (const line of lamps.lines) if (line.kind === 'lamps') checker.see(line);
   expect(checker.verdict().unsafe).toEqual([]);
-}, 120_000);
+});

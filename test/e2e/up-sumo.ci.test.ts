@@ -103,7 +103,7 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('at a four-way int
     expect(last).toMatchObject({ kind: 'summary', unsafe: 0, traffic: { by: 'SUMO' } });
     expect(last).toMatchObject({ traffic: { meanDelayS: expect.any(Number) } });
     expect(processesWith(config)).toEqual([]);
-  }, 120_000);
+  });
 
   test('greenwave up exits with an error if SUMO is killed', async () => {
     const up = await startUp(8);
@@ -111,5 +111,5 @@ describe.skipIf(!isInstalled || process.platform !== 'linux')('at a four-way int
     expect(await up.ended(45_000)).toBe(2);
     expect(up.stderr).toContain('lost the connection to SUMO: SUMO was terminated by SIGKILL');
     expect(processesWith(config)).toEqual([]);
-  }, 90_000);
+  });
 });

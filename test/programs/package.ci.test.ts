@@ -52,7 +52,7 @@ beforeAll(() => {
   for (const { name, source } of [{ name: 'readme', source: readme }, ...libraryExamples]) {
     writeFileSync(join(project, `${name}.ts`), source);
   }
-}, 60_000);
+});
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
 test('the package contains the runtime files, but no tests, benchmarks or source maps', () => {

@@ -82,7 +82,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     );
     expect(driven.unsafe).toBe(0);
     expect(driven.meanDelayS).toBeCloseTo(summary.runs[0]?.candidate?.['meanDelayS'] ?? 0, 0);
-  }, 300_000);
+  });
 
   test('pedestrian clearance is kept, and walk leaves time to cross', async () => {
     writeStreet({ flags: '--sidewalks.guess --crossings.guess' });
@@ -95,14 +95,14 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     }
     expect(JSON.stringify(warnings)).toContain('the first 133 s are a warm-up');
     expect(JSON.stringify(warnings)).not.toContain('no pedestrian times');
-  }, 300_000);
+  });
 
   test('limits are met although they add delay', async () => {
     writeStreet({ endS: 300 });
     const summary = await runJson('retime town.sumocfg --runs 2 --cycle 180 --min-green 85');
     expect(summary.outcome).toBe('limits-met');
     expect(summary.intersections.map(({ after }) => after.cycleS)).toEqual([180, 180]);
-  }, 300_000);
+  });
 
   test('if no program can meet the limits, it says so and writes the existing timing', async () => {
     writeStreet({ endS: 300 });
@@ -112,7 +112,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     expect(process.stdout).toContain('A0 does not meet --cycle');
     expect(read('town-retimed/programs.add.xml')).not.toContain('tlLogic');
     expect(read('town-retimed/timing-sheet.csv')).toContain('A0,program,cycle,90,90,');
-  }, 300_000);
+  });
 
   test('a budget that is too short stops SUMO and keeps the existing timing', async () => {
     writeStreet({ endS: 5_000_000 });
@@ -120,7 +120,7 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
       outcome: 'out-of-time',
     });
     expect(processesWith(sandbox.folder)).toEqual([]);
-  }, 300_000);
+  });
 
   test('Ctrl-C leaves no SUMO, no temporary file and no result', async () => {
     writeStreet({ endS: 5_000_000 });

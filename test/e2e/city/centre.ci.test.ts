@@ -32,7 +32,7 @@ beforeAll(async () => {
     retainedBytesMax: 10_000_000,
     onError: () => {},
   });
-}, 90_000);
+});
 
 afterAll(async () => {
   await sandbox.clear();

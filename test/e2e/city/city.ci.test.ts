@@ -20,7 +20,7 @@ beforeAll(async () => {
   if (!isAvailable) return;
   run = await startDistrict(sandbox, crossroads(2, discoveryPort(21), NAME));
   server = await NatsServer.open(sandbox);
-}, 90_000);
+});
 afterAll(async () => {
   await server?.kill();
   await sandbox.clear();

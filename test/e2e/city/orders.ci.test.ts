@@ -38,7 +38,7 @@ beforeAll(async () => {
   await gateway.until('orders', () =>
     gateway.stdout.includes('accepting commands from the control centre'),
   );
-}, 120_000);
+});
 afterAll(async () => {
   await centre?.close();
   await server?.kill();
@@ -60,7 +60,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
       nodes: [{ intersection: 'x1' }, { intersection: 'x2' }],
     });
     expect((await greenwave('order', run.file)).json()).toEqual({ orders: [] });
-  }, 60_000);
+  });
 
   test('an override takes effect at the lamps, and a replay of it is rejected', async () => {
     const recorded: Uint8Array[] = [];
@@ -86,7 +86,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
       { kind: 'order.give', by: { user: 'ann', via: 'nats', signer: 'operator', key: 'city' } },
       { kind: 'order.end', by: { via: 'nats', signer: 'operator' } },
     ]);
-  }, 120_000);
+  });
 
   test('a plan and a route preemption are tracked until the lamps follow them', async () => {
     const plan = await signed('plan', '--cycle', '14', run.file);
@@ -95,7 +95,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
     const calls = await signed('preempt', '--route', 'x1:EW,x2:EW', run.file);
     expect(calls.code).toBe(0);
     expect(calls.json().calls).toMatchObject([{ intersection: 'x1' }, { intersection: 'x2' }]);
-  }, 180_000);
+  });
 
   test('the gateway continues to accept orders after a key rotation', async () => {
     const files = [sandbox.path('town.key'), operator, sandbox.path('city.key')];
@@ -109,7 +109,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
     }
     expect((await signed('order', 'x2', 'flash', run.file)).code).toBe(0);
     expect((await signed('order', 'x2', 'normal', run.file)).code).toBe(0);
-  }, 180_000);
+  });
 
   test('invalid commands are rejected with a reason, and a command for an absent district fails instead of waiting', async () => {
     const elsewhere = sandbox.file('other.json', crossroads(2, discoveryPort(23), 'elsewhere'));
@@ -128,5 +128,5 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
       const { code, stderr } = await greenwave(...args);
       expect({ code, stderr }).toEqual({ code: 2, stderr: expect.stringContaining(reason) });
     }
-  }, 120_000);
+  });
 });

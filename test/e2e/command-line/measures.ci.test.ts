@@ -147,4 +147,4 @@ test('memory use does not grow with the length of the log', async () => {
   // 15-minute bin.
   const rows = process.stdout.split('\n').filter((line) => /,12,\d+,60$/.test(line));
   expect(rows).toHaveLength(30 * 4 * 60);
-}, 180_000);
+});

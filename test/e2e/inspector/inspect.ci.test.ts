@@ -99,7 +99,7 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
   run.start(run.leader);
   const isRestartedActor = ({ sessionId }: { sessionId: string }) => sessionId === leading;
   await receiver.until('@xstate.actor', isRestartedActor, receiver.messages.indexOf(dead));
-}, 90_000);
+});
 
 test('greenwave up forwards --inspect to its nodes, and each node reports a missing inspector once', async () => {
   const { inspect, lines, stream } = await startInspector();
@@ -130,7 +130,7 @@ test('greenwave up forwards --inspect to its nodes, and each node reports a miss
   );
   up.signal('SIGTERM');
   expect(await up.ended()).toBe(0);
-}, 90_000);
+});
 
 test('a port in use and an invalid URL are reported as user errors, with a remedy', async () => {
   const { stream } = await startInspector();
@@ -220,7 +220,7 @@ test('a stalled viewer does not delay a node’s heartbeats', async () => {
   await dropped;
   viewer.kill('SIGKILL');
   stalledInspector.close();
-}, 150_000);
+});
 
 test('messages from an inspector neither reach a machine nor harm a node', async () => {
   const stop = JSON.stringify({ type: '@xstate.event', event: { type: 'node.stop' } });
@@ -251,4 +251,4 @@ test('messages from an inspector neither reach a machine nor harm a node', async
     expect(failed).toEqual([]);
   }
   hostile.close();
-}, 90_000);
+});

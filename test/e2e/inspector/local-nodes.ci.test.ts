@@ -61,4 +61,4 @@ test('the bundled district sends at most 100 messages a second, and a late viewe
   expect(new Set(narrow.messages.map(({ sessionId }) => sessionId))).toEqual(
     new Set(['node', 'phases', 'lease'].map((machine) => `arterial/n2/${machine}`)),
   );
-}, 120_000);
+});

@@ -92,7 +92,7 @@ test('reports running nodes, the leader, failed nodes and host readiness', async
   expect(ready.status).toBe(503);
   expect(ready.body).toContain(`${killed} is not responding\n`);
   expect(await httpRequest(new URL('/healthz', url))).toEqual({ status: 200, body: 'ok\n' });
-}, 120_000);
+});
 
 test('rejects requests with an unexpected Host header or a write method', async () => {
   const { url } = await startMetrics(sandbox.file('d.json', crossroads(1, discoveryPort(13))));
@@ -152,7 +152,7 @@ test('slow, suspended or killed readers do not affect the lamps', async () => {
   expect(
     metricValue((await httpRequest(restarted.url)).body, 'greenwave_node_up', 'node="n1"'),
   ).toBe(1);
-}, 120_000);
+});
 
 test('prom-client is imported lazily on request, so nodes never load it', () => {
   const built = fileURLToPath(new URL('../../../dist/bin', import.meta.url));
@@ -214,4 +214,4 @@ test('a lamp fault raises an alarm that stays active until an operator clears th
   expect(
     metricValue((await httpRequest(url)).body, 'greenwave_lamps_latched', 'intersection="x1"'),
   ).toBe(0);
-}, 120_000);
+});

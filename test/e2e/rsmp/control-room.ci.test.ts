@@ -20,7 +20,7 @@ beforeAll(async () => {
   run = await startDistrict(sandbox, crossroads(2, discoveryPort(18), 'controlled'));
   codes = sandbox.file('codes.json', { 1: 'one', 2: 'two' });
   chmodSync(codes, 0o600);
-}, 60_000);
+});
 afterAll(() => sandbox.clear());
 
 const gateway = (...more: readonly string[]): Process => gatewayTo(PORT, more);
@@ -66,27 +66,27 @@ test('a supervisor reads the signal group status and commands yellow flash', asy
   await run.lamps.until('flashing', () => shown().every((lamp) => lamp === 'flashingAmber'));
   expect(Object.values(lampsAt('x2').at(-1)?.lamps ?? {})).not.toContain('flashingAmber');
   expectSafeLamps();
-}, 120_000);
+});
 
 test('a supervisor’s override stays active until the supervisor ends it, even across a gateway restart', async () => {
   const room = supervisor(modeCommand('NormalControl'), 'watch S0020');
   gateway('--allow', 'all', '--codes', codes, '--insecure');
   await waitForOutput(room, /S0020 .*controlmode control/);
   expectSafeLamps();
-}, 120_000);
+});
 
 test('the history names the supervisor that gave the overrides', async () => {
   const history = sandbox.start('history', run.file);
   await history.ended();
   expect(history.stdout).toContain(`localhost:${PORT} (via rsmp)`);
-}, 60_000);
+});
 
 test('without TLS, a supervisor has read-only access unless --insecure is set', async () => {
   const room = supervisor(modeCommand('Dark'));
   const process = gateway('--allow', 'M0001', '--codes', codes);
   await waitForOutput(room, /rejected a message: without TLS the supervisor has read-only access/);
   await process.until('advice', () => process.stderr.includes('use --ca or --insecure'));
-}, 60_000);
+});
 
 test.runIf(hasOpenssl('RSMP TLS tests'))(
   'over TLS, a supervisor can send commands only if its certificate is trusted',
@@ -171,7 +171,7 @@ test('a flood of 10,000 messages per second from a supervisor does not affect th
   expect(since.flatMap(({ lamps }) => Object.values(lamps))).not.toContain('flashingAmber');
   expect(flooded.code).toBeUndefined();
   expectSafeLamps();
-}, 120_000);
+});
 
 test('the gateway times out and reconnects if a supervisor never reads or sends its version', async () => {
   let connections = 0;
@@ -188,7 +188,7 @@ test('the gateway times out and reconnects if a supervisor never reads or sends 
   await waitForOutput(waitingGateway, /did not acknowledge in time/);
   await reconnected;
   expectSafeLamps();
-}, 60_000);
+});
 
 test('without a leader, the site connects, reports its lamps and A0005, and rejects overrides', async () => {
   const file = sandbox.file('alone.json', {
@@ -207,4 +207,4 @@ test('without a leader, the site connects, reports its lamps and A0005, and reje
   await waitForOutput(room, /S0001 signalgroupstatus [\dA-GN]{2}/);
   await waitForOutput(alone, /The district has no leader/);
   expect(alone.code).toBeUndefined();
-}, 90_000);
+});

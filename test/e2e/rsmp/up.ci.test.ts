@@ -18,4 +18,4 @@ test('greenwave up --supervisor connects its sites to an RSMP supervisor', async
   up.signal('SIGINT');
   expect(await up.ended(45_000)).toBe(0);
   expect(room.stdout).toContain('shown+x2=001TC000 disconnected');
-}, 120_000);
+});

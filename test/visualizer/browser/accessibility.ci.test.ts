@@ -43,7 +43,7 @@ test('the arrow keys reach every view, and none has a serious violation on a des
   }
   expect(errors).toEqual([]);
   await page.close();
-}, 120_000);
+});
 
 test('the control centre has no serious violation, and keeps the keyboard focus', async () => {
   const message: CentreMessage = {
@@ -78,4 +78,4 @@ test('the control centre has no serious violation, and keeps the keyboard focus'
   }
   expect(errors).toEqual([]);
   await page.close();
-}, 60_000);
+});

@@ -36,7 +36,7 @@ beforeAll(async () => {
   await centre.until('the NATS connection', () => centre.stdout.includes('connected to'));
   city = new SimulatedCity(connection, DISTRICTS, INTERSECTIONS);
   city.start();
-}, 90_000);
+});
 
 afterAll(async () => {
   city?.stop();

@@ -32,4 +32,4 @@ test('the web UI elects a leader without violating a policy that forbids eval', 
   await waitForLeader(page);
   expect(errors).toEqual([]);
   expect(reports).toEqual([]);
-}, 120_000);
+});

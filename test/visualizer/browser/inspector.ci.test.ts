@@ -42,7 +42,7 @@ test('one command starts a district and its inspector, and stops both', async ()
   expect(up.stdout).not.toContain('Without internet');
   up.signal('SIGINT');
   expect(await up.ended()).toBe(0);
-}, 120_000);
+});
 
 test('without internet, the command and the page link to the statecharts of the web UI', async () => {
   const { up, page } = await start(({ socket }) => socket.destroy());
@@ -51,4 +51,4 @@ test('without internet, the command and the page link to the statecharts of the 
   expect(await page.content()).not.toContain('token');
   await link.click();
   await waitForActiveState(page, 'leader');
-}, 120_000);
+});

@@ -71,7 +71,7 @@ test('the web UI shows five intersections and one leader, kills it, shows the ne
   );
   await page.locator(`tr[data-node=${former}][data-role=backup]`).waitFor();
   expect(errors).toEqual([]);
-}, 180_000);
+});
 
 test('for a live district, statecharts show the active state and messages show their contents and effects', async () => {
   const { url } = await startUp(5, 11);
@@ -102,7 +102,7 @@ test('for a live district, statecharts show the active state and messages show t
   await details.getByText('sends replica.ack to').first().click();
   await details.getByText(`replica.prepare from ${leader}`).waitFor();
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 test('the web UI requests preemption along a route, and the intersections are preempted', async () => {
   const { url } = await startUp(3, 10);
@@ -119,7 +119,7 @@ test('the web UI requests preemption along a route, and the intersections are pr
   await page.locator('tr[data-node=n1]').getByText('preempted').waitFor();
   await page.locator('tr[data-node=n2]').getByText('preempted').waitFor();
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 /** Waits until the node table shows the expected membership view size for each node. */
 const waitForViews = async (page: Page, views: Record<string, string>): Promise<void> => {
@@ -183,7 +183,7 @@ test('drawing a line on the map partitions a live district: only the majority ha
   await page.locator('tr[data-role=backup]').nth(3).waitFor();
   expect(await leaders(page)).toHaveLength(1);
   expect(errors).toEqual([]);
-}, 150_000);
+});
 
 test('a link can be disconnected, delayed and restored, a link fault survives a node restart, and a clock can be skewed', async () => {
   const { up, url } = await startUp(3, 8);
@@ -222,7 +222,7 @@ test('a link can be disconnected, delayed and restored, a link fault survives a 
   await page.getByRole('button', { name: 'Correct clock' }).click();
   await page.getByText('2000 µs/s', { exact: true }).waitFor({ state: 'hidden' });
   expect(errors).toEqual([]);
-}, 150_000);
+});
 
 test('the demand slider raises the traffic of a live district and lowers it to zero', async () => {
   const { up, url } = await startUp(3, 7);
@@ -249,7 +249,7 @@ test('the demand slider raises the traffic of a live district and lowers it to z
   await page.getByRole('tab', { name: 'Cluster' }).click();
   await page.getByText('demand set to 0 vehicles per hour', { exact: true }).waitFor();
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 test('an action without the token is rejected and has no effect', async () => {
   const { up, url } = await startUp(3, 14);
@@ -263,7 +263,7 @@ test('an action without the token is rejected and has no effect', async () => {
   expect(up.lines.filter((line) => line.kind === 'process' && line.standing === 'ended')).toEqual(
     [],
   );
-}, 120_000);
+});
 
 test('the web UI reports a lost connection, and reconnects when the district restarts', async () => {
   const { up, url } = await startUp(3, 15);
@@ -276,7 +276,7 @@ test('the web UI reports a lost connection, and reconnects when the district res
   sandbox.start('up', sandbox.path('crossroads.json'), '--json', '--page-port', port);
   await page.getByText('Disconnected.').waitFor({ state: 'hidden' });
   await waitForLeader(page);
-}, 120_000);
+});
 
 test('greenwave watch shows a running district in read-only mode', async () => {
   const file = sandbox.file('crossroads.json', crossroads(3, discoveryPort(12)));
@@ -296,4 +296,4 @@ test('greenwave watch shows a running district in read-only mode', async () => {
   expect(errors).toEqual([]);
   watch.signal('SIGINT');
   expect(await watch.ended()).toBe(0);
-}, 120_000);
+});

@@ -53,7 +53,7 @@ test('a dropped SUMO network runs, with the district and warnings of greenwave i
   expect(JSON.parse(saved)).toEqual(expected.district);
   expect(errors).toEqual([]);
   await page.close();
-}, 90_000);
+});
 
 test('a bad district file lists its mistakes by line, and runs once it is corrected', async () => {
   const { page, errors } = await openPage();
@@ -77,7 +77,7 @@ test('a bad district file lists its mistakes by line, and runs once it is correc
   await page.getByText('6 of 6 nodes').waitFor();
   expect(errors).toEqual([]);
   await page.close();
-}, 90_000);
+});
 
 test('names with markup stay text in the report and in every view', async () => {
   const { page, errors } = await openPage();
@@ -100,4 +100,4 @@ test('names with markup stay text in the report and in every view', async () => 
   expect(await page.locator('.measures option').first().textContent()).toContain(MARKUP);
   expect(errors).toEqual([]);
   await page.close();
-}, 90_000);
+});

@@ -53,7 +53,7 @@ test('the leader’s statechart highlights its active state, and rewinding shows
   await page.keyboard.press('l');
   await waitForActiveState(page, 'leader');
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 test('the keyboard selects a machine and zooms its statechart, and the context is shown in live mode', async () => {
   const { page, errors } = await openPaused(
@@ -79,7 +79,7 @@ test('the keyboard selects a machine and zooms its statechart, and the context i
   await page.keyboard.press('l');
   await page.getByText('"calls"').waitFor();
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 test('a statechart opens at its active state, and keys fit it to the pane and zoom to that state', async () => {
   const { page, errors } = await openPaused(
@@ -102,7 +102,7 @@ test('a statechart opens at its active state, and keys fit it to the pane and zo
   await page.setViewportSize({ width: 390, height: 844 });
   await expect.poll(() => isInPane('leader'), { timeout: WAIT_MS }).toBe(true);
   expect(errors).toEqual([]);
-}, 60_000);
+});
 
 test('the active states are described, and so is any state or transition that is selected', async () => {
   const { page, errors } = await openPaused(
@@ -124,7 +124,7 @@ test('the active states are described, and so is any state or transition that is
   await machine(page, 'contract').click();
   await descriptions.getByText('part.resting This node has no readiness to report').waitFor();
   expect(errors).toEqual([]);
-}, 60_000);
+});
 
 test('the layout engine and the statecharts are not loaded until a statechart is opened', async () => {
   const context = await fixture.browser.newContext();
@@ -134,7 +134,7 @@ test('the layout engine and the statecharts are not loaded until a statechart is
   await page.goto(fixture.url);
   await waitForLeader(page);
   expect(urls.filter((url) => /elk|statecharts/.test(url))).toEqual([]);
-}, 60_000);
+});
 
 test('coverage is loaded on demand, and colours states and transitions', async () => {
   const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
@@ -150,4 +150,4 @@ test('coverage is loaded on demand, and colours states and transitions', async (
   await page.getByRole('checkbox', { name: 'coverage' }).uncheck();
   await page.locator('.chart .edge.whole').first().waitFor({ state: 'detached' });
   expect(errors).toEqual([]);
-}, 120_000);
+});

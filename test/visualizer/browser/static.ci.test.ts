@@ -45,7 +45,7 @@ test('everything that the web UI loads to start a simulation stays below the siz
   // Confirm that the measured responses include the large simulation bundle.
   expect(Math.max(...sizes)).toBeGreaterThan(50_000);
   expect(total).toBeLessThan(PAGE_BYTES_MAX);
-}, 60_000);
+});
 
 test('the simulation elects a new leader after the leader is killed, and rewinding shows the old leader', async () => {
   const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
@@ -62,7 +62,7 @@ test('the simulation elects a new leader after the leader is killed, and rewindi
   await page.keyboard.press('l');
   expect(await waitForLeader(page, former)).toBe(next);
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 test('the getting-started panel offers to kill the leader, and another node then becomes leader', async () => {
   const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
@@ -74,7 +74,7 @@ test('the getting-started panel offers to kill the leader, and another node then
   await page.getByRole('button', { name: `Restart ${former}` }).click();
   await page.getByRole('button', { name: `Restart ${former}` }).waitFor({ state: 'detached' });
   expect(errors).toEqual([]);
-}, 120_000);
+});
 
 test('the map draws green signals as the simulation runs', async () => {
   const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
@@ -99,7 +99,7 @@ test('the map draws green signals as the simulation runs', async () => {
   await page.waitForFunction(greenPixels, undefined, { polling: 250 });
   expect(await page.evaluate(greenPixels)).toBeGreaterThan(50);
   expect(errors).toEqual([]);
-}, 60_000);
+});
 
 test('the web UI shows an error if the simulation worker cannot be loaded', async () => {
   const context = await fixture.browser.newContext();
@@ -107,7 +107,7 @@ test('the web UI shows an error if the simulation worker cannot be loaded', asyn
   const page = await context.newPage();
   await page.goto(fixture.url);
   expect(await page.getByRole('alert').innerText()).toContain('the worker could not be loaded');
-}, 60_000);
+});
 
 test('a shared link opens the same point in time, and replays all earlier actions', {
   timeout: 120_000,

@@ -65,4 +65,4 @@ test('watch shows the machines of three bare nodes, and a new leader after the o
 
   const remote = await watch(sandbox.path('another-host'));
   await remote.page.getByRole('status').getByText('ssh -L').waitFor();
-}, 180_000);
+});

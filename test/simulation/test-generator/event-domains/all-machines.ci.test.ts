@@ -17,7 +17,7 @@ describe.each(allMachines)('the machine $name', (subject) => {
   let generated: ReturnType<typeof generatePaths>;
   beforeAll(() => {
     generated = generatePaths(subject.name, subject.machine, subject.eventDomain);
-  }, 300_000);
+  });
 
   test('has generated tests that are up to date (npm run generate)', () => {
     const text = sourceOf(generated.suite, builtInMachineSource(subject, FOLDER));
