@@ -280,7 +280,9 @@ export const mergeMachine = setup({
         const state = buildWholeHandover(source);
         return send({ type: 'merge.offer', ...common, wanted: event.group, state, countdowns });
       }
-      const withheld = isWaiting ? intersection : undefined;
+      // One member's handover stands for all, so it must not lack what the others would offer.
+      const isAlone = source.state.members.every(({ node }) => node === context.id);
+      const withheld = isWaiting && isAlone ? intersection : undefined;
       const parts = buildParts(source, { countdowns, withheld });
       const content = parts[part];
       const flags = { isLast: part === parts.length - 1, isInherited: !source.state.registers };

@@ -15,6 +15,7 @@ const runs = [
   { nodes: 3, seed: 89 },
   { nodes: 4, seed: 21 },
   { nodes: 3, seed: 3022 },
+  { nodes: 4, seed: 6069 },
   // These fail with release 0.3.0.
   ...[1, 13, 23, 253].map((seed) => ({ nodes: 3, seed })),
   ...[22, 26, 27, 31, 39, 41].map((seed) => ({ nodes: 4, seed })),
