@@ -88,8 +88,9 @@ test('for a live district, statecharts show the active state and messages show t
 
   await page.getByRole('tab', { name: 'Messages' }).click();
   // Select a message that at least one node has received, because the newest may still be in
-  // transit.
-  const entry = page.locator('[data-type="replica.prepare"]', { hasText: '; received by' }).last();
+  // transit. Skip retransmissions, which go to a single node.
+  const hasText = /to (all|several); received by/;
+  const entry = page.locator('[data-type="replica.prepare"]', { hasText }).last();
   await entry.waitFor({ state: 'attached' });
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   // The message is multicast, or sent to each peer separately if it is large.
