@@ -175,7 +175,7 @@ export const mergeRestarted = mergeModel({
   title: 'two clusters of one node each, with orders and a crash',
   nodes: ['a', 'b'],
   bounds: { crashes: 1, drops: 0, duplicates: 0, timeouts: 1, beats: 0, requests: 4, letters: 2 },
-  counts: { states: 869_553, transitions: 2_571_901, depth: 23 },
+  counts: { states: 864_385, transitions: 2_559_342, depth: 23 },
 });
 
 export const mergeOfThree = mergeModel({
@@ -183,5 +183,5 @@ export const mergeOfThree = mergeModel({
   title: 'a cluster of two voters and a single node, with orders',
   nodes: ['a', 'b', 'c'],
   bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 1, beats: 0, requests: 3, letters: 3 },
-  counts: { states: 170_337, transitions: 605_774, depth: 31 },
+  counts: { states: 174_157, transitions: 616_582, depth: 34 },
 });
