@@ -134,13 +134,15 @@ export const handleLeaderHeartbeat = (
   if (isFromOtherLeader(replica, event) || event.leader !== event.from) return unchanged(replica);
   const following = followLeader(replica, event.term, event.from);
   const committed = commitMatched(following, event.commit, []);
-  const { matched, log, awaitedTerm } = committed.next;
+  const { matched, log, awaited, timing } = committed.next;
   if (matched >= event.index) {
-    // Only its first heartbeat can precede the entry that opens the leader's term. If a later one
-    // ends at an older entry of ours, the logs have forked, which the leader's last entry will show.
-    if (termAt(log, matched) === event.term) return committed;
-    if (awaitedTerm !== event.term)
-      return { ...committed, next: { ...committed.next, awaitedTerm: event.term } };
+    // A leader soon commits an entry of its own term. If its committed log keeps ending at an older
+    // entry of ours, the logs have forked, which the leader's last entry will show.
+    if (termAt(log, matched) === event.term || event.commit < event.index) return committed;
+    const { term, at } = event;
+    if (awaited?.term !== term)
+      return { ...committed, next: { ...committed.next, awaited: { term, at } } };
+    if (at - awaited.at < 2 * timing.heartbeatTimeoutMs) return committed;
   }
   const known = Math.max(0, Math.min(matched, event.index - 1));
   const requested = requestMissing(committed.next, known, event.at);

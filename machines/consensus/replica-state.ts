@@ -95,8 +95,8 @@ export interface Replica {
   readonly fetched: { readonly index: number; readonly text: string };
   /** The nodes that have led without entries that this node knows to be committed. */
   readonly staleLeaders?: readonly string[];
-  /** The last term whose leader's heartbeat arrived before any entry of that term. */
-  readonly awaitedTerm?: number;
+  /** The last term whose leader's heartbeat arrived before any entry of that term, and when. */
+  readonly awaited?: { readonly term: number; readonly at: number };
   readonly isObserver?: boolean;
 }
 

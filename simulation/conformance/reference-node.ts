@@ -85,7 +85,11 @@ export class ReferenceNode {
   /** Delivers a message to the machines and returns their responses. */
   receive(message: Message, { id: from, incarnation }: Sender): Send[] {
     const header = { from, incarnation, group: this.#group, bytes: 0 };
-    return this.#deliver(Object.assign({}, message, header));
+    const sent = this.#deliver(Object.assign({}, message, header));
+    const { matched } = this.#contextOf('replica') as { readonly matched: number };
+    if (message.type !== 'detector.beat' || message.index > matched) return sent;
+    // The check for a forked leader takes seconds, and the protocol does not require it.
+    return sent.filter((send) => send.message.type !== 'replica.nack');
   }
 
   /**

@@ -444,7 +444,7 @@ given('a node; genesis.formed', `
       matched = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
   detector.beat → stays; leader = a
   detector.beat, from c, leader c, store sc → stays; leader = c
-  detector.beat, term 1 → stays; term = 1; leader = a; awaitedTerm = 1
+  detector.beat, term 1 → stays; term = 1; leader = a; awaited = {term: 1, at: 0}
   detector.beat, no leader → stays
   detector.beat, store other → stays; leader = a
   detector.beat, index 1 → stays
@@ -541,7 +541,7 @@ given('a node; genesis.formed, no voters', `
 given('a node; election.advanced; genesis.formed', `
   in backup
   replica.prepare, entries 1 term.open → stays
-  detector.beat, term 1 → stays; leader = a; awaitedTerm = 1
+  detector.beat, term 1 → stays; leader = a; awaited = {term: 1, at: 0}
   detector.beat → stays
 `);
 
@@ -689,9 +689,9 @@ given('a node; genesis.formed; election.elected, leader a', `
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     log.entries = [{term: 1, command: {kind: term.open, leader: a}}]; commit = 1; matched = 1;
       ticket = 1; writes = [{ticket: 1, index: 1}]
-  detector.beat, term 1 → stays; awaitedTerm = 1
+  detector.beat, term 1 → stays; awaited = {term: 1, at: 0}
   detector.beat, from c, leader c, store sc, term 1 → stays
-  detector.beat, term 2 → stays; term = 2; awaitedTerm = 2
+  detector.beat, term 2 → stays; term = 2; awaited = {term: 2, at: 0}
   detector.beat, index 1, term 1 → stays
     says wire.send {to: a, message: replica.nack {term: 1, index: 0}}
     nackedAt = 0
@@ -865,7 +865,7 @@ given('a node; election.advanced; genesis.formed; replica.prepare, entries 1 ter
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
     says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 1, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
-    commit = 1; awaitedTerm = 2
+    commit = 1; awaited = {term: 2, at: 0}
 `);
 
 given('a node; genesis.formed; election.elected × 2', `
@@ -1106,7 +1106,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, f
   membership.left → stays; says replica.diverged {leaders: []}; staleLeaders = []
   detector.beat, commit 1, from b, index 1, leader b, store sb, t (2) → stays
     says replica.appended {index: 0, term: 0, matched: 0, hasUnflushed: true, commit: 1}
-    leader = b; awaitedTerm = 2
+    leader = b; awaited = {term: 2, at: 0}
 `);
 
 given('a node; genesis.formed; election.elected, leader a; replica.request', `

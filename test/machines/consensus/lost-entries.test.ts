@@ -50,7 +50,7 @@ describe('a follower with three committed entries', () => {
     },
     {
       proves: 'asks for the last entry of a later leader whose log is equally long',
-      given: [beat('c', 2, { leader: 'c', index: 3, commit: 3 })],
+      given: [beat('c', 2, { leader: 'c', index: 3, commit: 3 }), 10_000],
       when: beat('c', 2, { leader: 'c', index: 3, commit: 3 }),
       emits: [sends('c', { type: 'replica.nack', term: 2, index: 2 })],
     },
