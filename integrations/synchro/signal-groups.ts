@@ -93,10 +93,15 @@ const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline
     ...selectPhases(controller.phases, set.permittedBy).map((phase) => phase.amberS),
   );
   const hasArrows = returnsAtOnce && set.movements.every(({ turn }) => turn !== 's');
+  const maxGreenS = Math.max(minGreenS, ...greensS);
+  // The split of a free-running phase is its maximum. Under a plan, it is only a share of the cycle.
+  const isStated =
+    controller.control === 'actuated' && set.protectedBy.length + set.permittedBy.length === 1;
   return {
     ...(hasArrows && { head: 'fiveSection' as const }),
     minGreenS,
-    maxGreenS: Math.max(minGreenS, ...greensS),
+    maxGreenS,
+    ...(!isStated && { assumedMaxGreenS: maxGreenS }),
     amberS,
     ...(permissiveAmberS > amberS && { permissiveAmberS }),
     redClearanceS,

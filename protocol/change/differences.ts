@@ -57,6 +57,7 @@ const GROUP_FIELDS: { readonly [K in keyof Required<Group>]: Judge<Group[K]> } =
   kind: () => 'relaxing',
   minGreenS: safetyTime(),
   maxGreenS: controlTime(),
+  assumedMaxGreenS: other,
   amberS: safetyTime(),
   // Within a stated intergreen, a longer amber leaves a shorter red clearance.
   permissiveAmberS: () => 'relaxing',

@@ -26,6 +26,7 @@ const DESCRIPTIONS = {
   flashDisplays: 'stated flash sequences and fault displays',
   turnHeads: 'five-section heads and permissive ambers',
   stageAfterFlash: 'stated stages after flash',
+  adaptiveSettings: 'settings of adaptive control, such as assumed maximum greens',
   roster: 'retirements and changes of nodes',
   registers: 'the origins of commands',
   // The following depend on the cabinet, and are needed only where a command applies.
@@ -88,6 +89,8 @@ const findDescriptionFeatures = ({ intersection }: Pick<Member, 'intersection'>)
   if (intersection?.groups.some((one) => one.head === 'fiveSection' || one.permissiveAmberS))
     features.push('turnHeads');
   if (intersection?.stageAfterFlash !== undefined) features.push('stageAfterFlash');
+  if (intersection?.groups.some((one) => one.assumedMaxGreenS !== undefined))
+    features.push('adaptiveSettings');
   return features;
 };
 

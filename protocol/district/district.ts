@@ -114,6 +114,14 @@ export const groupSchema = Type.Object(
       'Minimum green (for pedestrians, the walk interval), counted from the signal group’s own start',
     ),
     maxGreenS: seconds('Maximum green time while there is demand for another stage'),
+    assumedMaxGreenS: Type.Optional(
+      Type.Number({
+        exclusiveMinimum: 0,
+        maximum: 600,
+        description:
+          'The value that an import assumed for `maxGreenS` because its source states no limit, in seconds. While the two are equal, adaptive control may exceed `maxGreenS`. To make `maxGreenS` a limit, change it or remove this field.',
+      }),
+    ),
     amberS: seconds('Duration of amber (for pedestrians, the clearance interval)'),
     permissiveAmberS: Type.Optional(
       seconds('Duration of amber after a permissive green (needed only if longer than `amberS`)'),

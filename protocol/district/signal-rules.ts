@@ -17,6 +17,10 @@ export type GroupPair = readonly [string, string];
 export const hasPair = (pairs: readonly GroupPair[], first: string, second: string): boolean =>
   pairs.some(([a, b]) => a === first && b === second);
 
+/** Returns the maximum green that an engineer chose, or undefined if an import only assumed it. */
+export const statedMaxGreenS = ({ maxGreenS, assumedMaxGreenS }: Group): number | undefined =>
+  maxGreenS === assumedMaxGreenS ? undefined : maxGreenS;
+
 /** Returns the entry of the intergreen matrix, or undefined if the file states none. */
 export const statedIntergreenS = (
   { intergreensS = {} }: Pick<Intersection, 'intergreensS'>,

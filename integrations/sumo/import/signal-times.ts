@@ -30,7 +30,13 @@ export interface TimingOverrides {
 
 type Times = Pick<
   Group,
-  'minGreenS' | 'maxGreenS' | 'amberS' | 'redClearanceS' | 'redAmberS' | 'crossingLengthM'
+  | 'minGreenS'
+  | 'maxGreenS'
+  | 'assumedMaxGreenS'
+  | 'amberS'
+  | 'redClearanceS'
+  | 'redAmberS'
+  | 'crossingLengthM'
 >;
 
 const AMBER_S = 3;
@@ -86,9 +92,12 @@ export const computeGroupTimes = (
     0,
     ...greenPhases.map(({ durationS, maxS = 0 }) => Math.max(durationS, maxS)),
   );
+  // `maxDur` limits a phase, and a green may span several, so no program states a group's maximum.
+  const maxGreenS = Math.min(Math.max(MAX_GREEN_S, longestS, minGreenS), SECONDS_MAX);
   return {
     minGreenS,
-    maxGreenS: Math.min(Math.max(MAX_GREEN_S, longestS, minGreenS), SECONDS_MAX),
+    maxGreenS,
+    ...(group.kind !== 'pedestrian' && { assumedMaxGreenS: maxGreenS }),
     amberS: Math.min(amberS, SECONDS_MAX),
     redClearanceS: Math.min(redClearanceS, RED_CLEARANCE_S_MAX),
     ...(redAmberS > 0 && { redAmberS }),

@@ -1,6 +1,7 @@
 /** The Synchro import keeps what a file says about phases, crossings and safety rules. */
 import { describe, expect, test } from 'vitest';
 import { sharedFacesOf } from '../../../protocol/district/shared-faces.ts';
+import { statedMaxGreenS } from '../../../protocol/district/signal-rules.ts';
 import { importNode, LEAD_LAG, mainStreet, withRows } from './utdf-fixture.ts';
 
 describe('settings', () => {
@@ -11,6 +12,15 @@ describe('settings', () => {
     [3, 'coordinated'],
   ])('control type %i becomes %s', (type, control) => {
     expect(importNode(withRows(`Control Type,1,${type}`)).intersection?.control).toBe(control);
+  });
+
+  test.each([
+    [0, false],
+    [2, true],
+    [3, false],
+  ])('under control type %i, the split is a limit: %s', (type, isLimit) => {
+    const through = importNode(withRows(`Control Type,1,${type}`)).group('W-sr');
+    expect(through && statedMaxGreenS(through) === through.maxGreenS).toBe(isLimit);
   });
 
   test('the number, street names, passage times and speeds are kept', () => {

@@ -1,6 +1,7 @@
 /** Tests the import of traffic lights on a small hand-written network. */
 import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
+import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
 import { importText, importTwoLights, twoLights } from '../read-fixture.ts';
 
 const NIGHT = 'GGgrGGG';
@@ -110,6 +111,14 @@ describe('importing a network', () => {
     expect(turns.filter((turn) => turn.stopThenTurn).map(({ link }) => link)).toEqual([4]);
     const last = west.stages.find(({ id }) => id === 's3');
     expect([...(last?.green ?? []), ...(last?.permissive ?? [])]).not.toContain('W-r');
+  });
+
+  test('an imported maximum green is no limit until the user changes it', async () => {
+    const { west } = await importTwoLights();
+    for (const group of west.groups) {
+      expect(statedMaxGreenS(group)).toBeUndefined();
+      expect(statedMaxGreenS({ ...group, maxGreenS: 30 })).toBe(30);
+    }
   });
 
   test('signal times are taken from the programs', async () => {
