@@ -11,7 +11,7 @@ import { type Command, isOperatorCommand } from '../../protocol/cluster/log-comm
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type Authorship,
-  hasMacField,
+  hasProof,
   type MessageAuthenticator,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
@@ -160,7 +160,7 @@ export class Admission {
       return undefined;
     }
     if (!keyed) {
-      if (!hasMacField(bytes)) return { by: 'operator' };
+      if (!hasProof(bytes)) return { by: 'operator' };
       rejections.add({ why: 'sealed', source, detail: () => UNEXPECTED_MAC_TEXT });
       return undefined;
     }

@@ -5,6 +5,7 @@
  */
 
 import type { DecodeFault } from '../../protocol/cluster/codec.ts';
+import type { AuthenticationFault } from '../../protocol/cluster/message-authentication.ts';
 
 /**
  * The reason why a message was rejected. The list is fixed, so that the number of counters is
@@ -12,10 +13,8 @@ import type { DecodeFault } from '../../protocol/cluster/codec.ts';
  */
 export type RejectionReason =
   | 'too long'
-  | 'unsealed'
   | 'sealed'
-  | 'unknown key'
-  | 'forged'
+  | AuthenticationFault
   | DecodeFault
   | 'another district'
   | 'said before'
@@ -23,7 +22,8 @@ export type RejectionReason =
   | 'too many'
   | 'term ahead'
   | 'entry ahead'
-  | 'no operator';
+  | 'no operator'
+  | 'wrong sender';
 
 const LOG_INTERVAL_MS = 1000;
 /**

@@ -56,6 +56,13 @@ export const headerSchema = Type.Object(
     sign: Type.Optional(
       Type.String({ maxLength: 128, description: 'Signature of an operator command.' }),
     ),
+    holder: Type.Optional(
+      Type.String({
+        maxLength: 128,
+        description:
+          'The ids of the root and of the sender’s key, and its signature of all preceding bytes, if the sender has a key of its own. Only the MAC may follow.',
+      }),
+    ),
     mac: Type.Optional(
       Type.String({
         maxLength: 128,

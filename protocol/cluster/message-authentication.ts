@@ -3,20 +3,20 @@
  * (`runtime/keys/authentication/keyring.ts`), so that code in the browser or the model checker
  * holds no keys.
  *
- * The MAC is appended to the message, which remains one JSON object: `,"mac":"KEY.TAG"}` replaces
- * the closing brace, and the tag covers every preceding byte. Verification therefore needs no
- * re-serialisation, and a program in any language can add the MAC with two calls. An operator
- * command also has a signature, `,"sign":"SIGNATURE"`, before the MAC. If the signing key has
- * limited permissions, the signature is preceded by `,"grant":"GRANT"`, the operators'
- * authorisation of that key. Frames sent over TLS also carry the MAC, so that a single rule
- * determines the author of any message.
+ * A message remains one JSON object, and its proofs are its last fields. Each covers every byte
+ * before it, so verification needs no re-serialisation. Frames sent over TLS carry them too, so that
+ * a single rule determines the author of any message.
  *
- * Rejected alternatives: a MAC over fields in a canonical order; DTLS, which does not support
- * multicast; and per-node signatures, which are fifty times slower and require key distribution and
- * revocation. Only operators sign, because with a shared secret any node could forge an operator
- * command.
+ * A holder appends `,"holder":"ROOT.KEY.SIGNATURE"`: the ids of the root and of its own key, and an
+ * Ed25519 signature. While a district has a shared secret, `,"mac":"KEY.TAG"` follows. With shared
+ * keys only, an operator command has `,"sign":"SIGNATURE"` before the MAC, and a restricted key puts
+ * its certificate, `,"grant":"GRANT"`, before that.
+ *
+ * Rejected alternatives: a proof over fields in a canonical order, and DTLS, which does not support
+ * multicast.
  */
 
+import type { Holder } from './key-records.ts';
 import type { Command } from './log-commands.ts';
 import type { OperatorLimits } from './operator-limits.ts';
 
@@ -27,7 +27,13 @@ import type { OperatorLimits } from './operator-limits.ts';
 export type Author = 'node' | 'operator';
 
 /** Reasons why authentication fails. Protocol constants: do not reword. */
-export type AuthenticationFault = 'unsealed' | 'unknown key' | 'forged';
+export type AuthenticationFault =
+  | 'unsealed'
+  | 'unknown key'
+  | 'forged'
+  | 'revoked'
+  | 'no grant'
+  | 'shared key';
 
 /**
  * The strings that start and end the MAC field. Between them are the key id, a dot and the
@@ -48,6 +54,36 @@ export const hasMacField = (bytes: Uint8Array): boolean => {
   return body > 0 && macPrefixBytes.every((code, k) => bytes[body + k] === code);
 };
 
+export const HOLDER_PREFIX = ',"holder":"';
+export const ROOT_ID_CHARS = 6;
+export const HOLDER_ID_CHARS = 12;
+const SIGNATURE_CHARS = 86;
+const HOLDER_VALUE_CHARS = ROOT_ID_CHARS + 1 + HOLDER_ID_CHARS + 1 + SIGNATURE_CHARS;
+const holderPrefixBytes = [...HOLDER_PREFIX].map((character) => character.charCodeAt(0));
+
+/** A holder's signature, and the bytes that it covers. */
+export interface HolderField {
+  readonly rootId: string;
+  readonly keyId: string;
+  readonly signature: string;
+  readonly body: Uint8Array;
+}
+
+/** Extracts a holder's signature from the end of a message. The signature is not verified. */
+export const readHolderField = (bytes: Uint8Array): HolderField | undefined => {
+  const suffixChars = '"'.length + (hasMacField(bytes) ? MAC_FIELD_CHARS : '}'.length);
+  const valueStart = bytes.length - suffixChars - HOLDER_VALUE_CHARS;
+  const start = valueStart - HOLDER_PREFIX.length;
+  if (start < 1 || !holderPrefixBytes.every((code, k) => bytes[start + k] === code)) return;
+  const value = String.fromCharCode(...bytes.subarray(valueStart, -suffixChars));
+  const [rootId = '', keyId = '', signature = ''] = value.split('.');
+  return { rootId, keyId, signature, body: bytes.subarray(0, start) };
+};
+
+/** Returns true if the bytes end with a MAC or a holder's signature. Neither is verified. */
+export const hasProof = (bytes: Uint8Array): boolean =>
+  hasMacField(bytes) || readHolderField(bytes) !== undefined;
+
 /**
  * The verified author of a message. `limits` is set if the message was signed with a restricted
  * operator key.
@@ -57,9 +93,27 @@ export interface Authorship {
   readonly limits?: OperatorLimits;
   /** The name of the restricted operator key. */
   readonly keyName?: string;
+  /** The holder whose own key signed. Undefined for the shared keys. */
+  readonly holder?: Holder;
 }
 
-export type AuthenticationResult = Authorship | { readonly fault: AuthenticationFault };
+/** With the fault `revoked`, `holder` has signed the message. */
+export type AuthenticationResult =
+  | Authorship
+  | { readonly fault: AuthenticationFault; readonly holder?: Holder };
+
+export interface VerifyOptions {
+  /** True for a command in the replicated state, which a rotation or a revocation may have kept. */
+  readonly isStored?: boolean;
+  /** The Unix time at which the key must not have expired. Omit it for a stored command. */
+  readonly nowMs?: number;
+}
+
+/** A datagram with which a holder has introduced its grant. */
+export interface Introduction {
+  /** True if the sender has met a key that it does not know. */
+  readonly isAsking: boolean;
+}
 
 export interface MessageAuthenticator {
   /** True if an operator key is configured. Operator commands then require a signature. */
@@ -90,18 +144,25 @@ export interface MessageAuthenticator {
     text: string,
     proof: string,
     grant?: string,
-    options?: { readonly isStored?: boolean },
-  ): Pick<Authorship, 'limits'> | undefined;
+    options?: VerifyOptions,
+  ): Omit<Authorship, 'by'> | undefined;
+  /** Returns the datagrams that carry this holder's grants to processes that lack them. */
+  introductions?(isAsking?: boolean): Uint8Array[];
+  /** Takes the grant from an introduction. Returns undefined if the bytes are something else. */
+  learn?(bytes: Uint8Array): Introduction | undefined;
 }
 
 /** Error message for an authenticated message that reaches a node without keys. */
 export const UNEXPECTED_MAC_TEXT =
-  'the message has a MAC, but no key is configured here: the district uses keys (--key-file)';
+  'the message has a MAC or signature, but no key is configured here: the district uses keys (--key-file)';
 
 /** Error messages for authentication failures. */
 export const AUTHENTICATION_FAULT_TEXTS: Record<AuthenticationFault, string> = {
-  unsealed: 'the message has no MAC: the sender has no key or runs with --insecure',
+  unsealed: 'the message has no MAC or signature: the sender has no key or runs with --insecure',
   'unknown key': 'the message is authenticated with a key that this node does not have',
   forged:
-    'invalid MAC: the message belongs to another district, was modified in transit, or is forged',
+    'invalid MAC or signature: the message belongs to another district, was modified in transit, or is forged',
+  revoked: 'the message is signed with a revoked key',
+  'no grant': 'the message is signed with a key whose grant has not arrived or is void',
+  'shared key': 'the message has only the MAC of a shared key, which this district does not use',
 };

@@ -3,7 +3,7 @@
  * rejects any command signed with such a key unless the key's limits allow it.
  */
 import { idSchema } from '../district/district.ts';
-import { type Static, Type } from '../schema.ts';
+import { Type } from '../schema.ts';
 import type { Command } from './log-commands.ts';
 import { targetsOf } from './orders.ts';
 
@@ -13,6 +13,10 @@ import { targetsOf } from './orders.ts';
  */
 export const LIMITED_COMMANDS = ['order', 'plan', 'preempt', 'priority', 'acknowledge'] as const;
 export type LimitedCommand = (typeof LIMITED_COMMANDS)[number];
+
+/** What the key of a person or a gateway can be allowed. Only an administrator may retire. */
+export const PERMISSIONS = [...LIMITED_COMMANDS, 'clear', 'change', 'contract', 'recover'] as const;
+export type Permission = (typeof PERMISSIONS)[number];
 
 /**
  * Maximum number of intersections to which an operator key can be restricted. The list is included
@@ -29,10 +33,16 @@ export const operatorLimitsSchema = Type.Object(
   },
   { additionalProperties: false },
 );
-export type OperatorLimits = Static<typeof operatorLimitsSchema>;
 
-interface Permission {
-  readonly command: LimitedCommand;
+export interface OperatorLimits {
+  readonly commands: readonly Permission[];
+  /** If omitted, the commands are allowed at all intersections. */
+  readonly intersections?: readonly string[];
+}
+
+/** What an action needs: a permission, at all of these intersections. */
+export interface RequiredPermission {
+  readonly command: Permission;
   readonly intersections: readonly string[];
 }
 
@@ -40,13 +50,17 @@ interface Permission {
  * Returns the reason why a restricted operator key may not issue the command, or undefined if it
  * may.
  */
-export const findLimitViolation = (
+export const findLimitViolation = (limits: OperatorLimits, command: Command): string | undefined =>
+  findPermissionViolation(limits, requiredPermissionOf(command), command.kind);
+
+/** Like `findLimitViolation`, for an action that need not be a log command, such as `clear`. */
+export const findPermissionViolation = (
   limits: OperatorLimits,
-  command: Command,
+  permission: RequiredPermission | undefined,
+  action: string = permission?.command ?? '',
 ): string | undefined => {
-  const permission = requiredPermissionOf(command);
   if (!permission || !limits.commands.includes(permission.command)) {
-    return `this key may not issue ${command.kind} (allowed: ${limits.commands.join(', ')})`;
+    return `this key may not issue ${action} (allowed: ${limits.commands.join(', ') || 'nothing'})`;
   }
   const { intersections } = limits;
   const forbidden =
@@ -62,7 +76,7 @@ export const findLimitViolation = (
 export const findAcknowledgeViolation = ({ commands }: OperatorLimits): string | undefined =>
   commands.includes('acknowledge') ? undefined : 'this key may not acknowledge alarms';
 
-const requiredPermissionOf = (command: Command): Permission | undefined => {
+const requiredPermissionOf = (command: Command): RequiredPermission | undefined => {
   switch (command.kind) {
     case 'order.give':
     case 'order.end':
@@ -81,6 +95,13 @@ const requiredPermissionOf = (command: Command): Permission | undefined => {
     // restricted to specific intersections may not set one.
     case 'timetable.set':
       return { command: 'plan', intersections: ['the whole district'] };
+    case 'contract.prepare':
+    case 'contract.withdraw':
+      return { command: 'contract', intersections: ['the whole district'] };
+    case 'district.admit':
+      return command.change && command.intersection
+        ? { command: 'change', intersections: [command.intersection.id] }
+        : undefined;
     default:
       return undefined;
   }

@@ -12,12 +12,12 @@ import {
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import { newKeyPair } from './holders/key-pair.ts';
 import {
   buildLimitedKeyFile,
   createKeyFile,
   keyFileExistsError,
   newDistrictKey,
-  newOperatorKey,
   readKeyFile,
 } from './key-file.ts';
 
@@ -34,7 +34,7 @@ export const createKeys = (file: string, withOperator: boolean): CreatedKeys => 
     createKeyFile(file, { about: 'Key file for nodes and operators.', district });
     return { files: [file], key };
   }
-  const { public: publicKey, private: privateKey } = newOperatorKey();
+  const { public: publicKey, private: privateKey } = newKeyPair();
   const operatorFile = operatorFileOf(file);
   for (const path of [file, operatorFile]) {
     if (existsSync(path)) throw keyFileExistsError(path);

@@ -1,17 +1,11 @@
 /**
- * Reads and writes key files. A key file holds a district's shared secret (two during a rotation)
- * and the operator key pair.
+ * Reads and writes key files. A file is either a holder's (`holders/holder-file.ts`) or a shared one,
+ * which holds a district's secret (two during a rotation) and the operator key pair.
  *
  * Error messages list every problem but never contain a secret. A file that other users can access
  * is rejected, and new files are accessible to their owner only.
  */
-import {
-  createPrivateKey,
-  createPublicKey,
-  generateKeyPairSync,
-  type KeyObject,
-  randomBytes,
-} from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/durable-file.ts';
@@ -19,7 +13,7 @@ import type { Problem } from '../../protocol/assert.ts';
 import type { OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
-import { schemaCheck } from '../../protocol/schema-check.ts';
+import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
 import { problemsError, unreadableFileError } from '../files/district-file.ts';
 import { parseBytes } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -33,9 +27,16 @@ import {
   SECRET_BYTES,
 } from './authentication/keyring.ts';
 import { createGrant, readGrant, renewGrant } from './authentication/operator-grant.ts';
+import {
+  findHolderFileProblems,
+  type HolderFile,
+  holderFileCheck,
+  isHolderFile,
+} from './holders/holder-file.ts';
+import { importPrivateKey, importPublicKey, newKeyPair, toKeyPair } from './holders/key-pair.ts';
 
-/** Maximum size of a key file. Real key files are far smaller. */
-export const KEY_FILE_BYTES_MAX = 16_384;
+/** Maximum size of a key file, enough for the records of 2,000 holders. */
+export const KEY_FILE_BYTES_MAX = 1_048_576;
 const GROUP_AND_OTHER_BITS = 0o077;
 
 const secret = Type.String({ pattern: '^[A-Za-z0-9_-]{43}$' });
@@ -68,6 +69,7 @@ const fileSchema = Type.Object(
 );
 /** The contents of a key file. */
 export type KeyFile = Static<typeof fileSchema>;
+export type AnyKeyFile = KeyFile | HolderFile;
 export type DistrictKey = Static<typeof keySchema>;
 type Operator = NonNullable<KeyFile['operator']>;
 
@@ -77,12 +79,6 @@ const check = schemaCheck(fileSchema);
 export const newDistrictKey = (use: DistrictKey['use']): DistrictKey => {
   const bytes = randomBytes(SECRET_BYTES);
   return { id: deriveKeyId(bytes), use, secret: bytes.toString('base64url') };
-};
-
-/** Generates a new Ed25519 operator key pair. */
-export const newOperatorKey = (): { readonly public: string; readonly private: string } => {
-  const { x = '', d = '' } = generateKeyPairSync('ed25519').privateKey.export({ format: 'jwk' });
-  return { public: x, private: d };
 };
 
 /**
@@ -101,7 +97,7 @@ export const buildLimitedKeyFile = (
         'specify that file (usually NAME.operator.key)',
     );
   }
-  const { public: key, private: privateKey } = newOperatorKey();
+  const { public: key, private: privateKey } = newKeyPair();
   const grant = createGrant(importPrivateKey(operator.private), { key, limits }, name);
   return renewKeyFile(
     {
@@ -150,22 +146,33 @@ export const assertNotRevoked = (file: string, content: KeyFile): void => {
  * `-` reads standard input, which lets an operator pass a key to a command that runs as another
  * user.
  */
-export const readKeyFile = (name: string): KeyFile => {
+export const readAnyKeyFile = (name: string): AnyKeyFile => {
   const file = name === '-' ? 'standard input' : name;
   return parseKeyFile(file, readKeyBytes(name, file));
 };
 
-/** Like `readKeyFile`, for a file that the I/O process has already read. */
-export const parseKeyFileSnapshot = (file: string, found: FileReadResult): KeyFile => {
+/** Like `readAnyKeyFile`, for a command that works only with shared keys. */
+export const readKeyFile = (name: string): KeyFile => {
+  const content = readAnyKeyFile(name);
+  if (!isHolderFile(content)) return content;
+  throw new OperatorError(
+    `${name} is the key of one holder, and this command works only with shared keys: ` +
+      'use greenwave key add and greenwave key revoke',
+  );
+};
+
+/** Like `readAnyKeyFile`, for a file that the I/O process has already read. */
+export const parseKeyFileSnapshot = (file: string, found: FileReadResult): AnyKeyFile => {
   if ('code' in found) throw unreadableFileError(file, found);
   assertKeyFile(file, found);
   return parseKeyFile(file, Buffer.from(found.base64, 'base64'));
 };
 
-const parseKeyFile = (file: string, bytes: Uint8Array): KeyFile => {
+const parseKeyFile = (file: string, bytes: Uint8Array): AnyKeyFile => {
   const { value, list } = parseBytes(file, bytes, 'key');
-  const problems = validateKeyFile(value);
+  const problems = isHolderFile(value) ? validateHolderFile(value) : validateKeyFile(value);
   if (problems.length > 0) throw problemsError(file, list(problems), 'no keys were loaded');
+  if (isHolderFile(value)) return value;
   const content = value as KeyFile;
   assertNotRevoked(file, content);
   return content;
@@ -245,16 +252,21 @@ const assertKeyFile = (
   }
 };
 
+const listSchemaProblems = ({ errors }: SchemaCheck, value: unknown): Problem[] =>
+  errors(value)
+    .filter(({ keyword }) => keyword !== 'additionalProperties')
+    .map((error) => ({
+      path: error.instancePath.split('/').slice(1).map(parsePathSegment),
+      message: formatSchemaError(error),
+    }));
+
+const validateHolderFile = (value: unknown): Problem[] =>
+  holderFileCheck.isValid(value)
+    ? findHolderFileProblems(value)
+    : listSchemaProblems(holderFileCheck, value);
+
 const validateKeyFile = (value: unknown): Problem[] => {
-  if (!check.isValid(value)) {
-    return check
-      .errors(value)
-      .filter(({ keyword }) => keyword !== 'additionalProperties')
-      .map((error) => ({
-        path: error.instancePath.split('/').slice(1).map(parsePathSegment),
-        message: formatSchemaError(error),
-      }));
-  }
+  if (!check.isValid(value)) return listSchemaProblems(check, value);
   const { district, operator } = value;
   const problems: Problem[] = [];
   if (district.filter(({ use }) => use === 'seal').length !== 1) {
@@ -272,7 +284,7 @@ const validateKeyFile = (value: unknown): Problem[] => {
   }
   if (
     operator?.private !== undefined &&
-    derivePublicKey(operator.private) !== expectedPublicKey(operator)
+    toKeyPair(operator.private).public !== expectedPublicKey(operator)
   ) {
     problems.push({ path: ['operator'], message: 'the public and private keys do not match' });
   }
@@ -291,25 +303,11 @@ const expectedPublicKey = ({ public: operatorPublic, grant }: Operator): string 
     ? operatorPublic
     : readGrant(grant, importPublicKey(operatorPublic))?.key.export({ format: 'jwk' }).x;
 
-const importPublicKey = (x: string): KeyObject =>
-  createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' });
-
-/** Imports a raw Ed25519 private key. Any 32 bytes are a valid key. */
-const importPrivateKey = (d: string): KeyObject => {
-  // The PKCS #8 DER prefix of an Ed25519 private key (RFC 8410, section 7).
-  const head = Buffer.from('302e020100300506032b657004220420', 'hex');
-  const der = Buffer.concat([head, Buffer.from(d, 'base64url')]);
-  return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
-};
-
-const derivePublicKey = (d: string): string | undefined =>
-  createPublicKey(importPrivateKey(d)).export({ format: 'jwk' }).x;
-
 export const keyFileExistsError = (file: string): OperatorError =>
   new OperatorError(`${file} already exists; key files are never overwritten`);
 
 /** Creates a key file. Throws an `OperatorError` if it already exists or cannot be written. */
-export const createKeyFile = (file: string, content: KeyFile): void => {
+export const createKeyFile = (file: string, content: AnyKeyFile): void => {
   try {
     createPrivateFileSync({ file, text: formatKeyFile(content) });
   } catch (error) {
@@ -321,7 +319,7 @@ export const createKeyFile = (file: string, content: KeyFile): void => {
 
 interface NewContent {
   readonly file: string;
-  readonly content: KeyFile;
+  readonly content: AnyKeyFile;
 }
 
 /**
@@ -344,4 +342,4 @@ export const replaceKeyFiles = (contents: readonly NewContent[]): void => {
   }
 };
 
-const formatKeyFile = (content: KeyFile): string => `${JSON.stringify(content, null, 2)}\n`;
+const formatKeyFile = (content: AnyKeyFile): string => `${JSON.stringify(content, null, 2)}\n`;

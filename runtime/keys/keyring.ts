@@ -5,12 +5,13 @@
 
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
-import { Keyring } from './authentication/keyring.ts';
+import { type HolderKeySet, Keyring, type KeySet } from './authentication/keyring.ts';
+import { isHolderFile } from './holders/holder-file.ts';
 import {
+  type AnyKeyFile,
   KEY_FILE_BYTES_MAX,
-  type KeyFile,
   parseKeyFileSnapshot,
-  readKeyFile,
+  readAnyKeyFile,
   toKeySet,
 } from './key-file.ts';
 
@@ -30,7 +31,16 @@ export const loadOptionalKeyring = (
   district: string,
   { keyFile }: KeyOptions,
 ): Keyring | undefined =>
-  keyFile === undefined ? undefined : new Keyring(district, toKeySet(readKeyFile(keyFile)));
+  keyFile === undefined
+    ? undefined
+    : new Keyring(district, selectKeys(district, keyFile, readAnyKeyFile(keyFile)));
+
+const selectKeys = (district: string, file: string, content: AnyKeyFile): KeySet | HolderKeySet => {
+  if (!isHolderFile(content)) return toKeySet(content);
+  if (content.district === district) return content;
+  const [its, ours] = [content.district, district].map((name) => JSON.stringify(name));
+  throw new OperatorError(`${file} is a key of district ${its}, not of ${ours}`);
+};
 
 /** The warning for a district that runs without keys on a shared network. */
 export const INSECURE_WARNING =
@@ -117,22 +127,25 @@ export const watchKeyFile = (
   onChecked: (problem: string | undefined) => void = () => {},
 ): (() => void) => {
   if (file === '-') return () => {};
-  let loaded = JSON.stringify(readKeyFile(file));
+  let loaded = JSON.stringify(readAnyKeyFile(file));
   return watchFile(file, KEY_FILE_BYTES_MAX, (found) => {
-    let content: KeyFile | undefined;
+    let keys: KeySet | HolderKeySet | undefined;
     try {
-      content = parseKeyFileSnapshot(file, found);
+      const content = parseKeyFileSnapshot(file, found);
+      keys = selectKeys(keyring.district, file, content);
       onChecked(undefined);
       if (JSON.stringify(content) === loaded) return;
-      keyring.replace(toKeySet(content));
+      keyring.replace(keys);
       loaded = JSON.stringify(content);
-      const keys = content.district.map(({ id, use }) => `${id} (${use})`).join(', ');
-      report(`reloaded the keys from ${file}: ${keys}`);
+      const names = isHolderFile(content)
+        ? keyring.holder?.name
+        : content.district.map(({ id, use }) => `${id} (${use})`).join(', ');
+      report(`reloaded the keys from ${file}: ${names}`);
     } catch (error) {
       const { message } = error as Error;
       loaded = '';
       report(`key reload failed, keeping the current keys: ${message}`);
-      if (!content) onChecked(message);
+      if (!keys) onChecked(message);
     }
   });
 };

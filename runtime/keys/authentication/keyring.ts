@@ -1,36 +1,23 @@
 /**
- * Holds the keys of one district in one process. It authenticates outgoing datagrams and frames,
- * verifies incoming ones, and provides the pre-shared key for TLS connections.
+ * Holds the keys of one district in one process: a holder's own key with the records of all others
+ * (`../holders/`), the shared keys of earlier releases (`shared-keyring.ts`), or both while the
+ * district migrates.
  *
- * The MAC is HMAC-SHA-256 over the exact bytes, truncated to 132 bits (RFC 2104, section 5). HKDF
- * (RFC 5869) derives one key for MACs and one for connections from a secret. Both depend on the
- * district name, so two districts that share a key file do not accept each other's messages.
- *
- * Operators additionally sign with Ed25519 (RFC 8032). Nodes hold only the public key, so they can
- * verify but not sign. The MAC is checked first, because verifying a signature costs fifty times as
- * much and senders without the district key already fail the MAC check.
+ * A process signs with its own key as soon as that has a grant. It also appends the MAC, and accepts
+ * messages that have only a MAC, until a record disables the shared keys.
  */
-import {
-  createHmac,
-  createSecretKey,
-  hkdfSync,
-  type KeyObject,
-  randomBytes,
-  sign,
-  timingSafeEqual,
-  verify,
-} from 'node:crypto';
+import { randomBytes } from 'node:crypto';
+import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   type AuthenticationResult,
   type Author,
+  type Authorship,
   hasMacField,
-  KEY_ID_CHARS,
-  MAC_FIELD_CHARS,
-  MAC_PREFIX,
-  MAC_SUFFIX,
+  type Introduction,
   type MessageAuthenticator,
-  TAG_CHARS,
+  readHolderField,
+  type VerifyOptions,
 } from '../../../protocol/cluster/message-authentication.ts';
 import {
   findAcknowledgeViolation,
@@ -38,121 +25,109 @@ import {
   type OperatorLimits,
 } from '../../../protocol/cluster/operator-limits.ts';
 import type { SharedKeys } from '../../../transport/transport.ts';
-import { extractGrant, formatGrantField, type Grant, readGrant } from './operator-grant.ts';
+import type { HolderFile } from '../holders/holder-file.ts';
+import { HolderKeys, isHolderCertificate, toAuthorship } from '../holders/holder-keys.ts';
+import { encodeIntroductions, learnIntroduction } from '../holders/introductions.ts';
+import { commandDigest, type KeyPair, toKeyPair } from '../holders/key-pair.ts';
+import { KeyRegistry } from '../holders/key-registry.ts';
+import { type KeySet, SharedKeyring } from './shared-keyring.ts';
 
-/** Length of a district secret in bytes. */
-export const SECRET_BYTES = 32;
+export {
+  type DistrictSecret,
+  deriveKeyId,
+  type KeySet,
+  readValidGrant,
+  SECRET_BYTES,
+} from './shared-keyring.ts';
 
-/**
- * A district secret. Exactly one secret authenticates outgoing messages. Incoming messages may use
- * any of the secrets, which allows key rotation.
- */
-export interface DistrictSecret {
-  readonly secret: Uint8Array;
-  readonly isSealing: boolean;
-}
+/** The part of a holder's key file that a keyring needs. */
+export type HolderKeySet = Pick<HolderFile, 'root' | 'private' | 'records'>;
 
-/** The contents of a key file. */
-export interface KeySet {
-  readonly district: readonly DistrictSecret[];
-  /**
-   * The public key that verifies operator signatures. Without it, any node may send operator
-   * commands.
-   */
-  readonly operatorPublic?: KeyObject;
-  /**
-   * The private signing key. It is the operator key or, if a delegation certificate is provided, a
-   * delegated key with limited permissions.
-   */
-  readonly operatorPrivate?: KeyObject;
-  /**
-   * The operator-signed certificate that specifies which commands the delegated private key may
-   * sign (see `operator-grant.ts`).
-   */
-  readonly grant?: string;
-  /** Certificates of an earlier key generation are revoked. Defaults to 0. */
-  readonly generationMin?: number;
-}
-
-/** Returns the content of a certificate, or undefined if it is invalid or revoked. */
-export const readValidGrant = (
-  text: string,
-  { operatorPublic, generationMin = 0 }: KeySet,
-): Grant | undefined => {
-  const grant = operatorPublic && readGrant(text, operatorPublic);
-  return grant && grant.generation >= generationMin ? grant : undefined;
-};
-
-interface Key {
-  readonly id: string;
-  readonly mac: KeyObject;
-  readonly psk: Uint8Array;
-}
-
-const deriveKey = (secret: Uint8Array, info: string, bytes: number): Buffer =>
-  Buffer.from(hkdfSync('sha256', secret, Buffer.alloc(0), `greenwave 1 ${info}`, bytes));
-
-/** Derives the public id of a secret. The id reveals nothing about the secret. */
-export const deriveKeyId = (secret: Uint8Array): string =>
-  deriveKey(secret, 'id', KEY_ID_CHARS / 2).toString('hex');
-
-const base64Length = (bytes: number) => Math.ceil((bytes * 4) / 3);
-const SIGNATURE_PREFIX = ',"sign":"';
-const SIGNATURE_FIELD_CHARS = SIGNATURE_PREFIX.length + base64Length(64) + 1;
-const signaturePrefixBytes = Buffer.from(SIGNATURE_PREFIX);
+const CLOSING_BRACE = Buffer.from('}');
 
 export class Keyring implements MessageAuthenticator, SharedKeys {
-  readonly #district: string;
-  #activeKey: Key;
-  #keys: ReadonlyMap<string, Key>;
-  #keySet: KeySet;
+  readonly district: string;
+  readonly registry: KeyRegistry;
+  readonly #holders: HolderKeys;
+  readonly #shared: SharedKeyring | undefined;
 
-  /** Throws unless exactly one secret is marked for outgoing messages. */
-  constructor(district: string, keySet: KeySet) {
-    this.#district = district;
-    this.#keySet = keySet;
-    [this.#activeKey, this.#keys] = this.#derive(keySet);
+  /** Throws unless exactly one shared secret, if there are any, is marked for outgoing messages. */
+  constructor(district: string, keys: KeySet | HolderKeySet) {
+    this.district = district;
+    const shared = 'root' in keys ? undefined : new SharedKeyring(district, keys);
+    this.#shared = shared;
+    this.registry = new KeyRegistry(
+      'root' in keys ? { root: keys.root } : { mayMigrate: (key) => !!shared?.mayMigrate(key) },
+    );
+    this.#holders = new HolderKeys(district, this.registry);
+    if ('root' in keys) this.replace(keys);
   }
 
-  /** Replaces all keys at runtime. */
-  replace(keySet: KeySet): void {
-    [this.#activeKey, this.#keys] = this.#derive(keySet);
-    this.#keySet = keySet;
+  /** Takes over a changed key file. Throws if it is of the other kind or has another root. */
+  replace(keys: KeySet | HolderKeySet): void {
+    if ('root' in keys ? keys.root !== this.registry.root : !this.#shared)
+      throw new Error('the file belongs to another root: restart the process to use it');
+    if ('root' in keys) {
+      this.keyPair = toKeyPair(keys.private);
+      this.registry.add(keys.records);
+    } else this.#shared?.replace(keys);
+  }
+
+  /** The key pair of this process. With a shared key file, it exists only once migration begins. */
+  get keyPair(): KeyPair | undefined {
+    return this.#holders.keyPair;
+  }
+
+  set keyPair(pair: KeyPair) {
+    this.#holders.keyPair = pair;
+  }
+
+  /** What the records say about this process's key. Undefined until it has a grant. */
+  get holder(): Holder | undefined {
+    return this.#holders.holder;
+  }
+
+  /** True if this process has the shared secret, and no record has disabled it. */
+  get acceptsSharedKey(): boolean {
+    return this.#enabledShared !== undefined;
+  }
+
+  /** The key pair that can introduce a root, if the key file is an operator's shared one. */
+  get migrationKeyPair(): KeyPair | undefined {
+    return this.#shared?.migrationKeyPair;
+  }
+
+  get #enabledShared(): SharedKeyring | undefined {
+    return this.registry.isSharedKeyDisabled ? undefined : this.#shared;
   }
 
   get hasOperators(): boolean {
-    return this.#keySet.operatorPublic !== undefined;
+    return this.#enabledShared?.hasOperators ?? true;
   }
 
   get isOperator(): boolean {
-    return this.#keySet.operatorPrivate !== undefined;
+    const { holder } = this;
+    return holder ? holder.role !== 'board' : this.#shared?.isOperator === true;
   }
 
-  /**
-   * The restrictions on the commands that a delegated key may sign. Undefined if the key has no
-   * valid delegation certificate.
-   */
+  /** The commands that this process may sign. Undefined if it may sign all of them, or none. */
   get limits(): OperatorLimits | undefined {
-    const { grant, operatorPublic } = this.#keySet;
-    if (grant === undefined || !operatorPublic) return undefined;
-    return readGrant(grant, operatorPublic)?.limits;
+    const { holder } = this;
+    return holder ? toAuthorship(holder).limits : this.#shared?.limits;
   }
 
-  /**
-   * The operator public key in base64url, which identifies the key without revealing the private
-   * key.
-   */
+  /** The public key of the shared key file's operator, in base64url. */
   get operators(): string | undefined {
-    const { operatorPublic } = this.#keySet;
-    return operatorPublic?.export({ format: 'jwk' }).x;
+    return this.#shared?.operators;
   }
 
+  /** The pre-shared key for TLS. Throws if the key file has no shared secret. */
   get current(): { identity: string; psk: Uint8Array } {
-    return { identity: this.#activeKey.id, psk: this.#activeKey.psk };
+    return this.#requireShared().current;
   }
 
   of(identity: string): Uint8Array | undefined {
-    return this.#keys.get(identity)?.psk;
+    return this.#enabledShared?.of(identity);
   }
 
   nonce(): string {
@@ -160,174 +135,89 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   }
 
   seal(bytes: Uint8Array, as: Author): Uint8Array {
-    const isSigned = as === 'operator' && this.hasOperators;
-    const bodyLength = bytes.length - 1;
-    const { grant } = this.#keySet;
-    const granted = isSigned && grant !== undefined ? formatGrantField(grant) : '';
-    const signatureChars = isSigned ? SIGNATURE_FIELD_CHARS : 0;
-    const sealed = Buffer.allocUnsafe(
-      bodyLength + granted.length + signatureChars + MAC_FIELD_CHARS,
-    );
-    sealed.set(bytes.subarray(0, bodyLength));
-    let end = bodyLength + sealed.write(granted, bodyLength, 'latin1');
-    if (isSigned) {
-      end += sealed.write(`${SIGNATURE_PREFIX}${this.#sign(sealed.subarray(0, end))}"`, end);
-    }
-    sealed.write(buildMacField(this.#activeKey, sealed.subarray(0, end)), end, 'latin1');
-    return sealed;
+    if (!this.holder) return this.#requireShared().seal(bytes, as);
+    const body = bytes.subarray(0, -1);
+    const field = Buffer.from(this.#holders.buildField(body));
+    const signed = Buffer.concat([body, field, CLOSING_BRACE]);
+    return this.#enabledShared?.seal(signed, 'node') ?? signed;
+  }
+
+  open(bytes: Uint8Array): AuthenticationResult {
+    const field = readHolderField(bytes);
+    const opened = field && this.#holders.open(field);
+    if (opened) return opened;
+    const hasMac = hasMacField(bytes);
+    const shared = this.#enabledShared;
+    if (shared && (hasMac || !field)) return shared.open(bytes);
+    if (field) return { fault: field.rootId === this.#holders.rootId ? 'no grant' : 'unknown key' };
+    return { fault: hasMac ? 'shared key' : 'unsealed' };
+  }
+
+  introductions(isAsking = false): Uint8Array[] {
+    const { holder } = this;
+    return holder ? encodeIntroductions(this.#holders.rootId ?? '', holder.chain, isAsking) : [];
+  }
+
+  learn(bytes: Uint8Array): Introduction | undefined {
+    return learnIntroduction(bytes, this.registry);
   }
 
   objection(limits: OperatorLimits, command?: Command): string | undefined {
     return command ? findLimitViolation(limits, command) : findAcknowledgeViolation(limits);
   }
 
-  open(bytes: Uint8Array): AuthenticationResult {
-    if (!hasMacField(bytes)) return { fault: 'unsealed' };
-    const bodyLength = bytes.length - MAC_FIELD_CHARS;
-    const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    const keyIdOffset = bodyLength + MAC_PREFIX.length;
-    const key = this.#keys.get(buffer.toString('latin1', keyIdOffset, keyIdOffset + KEY_ID_CHARS));
-    if (!key) return { fault: 'unknown key' };
-    const text = buffer.subarray(0, bodyLength);
-    const expected = Buffer.from(buildMacField(key, text), 'latin1');
-    if (!timingSafeEqual(buffer.subarray(bodyLength), expected)) return { fault: 'forged' };
-    return this.#verifyAuthor(text);
-  }
-
-  /**
-   * Determines whether a node or an operator wrote a message. The MAC must already have been
-   * verified.
-   */
-  #verifyAuthor(text: Buffer): AuthenticationResult {
-    const operator = this.#keySet.operatorPublic;
-    const bodyLength = text.length - SIGNATURE_FIELD_CHARS;
-    if (!operator || bodyLength < 1) return { by: 'node' };
-    if (
-      text.compare(
-        signaturePrefixBytes,
-        0,
-        signaturePrefixBytes.length,
-        bodyLength,
-        bodyLength + signaturePrefixBytes.length,
-      ) !== 0
-    ) {
-      return { by: 'node' };
-    }
-    // The same signature can have several valid base64 encodings. An attacker cannot exploit this,
-    // because the MAC covers the encoded text.
-    const encodedSignature = text.toString(
-      'latin1',
-      bodyLength + signaturePrefixBytes.length,
-      text.length - 1,
-    );
-    const signature = Buffer.from(encodedSignature, 'base64url');
-    const signed = text.subarray(0, bodyLength);
-    const granted = extractGrant(signed);
-    if (granted === undefined) {
-      return verify(null, signed, operator, signature) ? { by: 'operator' } : { fault: 'forged' };
-    }
-    const grant = readValidGrant(granted, this.#keySet);
-    if (!grant || !verify(null, signed, grant.key, signature)) return { fault: 'forged' };
-    return { by: 'operator', limits: grant.limits, keyName: grant.name };
-  }
-
-  /**
-   * The operator-signed delegation certificate for this key. Verifiers need the certificate to
-   * check signatures made with this key.
-   */
+  /** The certificate that a verifier needs for this process's `signText`. */
   get grant(): string | undefined {
-    return this.#keySet.grant;
+    return this.#holders.certificate ?? this.#shared?.grant;
   }
 
-  /**
-   * Signs arbitrary text (not a protocol message) as an operator. Throws if there is no private
-   * key.
-   */
+  /** Signs a text that is not a protocol message. Throws if there is no private key. */
   signText(text: string): string {
-    return this.#sign(this.#encodeText(text));
+    return this.holder ? this.#holders.signText(text) : this.#requireShared().signText(text);
   }
 
-  /** Returns true if `proof` is this district's operator signature of the text. */
+  /** Returns true if `proof` is the signature of the shared key file's operator. */
   hasSigned(text: string, proof: string): boolean {
-    const { operatorPublic } = this.#keySet;
-    const signature = Buffer.from(proof, 'base64url');
-    return !!operatorPublic && verify(null, this.#encodeText(text), operatorPublic, signature);
+    return this.#enabledShared?.hasSigned(text, proof) === true;
   }
 
-  /**
-   * Verifies the signature of a text. Returns an empty object if the main operator key signed it,
-   * or the key's restrictions and name if a delegated key with a valid certificate (`grant`) signed it.
-   * Returns undefined if verification fails.
-   *
-   * @param options.isStored True for a signature that may be older than the last key rotations.
-   */
+  /** Returns the holder that signed a text, even a board, unless its key no longer counts. */
+  verifyHolder(
+    text: string,
+    proof: string,
+    certificate: string,
+    options: VerifyOptions = {},
+  ): Holder | undefined {
+    return this.#holders.verifyText(text, proof, certificate, options);
+  }
+
   verifySigner(
     text: string,
     proof: string,
     grant?: string,
-    { isStored = false } = {},
-  ): { limits?: OperatorLimits; keyName?: string } | undefined {
-    if (grant === undefined) return this.hasSigned(text, proof) ? {} : undefined;
-    const granted = readValidGrant(grant, {
-      ...this.#keySet,
-      ...(isStored && { generationMin: 0 }),
-    });
-    const signature = Buffer.from(proof, 'base64url');
-    if (!granted || !verify(null, this.#encodeText(text), granted.key, signature)) return undefined;
-    return { limits: granted.limits, keyName: granted.name };
+    options: VerifyOptions = {},
+  ): Omit<Authorship, 'by'> | undefined {
+    if (grant !== undefined && isHolderCertificate(grant)) {
+      const holder = this.verifyHolder(text, proof, grant, options);
+      return holder && holder.role !== 'board' ? toAuthorship(holder) : undefined;
+    }
+    // A digest in a revocation vouches for the command, also to a board without the shared keys.
+    const kept = this.registry.keptSharedCommands;
+    if (kept) return options.isStored && kept.has(commandDigest(text)) ? {} : undefined;
+    return this.#shared?.verifySigner(text, proof, grant, options);
   }
 
-  /** Computes a MAC over arbitrary text (not a protocol message) with the district key. */
+  /** Computes a MAC over a text with the shared secret. Throws if the key file has none. */
   computeTextMac(text: string): string {
-    return buildMacField(this.#activeKey, this.#encodeText(text));
+    return this.#requireShared().computeTextMac(text);
   }
 
-  /** Returns true if `proof` is a valid MAC of the text under one of the district's keys. */
   verifyTextMac(text: string, proof: string): boolean {
-    const expected = [...this.#keys.values()].map((key) =>
-      buildMacField(key, this.#encodeText(text)),
-    );
-    const actual = Buffer.from(proof);
-    return expected.some(
-      (candidate) =>
-        candidate.length === actual.length && timingSafeEqual(Buffer.from(candidate), actual),
-    );
+    return this.#enabledShared?.verifyTextMac(text, proof) === true;
   }
 
-  /**
-   * Adds a domain separation prefix that no protocol message starts with, so that a text signature
-   * is never valid as a message signature.
-   */
-  #encodeText(text: string): Buffer {
-    return Buffer.from(`greenwave word of ${this.#district}\n${text}`);
-  }
-
-  #sign(text: Buffer): string {
-    const { operatorPrivate } = this.#keySet;
-    if (!operatorPrivate) throw new Error('cannot sign: the operator private key is missing');
-    return sign(null, text, operatorPrivate).toString('base64url');
-  }
-
-  #derive({ district }: KeySet): [Key, ReadonlyMap<string, Key>] {
-    const keys = district.map(({ secret }) => ({
-      id: deriveKeyId(secret),
-      mac: createSecretKey(deriveKey(secret, `mac ${this.#district}`, SECRET_BYTES)),
-      psk: deriveKey(secret, `psk ${this.#district}`, SECRET_BYTES),
-    }));
-    const [activeKey, ...others] = keys.filter((_, index) => district[index]?.isSealing);
-    if (!activeKey || others.length > 0)
-      throw new Error(
-        'exactly one district key must be marked for authenticating outgoing messages',
-      );
-    return [activeKey, new Map(keys.map((key) => [key.id, key]))];
+  #requireShared(): SharedKeyring {
+    if (!this.#shared) throw new Error('the key file has no shared secret');
+    return this.#shared;
   }
 }
-
-/**
- * Builds the JSON field that carries the MAC. The field is appended to the serialised message in
- * place of its closing brace.
- */
-const buildMacField = ({ id, mac }: Key, text: Uint8Array): string => {
-  const tag = createHmac('sha256', mac).update(text).digest('base64url').slice(0, TAG_CHARS);
-  return `${MAC_PREFIX}${id}.${tag}${MAC_SUFFIX}`;
-};

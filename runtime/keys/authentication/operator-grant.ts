@@ -18,7 +18,7 @@ import {
   type OperatorLimits,
   operatorLimitsSchema,
 } from '../../../protocol/cluster/operator-limits.ts';
-import { type Static, Type } from '../../../protocol/schema.ts';
+import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 
 const grantSchema = Type.Object(
@@ -49,7 +49,7 @@ const encodeForSigning = (content: string): Buffer => Buffer.from(`greenwave gra
  */
 export const createGrant = (
   operatorPrivate: KeyObject,
-  grant: Static<typeof grantSchema>,
+  grant: { readonly key: string; readonly limits: OperatorLimits },
   name?: string,
 ): string => {
   const signText = (text: string) =>

@@ -7,12 +7,8 @@ import { encode } from '../../../protocol/cluster/codec.ts';
 import { ALL, type Message } from '../../../protocol/cluster/event.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import {
-  buildLimitedKeyFile,
-  newDistrictKey,
-  newOperatorKey,
-  toKeySet,
-} from '../../../runtime/keys/key-file.ts';
+import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
+import { buildLimitedKeyFile, newDistrictKey, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { announce, createWireInCluster, sender } from './wire-fixture.ts';
 
 const limits: OperatorLimits = { commands: ['plan', 'order', 'priority'], intersections: ['x1'] };
@@ -91,7 +87,7 @@ test.each([
   ],
   ['acknowledging an alarm is rejected', acknowledgement, 'may not acknowledge'],
 ])('%s', async (_, message, reason) => {
-  const { public: publicKey, private: privateKey } = newOperatorKey();
+  const { public: publicKey, private: privateKey } = newKeyPair();
   const operators = {
     district: [newDistrictKey('seal')],
     operator: { public: publicKey, private: privateKey },

@@ -14,15 +14,15 @@ import {
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
+import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import {
   buildLimitedKeyFile,
   type KeyFile,
   newDistrictKey,
-  newOperatorKey,
   toKeySet,
 } from '../../../runtime/keys/key-file.ts';
 
-const operators: KeyFile = { district: [newDistrictKey('seal')], operator: newOperatorKey() };
+const operators: KeyFile = { district: [newDistrictKey('seal')], operator: newKeyPair() };
 const ring = (file: KeyFile, district = 'town') => new Keyring(district, toKeySet(file));
 const operator = ring(operators);
 const limited = (limits: OperatorLimits) => ring(buildLimitedKeyFile(operators, limits));
@@ -118,7 +118,7 @@ describe('an order from the control centre', () => {
     ],
     [
       'signed with an unknown key',
-      rejectionOf((number) => signed(ring({ ...operators, operator: newOperatorKey() }), number)),
+      rejectionOf((number) => signed(ring({ ...operators, operator: newKeyPair() }), number)),
       'no valid signature from an operator of town',
     ],
     [

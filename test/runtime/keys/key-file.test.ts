@@ -255,7 +255,7 @@ describe('a key file is rejected', () => {
   test('if it is a directory, missing or too large', () => {
     expect(() => readKeyFile(folder)).toThrow(/is not a regular file|EISDIR/);
     expect(() => readKeyFile(join(folder, 'none'))).toThrow('does not exist');
-    expect(() => readKeyFile(put(' '.repeat(20_000)))).toThrow('too large for a key file');
+    expect(() => readKeyFile(put(' '.repeat(1_100_000)))).toThrow('too large for a key file');
   });
 });
 

@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import { newDistrictKey, newOperatorKey, toKeySet } from '../../../runtime/keys/key-file.ts';
+import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
+import { newDistrictKey, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
 
 let data: string;
@@ -16,7 +17,7 @@ afterEach(() => rmSync(data, { recursive: true }));
 const district = [newDistrictKey('seal')];
 const ring = (operator?: { public: string; private?: string }) =>
   new Keyring('town', toKeySet({ district, ...(operator && { operator }) }));
-const operator = newOperatorKey();
+const operator = newKeyPair();
 const nodeKeyring = ring({ public: operator.public });
 const operatorKeyring = ring(operator);
 const pin = (keyring?: Keyring) => pinOperatorKey(data, keyring, expect.fail);
@@ -33,7 +34,7 @@ test('if the district has an operator key, a store can be recovered only with th
   expect(() => assertCanRecover(data, nodeKeyring, {})).toThrow(
     /the given key is a node key: pass it/,
   );
-  expect(() => assertCanRecover(data, ring(newOperatorKey()), {})).toThrow(
+  expect(() => assertCanRecover(data, ring(newKeyPair()), {})).toThrow(
     /the given key is a different operator key/,
   );
   expect(() => assertCanRecover(data, undefined, { insecure: true })).not.toThrow();
