@@ -39,7 +39,7 @@ export const CONNECTIONS_PER_HOST_MAX = 256;
 /** Timeout for a connection attempt. It allows for one retransmission of the first packet. */
 export const CONNECT_TIMEOUT_MS = 1500;
 
-/** Timeout for the TLS handshake, in which a peer proves that it has the key. */
+/** Timeout for the TLS handshake, in which a peer proves that it has a valid key. */
 export const HANDSHAKE_TIMEOUT_MS = 3000;
 
 /**

@@ -121,4 +121,32 @@ export const FRAME_BYTES_MAX = 262_144;
 export interface SharedKeys {
   readonly current: { readonly identity: string; readonly psk: Uint8Array };
   of(identity: string): Uint8Array | undefined;
+  /** If set, peers may also authenticate with keys of their own. */
+  readonly holders?: HolderLinkKeys;
 }
+
+/**
+ * The key of this process and the public keys of its peers, in a district where each holder has a
+ * key of its own. All of it can change while a transport is open.
+ */
+export interface HolderLinkKeys {
+  /** False if there is no pre-shared key, or it is disabled. `SharedKeys.current` is then not read. */
+  readonly acceptsSharedKey: boolean;
+  /** The id of this process's key and its Ed25519 private key in PEM. Undefined without a grant. */
+  readonly own: { readonly id: string; readonly privateKeyPem: string } | undefined;
+  /** Returns true if a public key (base64url) or key id has a grant and is not revoked. */
+  isValid(key: string): boolean;
+  sign(text: string): string;
+  /** Returns true if the key with this id is valid and has signed the text. */
+  verify(text: string, signature: string, keyId: string): boolean;
+  /** Returns the datagrams that carry this process's grants to a peer that lacks them. */
+  introductions(): readonly Uint8Array[];
+  isIntroduction(bytes: Uint8Array): boolean;
+  /** Takes the grant from a peer's introduction. An invalid one changes nothing. */
+  learn(bytes: Uint8Array): void;
+  /** Calls `listener` when a key may have become invalid. Returns a function that ends this. */
+  onChange(listener: () => void): () => void;
+}
+
+/** Maximum number of introductions of one holder: its administrator's grant and its own. */
+export const INTRODUCTIONS_MAX = 2;

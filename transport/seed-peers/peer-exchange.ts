@@ -47,6 +47,8 @@ export interface PeerExchangeOptions {
   /** Returns the time on a monotonic clock. */
   now(): number;
   send(to: Address, hello: Hello): void;
+  /** Called before an address that may not know this process's key is probed or answered. */
+  introduce?(to: Address, cause: 'probe' | 'reply'): void;
   /** Called when a peer is ignored because `PEERS_MAX` peers are active. */
   onFull(peer: Address): void;
 }
@@ -114,14 +116,24 @@ export class PeerExchange {
 
   contactSeeds(seeds: readonly Address[]): void {
     this.#seedsSentAtMs = this.#options.now();
-    for (const seed of seeds) this.#options.send(seed, this.#buildHello(seed, ''));
+    for (const seed of seeds) {
+      this.#options.introduce?.(seed, 'probe');
+      this.#options.send(seed, this.#buildHello(seed, ''));
+    }
   }
 
-  /** Handles a hello. The caller has checked its MAC, and that it was sent from `from`. */
+  /** Returns true if the sender of a hello has shown that it receives at the address `from`. */
+  hasEchoed(hello: Hello, from: Address): boolean {
+    return hello.echo === this.#computeToken(from);
+  }
+
+  /** Handles a hello. The caller has authenticated it, and checked that it was sent from `from`. */
   receive(hello: Hello, from: Address): void {
     if (hello.from === this.#ownKey) return;
-    if (hello.echo !== this.#computeToken(from)) {
-      if (!hello.leaving) this.#options.send(from, this.#buildHello(from, hello.token));
+    if (!this.hasEchoed(hello, from)) {
+      if (hello.leaving) return;
+      this.#options.introduce?.(from, 'reply');
+      this.#options.send(from, this.#buildHello(from, hello.token));
       return;
     }
     const peer = this.#findOrAdd(from);
@@ -209,6 +221,7 @@ export class PeerExchange {
     const { address } = peer;
     const { now, send } = this.#options;
     peer.sentAtMs = now();
+    if (peer.state !== 'active') this.#options.introduce?.(address, 'probe');
     const hello = this.#buildHello(address, peer.token);
     if (peer.state !== 'active' || peer.checksum === this.#checksum) {
       send(address, hello);

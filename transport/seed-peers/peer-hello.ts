@@ -3,21 +3,27 @@
  * a fixed prefix that no message starts with, a JSON object, a space and a MAC. The MAC is `-`
  * without keys. Its key is derived from the pre-shared key of TLS, so it depends on the district's
  * name and follows key rotation.
+ *
+ * A holder with a key of its own adds the last field `"holder":"KEY.SIGNATURE"`, which signs the
+ * object without it. Earlier releases ignore the field. Once the shared key is disabled, the MAC is
+ * `-` and only the signature counts.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { TAG_CHARS } from '../../protocol/cluster/message-authentication.ts';
+import { acceptsSharedKey } from '../sockets/tls.ts';
 import { type Address, DATAGRAM_BYTES_MAX, type SharedKeys } from '../transport.ts';
 
 const PREFIX = Buffer.from('greenwave-hello ');
 const NO_MAC = '-';
+const HOLDER_FIELD = /,"holder":"([\w-]{1,16})\.([\w-]{86})"\}$/;
 const TOKEN = /^[\w-]{0,16}$/;
 
 /** Maximum number of addresses in one hello. With this many it still fits an MTU of 1,280 bytes. */
 export const HELLO_PEERS_MAX = 40;
 
 export interface Hello {
-  /** The sender's address. It is covered by the MAC, unlike the datagram's source address. */
+  /** The sender's address. It is authenticated, unlike the datagram's source address. */
   readonly from: string;
   /** The token that the receiver must echo to prove that it receives at its address. */
   readonly token: string;
@@ -32,7 +38,7 @@ export interface Hello {
 }
 
 /** Why a hello was rejected. */
-export type HelloFault = 'malformed' | 'missing MAC' | 'unexpected MAC' | 'wrong key';
+export type HelloFault = 'malformed' | 'missing MAC' | 'unexpected MAC' | 'wrong key' | 'rate limit';
 
 export const formatAddress = ({ host, port }: Address): string => `${host}:${port}`;
 
@@ -49,26 +55,55 @@ export const isHello = (bytes: Buffer): boolean =>
   bytes.length >= PREFIX.length && PREFIX.compare(bytes, 0, PREFIX.length) === 0;
 
 export const encodeHello = (hello: Hello, keys: SharedKeys | undefined): Buffer => {
-  const body = JSON.stringify(hello);
-  const mac = keys ? computeMac(body, keys.current) : NO_MAC;
+  const body = addSignature(JSON.stringify(hello), keys);
+  const mac = keys && acceptsSharedKey(keys) ? computeMac(body, keys.current) : NO_MAC;
   return Buffer.from(`${PREFIX}${body} ${mac}`);
 };
 
-/** Verifies and parses a datagram for which `isHello` is true. */
-export const decodeHello = (bytes: Buffer, keys: SharedKeys | undefined): Hello | HelloFault => {
+/**
+ * Verifies and parses a datagram for which `isHello` is true.
+ *
+ * @param mayVerify Decides whether a hello that is not yet authenticated is worth a signature check.
+ */
+export const decodeHello = (
+  bytes: Buffer,
+  keys: SharedKeys | undefined,
+  mayVerify: (hello: Hello) => boolean = () => true,
+): Hello | HelloFault => {
   if (bytes.length > DATAGRAM_BYTES_MAX) return 'malformed';
   const text = bytes.toString('latin1', PREFIX.length);
   const end = text.lastIndexOf(' ');
   if (end < 0) return 'malformed';
   const [body, mac] = [text.slice(0, end), text.slice(end + 1)];
   const fault = verifyMac(body, mac, keys);
-  if (fault !== undefined) return fault;
+  const field = HOLDER_FIELD.exec(body);
+  if (!field) return fault ?? parseHello(body);
+  if (!keys) return 'unexpected MAC';
+  const [, keyId = '', signature = ''] = field;
+  const unsigned = `${body.slice(0, field.index)}}`;
+  const hello = parseHello(unsigned);
+  if (fault === undefined || hello === 'malformed') return hello;
+  if (!keys.holders?.isValid(keyId)) return 'wrong key';
+  if (!mayVerify(hello)) return 'rate limit';
+  return keys.holders.verify(buildSignedText(unsigned), signature, keyId) ? hello : 'wrong key';
+};
+
+const parseHello = (json: string): Hello | 'malformed' => {
   try {
-    const value: unknown = JSON.parse(body);
+    const value: unknown = JSON.parse(json);
     return hasHelloFields(value) ? value : 'malformed';
   } catch {
     return 'malformed';
   }
+};
+
+/** The prefix separates a hello from every other text that a holder signs. */
+const buildSignedText = (json: string): string => `peer.hello ${json}`;
+
+const addSignature = (json: string, keys: SharedKeys | undefined): string => {
+  const holders = keys?.holders;
+  if (!holders?.own) return json;
+  return `${json.slice(0, -1)},"holder":"${holders.own.id}.${holders.sign(buildSignedText(json))}"}`;
 };
 
 const computeMac = (body: string, { identity, psk }: SharedKeys['current']): string => {

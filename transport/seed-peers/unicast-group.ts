@@ -7,6 +7,10 @@
  * therefore has a UDP port of its own, normally with the number of its TCP port. In addition, one
  * process per host binds the discovery port, to which the hellos for a seed are sent. The other
  * processes keep trying to bind it, so the host remains a seed while any of them runs.
+ *
+ * A holder sends its introductions ahead of each probe, because the peer may not know its key. They
+ * also precede the reply to a valid hello from an unproven address, but only in proportion to the
+ * bytes received from that address, so that replayed hellos cannot be used for amplification.
  */
 import type { RemoteInfo, Socket } from 'node:dgram';
 import { isLoopbackAddress } from '../host-addresses.ts';
@@ -17,6 +21,7 @@ import { bindUdpSocket, enlargeBuffers, SendQueue } from '../udp-socket.ts';
 import { PEERS_MAX, PeerExchange, TICK_MS } from './peer-exchange.ts';
 import { decodeHello, encodeHello, formatAddress, type HelloFault, isHello } from './peer-hello.ts';
 import { type Seed, SeedResolver } from './seed-peers.ts';
+import { VerificationBudget } from './verification-budget.ts';
 
 /**
  * Maximum time that `open` waits for a seed's peer list, and then for the listed peers. Without
@@ -25,11 +30,20 @@ import { type Seed, SeedResolver } from './seed-peers.ts';
 const PEER_LIST_TIMEOUT_MS = 2_000;
 const LISTED_PEERS_TIMEOUT_MS = 700;
 
+/**
+ * Bytes of introductions that are returned for each byte received. With the hello itself, a reply
+ * keeps to the factor of three that QUIC allows before an address is proven (RFC 9000, section 8).
+ */
+const AMPLIFICATION_MAX = 2;
+/** Maximum number of addresses whose bytes are counted. */
+const CREDITS_MAX = 4 * PEERS_MAX;
+
 const FAULT_TEXTS: Readonly<Record<HelloFault, string>> = {
   malformed: 'its hello is malformed',
   'missing MAC': 'it has no key, but this district uses keys (--key-file)',
   'unexpected MAC': 'it uses a key, but no key is configured here (--key-file)',
-  'wrong key': 'it has another key or belongs to another district',
+  'wrong key': 'it has another key or belongs to another district, or its key is revoked',
+  'rate limit': 'too many unverified hellos are arriving',
 };
 
 export interface UnicastGroupOptions {
@@ -49,6 +63,9 @@ export class UnicastGroup {
   readonly #socket: Socket;
   readonly #address: Address;
   readonly #queue = new SendQueue();
+  readonly #budget = new VerificationBudget();
+  /** The bytes of introductions and hellos that each address has sent since its last answer. */
+  readonly #credits = new Map<string, number>();
   readonly #exchange: PeerExchange;
   readonly #resolver: SeedResolver;
   readonly #log: ThrottledLog;
@@ -82,6 +99,7 @@ export class UnicastGroup {
       send: (to, hello) => {
         if (this.#isReachable(to)) this.#queue.send(socket, encodeHello(hello, keys), to);
       },
+      introduce: (to, cause) => this.#introduce(to, cause),
       onFull: ({ host }) =>
         this.#log('full', `ignored the peer ${host}: the limit of ${PEERS_MAX} peers is reached`),
     });
@@ -118,6 +136,7 @@ export class UnicastGroup {
   async #tick(): Promise<void> {
     await this.#bindDiscoveryPort();
     if (this.#isClosed) return;
+    this.#budget.reset();
     this.#resolver.refresh(performance.now(), { hasPeers: this.#exchange.active.length > 0 });
     this.#exchange.tick(this.#selectSeeds());
   }
@@ -156,6 +175,24 @@ export class UnicastGroup {
     return isLoopbackAddress(host) === isLoopbackAddress(this.#address.host);
   }
 
+  #introduce(to: Address, cause: 'probe' | 'reply'): void {
+    const introductions = this.#options.keys?.holders?.introductions() ?? [];
+    if (cause === 'reply') {
+      const key = formatAddress(to);
+      const size = introductions.reduce((sum, { length }) => sum + length, 0);
+      if (size > AMPLIFICATION_MAX * (this.#credits.get(key) ?? 0)) return;
+      this.#credits.delete(key);
+    }
+    if (!this.#isReachable(to)) return;
+    for (const bytes of introductions) this.#queue.send(this.#socket, bytes, to);
+  }
+
+  #credit(from: Address, { length }: Uint8Array): void {
+    if (this.#credits.size >= CREDITS_MAX) this.#credits.clear();
+    const key = formatAddress(from);
+    this.#credits.set(key, (this.#credits.get(key) ?? 0) + length);
+  }
+
   #listen(socket: Socket): Socket {
     return socket
       .on('message', (bytes, source) => this.#receive(bytes, source))
@@ -165,11 +202,21 @@ export class UnicastGroup {
   #receive(bytes: Buffer, { address: host, port }: RemoteInfo): void {
     const source = { host, port };
     if (this.#isClosed || !this.#isReachable(source)) return;
+    const { keys, onMessage } = this.#options;
+    if (keys?.holders?.isIntroduction(bytes) && this.#budget.take(host)) {
+      keys.holders.learn(bytes);
+      this.#credit(source, bytes);
+    }
     if (!isHello(bytes)) {
-      this.#options.onMessage(bytes, host);
+      onMessage(bytes, host);
       return;
     }
-    const hello = decodeHello(bytes, this.#options.keys);
+    // A flood from a forged address must not use up the budget of the peer at that address.
+    const hello = decodeHello(
+      bytes,
+      keys,
+      (unverified) => this.#exchange.hasEchoed(unverified, source) || this.#budget.take(host),
+    );
     if (typeof hello === 'string') {
       this.#log(hello, `ignored the peer ${host}: ${FAULT_TEXTS[hello]}`);
     } else if (hello.from !== formatAddress(source)) {
@@ -179,6 +226,7 @@ export class UnicastGroup {
           'peers must reach each other without address translation (NAT)',
       );
     } else {
+      if (!this.#exchange.hasEchoed(hello, source)) this.#credit(source, bytes);
       this.#exchange.receive(hello, source);
       this.#onHello();
     }

@@ -18,14 +18,14 @@ import {
   QUEUE_BYTES_MAX,
 } from '../limits.ts';
 import type { Address, Loss, SharedKeys } from '../transport.ts';
-import { wrapInTls } from './tls.ts';
+import { authenticatePeer, type PeerCheck, wrapInTls } from './tls.ts';
 
 export interface ConnectionOptions {
   readonly to: Address;
   /** The local IP address to connect from. */
   readonly from: string;
   /**
-   * Pre-shared keys for TLS. If set, the connection is encrypted, and a peer without a key can
+   * Keys for TLS. If set, the connection is encrypted, and a peer without a valid key can
    * neither read nor acknowledge frames.
    */
   readonly keys: SharedKeys | undefined;
@@ -43,8 +43,9 @@ export class Connection {
    */
   readonly #socket: Socket;
   readonly #raw: Socket;
-  /** True until the handshake is complete. */
-  #isConnecting = true;
+  /** Undefined until the connection is established and the peer has authenticated. */
+  #isPeerValid: PeerCheck | undefined;
+  #isFinishing = false;
   readonly #onClose: (reason: Loss, wasAcknowledged: boolean) => void;
   /** Number of frames that have been sent but not yet acknowledged. */
   #unacknowledged = 0;
@@ -67,12 +68,15 @@ export class Connection {
     );
     // The TLS handshake takes another round trip, so it has a timeout of its own.
     this.#raw.on('connect', () => this.#restartTimeout(HANDSHAKE_TIMEOUT_MS));
-    this.#socket = keys === undefined ? this.#raw : wrapInTls(this.#raw, keys);
+    if (keys === undefined) {
+      this.#socket = this.#raw.on('connect', () => this.#start(() => true));
+    } else {
+      const socket = wrapInTls(this.#raw, keys);
+      this.#socket = socket.on('secureConnect', () => this.#start(authenticatePeer(socket, keys)));
+    }
+    // TLS would send the queued frames to any peer that completes the handshake.
+    this.#socket.cork();
     this.#socket
-      .on(keys === undefined ? 'connect' : 'secureConnect', () => {
-        this.#isConnecting = false;
-        this.#restartTimeout(ACK_TIMEOUT_MS);
-      })
       .on('data', (acks) => this.#handleAcks(acks.length))
       .on('error', ({ code }: NodeJS.ErrnoException) => this.#fail(classifySocketError(code)))
       .on('end', () => this.#fail('reset'))
@@ -87,7 +91,7 @@ export class Connection {
     if (socket.writableLength + bytes.length >= QUEUE_BYTES_MAX) return this.#fail('overflow');
     this.#cork();
     socket.write(encodeFrame(bytes));
-    if (this.#unacknowledged === 0 && !this.#isConnecting) this.#restartTimeout(ACK_TIMEOUT_MS);
+    if (this.#unacknowledged === 0 && this.#isPeerValid) this.#restartTimeout(ACK_TIMEOUT_MS);
     this.#unacknowledged += 1;
   }
 
@@ -99,8 +103,15 @@ export class Connection {
     if (this.#isClosed) return;
     await new Promise<void>((resolve) => {
       this.#socket.once('close', () => resolve());
-      this.#socket.end();
+      this.#isFinishing = true;
+      // `end` uncorks the socket, so it must wait for the peer's authentication.
+      if (this.#isPeerValid) this.#socket.end();
     });
+  }
+
+  /** Closes the connection if the peer's key has been revoked or disabled. */
+  checkPeer(): void {
+    if (this.#isPeerValid?.() === false) this.#fail('reset');
   }
 
   /** Aborts the connection and discards the queued frames. */
@@ -111,6 +122,15 @@ export class Connection {
     // deliver the old data in parallel with a newer connection.
     this.#raw.resetAndDestroy();
     this.#socket.destroy();
+  }
+
+  /** Releases the queued frames, unless the peer has failed to authenticate. */
+  #start(isPeerValid: PeerCheck | undefined) {
+    if (!isPeerValid) return this.#fail('unreachable');
+    this.#isPeerValid = isPeerValid;
+    this.#restartTimeout(ACK_TIMEOUT_MS);
+    this.#socket.uncork();
+    if (this.#isFinishing) this.#socket.end();
   }
 
   /**

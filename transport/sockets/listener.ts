@@ -17,12 +17,12 @@ import {
 } from '../limits.ts';
 import type { ThrottledLog } from '../log-throttle.ts';
 import { type Address, FRAME_BYTES_MAX, type SharedKeys } from '../transport.ts';
-import { createTcpServer } from './tls.ts';
+import { createTcpServer, type PeerCheck } from './tls.ts';
 
 export interface ListenerOptions {
   /** The host to listen on, and the first port to try. */
   readonly firstAddress: Address;
-  /** Pre-shared keys for TLS. If set, only peers that have one of the keys are accepted. */
+  /** Keys for TLS. If set, only peers that have a valid key are accepted. */
   readonly keys: SharedKeys | undefined;
   onFrame(frame: Uint8Array, host: string): void;
   readonly onError: ThrottledLog;
@@ -32,6 +32,7 @@ export class Listener {
   readonly address: Address;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
+  readonly #authenticated = new Map<Socket, PeerCheck>();
   /** Number of open connections per remote host. */
   readonly #connectionsByHost = new Map<string, number>();
   readonly #options: ListenerOptions;
@@ -43,12 +44,12 @@ export class Listener {
       keepAlive: true,
       keepAliveInitialDelay: KEEP_ALIVE_MS,
     };
-    let read = (socket: Socket): void => void socket.destroy();
-    const server = createTcpServer(socketOptions, options.keys, (socket) => read(socket));
+    let read = (socket: Socket, _?: PeerCheck): void => void socket.destroy();
+    const server = createTcpServer(socketOptions, options.keys, (...peer) => read(...peer));
     server.maxConnections = CONNECTIONS_MAX;
     const address = await listen(server, options.firstAddress);
     const listener = new Listener(server, address, options);
-    read = (socket) => listener.#read(socket);
+    read = (...peer) => listener.#read(...peer);
     return listener;
   }
 
@@ -86,6 +87,11 @@ export class Listener {
     await closed;
   }
 
+  /** Disconnects the peers whose keys have been revoked or disabled. */
+  checkPeers(): void {
+    for (const [socket, isValid] of this.#authenticated) if (!isValid()) socket.destroy();
+  }
+
   /** Enforces the per-host connection limit on a new connection, before the TLS handshake. */
   #admit(socket: Socket) {
     const host = socket.remoteAddress;
@@ -106,9 +112,11 @@ export class Listener {
     });
   }
 
-  #read(socket: Socket) {
+  #read(socket: Socket, isValid?: PeerCheck) {
     const host = socket.remoteAddress;
     if (host === undefined) return void socket.destroy(); // The peer has disconnected.
+    if (isValid) this.#authenticated.set(socket, isValid);
+    socket.on('close', () => this.#authenticated.delete(socket));
     const disconnect = (reason: string) => {
       socket.destroy();
       this.#options.onError('peer', `disconnected ${host}: ${reason}`);

@@ -37,7 +37,7 @@ export interface UdpTcpOptions {
   /** The first TCP port to try. Defaults to `discovery.tcpPort`. */
   readonly tcpPort?: number;
   /**
-   * Pre-shared keys for TLS. If set, connections are encrypted and both ends need a key. Datagrams
+   * Keys for TLS. If set, connections are encrypted and both ends need a valid key. Datagrams
    * are authenticated by the caller, not by this transport.
    */
   readonly keys?: SharedKeys | undefined;
@@ -78,6 +78,7 @@ class UdpTcpPort implements Port {
   readonly #listener: Listener;
   readonly #handlers: GatedHandlers;
   readonly #keys: SharedKeys | undefined;
+  readonly #unsubscribe: (() => void) | undefined;
   readonly #connections = new Map<string, Connection>();
   readonly #backoff = new ReconnectBackoff();
   /**
@@ -126,6 +127,12 @@ class UdpTcpPort implements Port {
     this.#keys = keys;
     this.#handlers = handlers;
     this.address = listener.address;
+    const checkPeers = () => {
+      listener.checkPeers();
+      for (const connection of [...this.#connections.values()]) connection.checkPeer();
+    };
+    this.#unsubscribe = keys?.holders?.onChange(checkPeers);
+    checkPeers();
   }
 
   sendAll(bytes: Uint8Array, isDroppable = false) {
@@ -145,6 +152,7 @@ class UdpTcpPort implements Port {
   async close(): Promise<void> {
     if (!this.#handlers.isOpen) return;
     this.#handlers.isOpen = false;
+    this.#unsubscribe?.();
     for (const timer of this.#paused.values()) clearTimeout(timer);
     const connections = [...this.#connections.values()];
     const flushed = Promise.all([
