@@ -150,3 +150,7 @@ export interface HolderLinkKeys {
 
 /** Maximum number of introductions of one holder: its administrator's grant and its own. */
 export const INTRODUCTIONS_MAX = 2;
+
+/** Returns true if peers may authenticate with the pre-shared key. */
+export const acceptsSharedKey = ({ holders }: SharedKeys): boolean =>
+  holders?.acceptsSharedKey ?? true;

@@ -11,8 +11,12 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { TAG_CHARS } from '../../protocol/cluster/message-authentication.ts';
-import { acceptsSharedKey } from '../sockets/tls.ts';
-import { type Address, DATAGRAM_BYTES_MAX, type SharedKeys } from '../transport.ts';
+import {
+  type Address,
+  acceptsSharedKey,
+  DATAGRAM_BYTES_MAX,
+  type SharedKeys,
+} from '../transport.ts';
 
 const PREFIX = Buffer.from('greenwave-hello ');
 const NO_MAC = '-';
@@ -38,7 +42,12 @@ export interface Hello {
 }
 
 /** Why a hello was rejected. */
-export type HelloFault = 'malformed' | 'missing MAC' | 'unexpected MAC' | 'wrong key' | 'rate limit';
+export type HelloFault =
+  | 'malformed'
+  | 'missing MAC'
+  | 'unexpected MAC'
+  | 'wrong key'
+  | 'rate limit';
 
 export const formatAddress = ({ host, port }: Address): string => `${host}:${port}`;
 

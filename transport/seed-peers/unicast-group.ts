@@ -32,7 +32,7 @@ const LISTED_PEERS_TIMEOUT_MS = 700;
 
 /**
  * Bytes of introductions that are returned for each byte received. With the hello itself, a reply
- * keeps to the factor of three that QUIC allows before an address is proven (RFC 9000, section 8).
+ * stays near the factor of three that QUIC allows before an address is proven (RFC 9000, section 8).
  */
 const AMPLIFICATION_MAX = 2;
 /** Maximum number of addresses whose bytes are counted. */

@@ -18,7 +18,8 @@ const INTRODUCTION_NAME = new RegExp(`^URI:${INTRODUCTION_URI}([\\w-]+)$`);
 const encodeDer = (tag: number, ...parts: Uint8Array[]): Buffer => {
   const content = Buffer.concat(parts);
   const size = content.length;
-  const length = size < 0x80 ? [size] : size < 0x100 ? [0x81, size] : [0x82, size >> 8, size & 0xff];
+  const length =
+    size < 0x80 ? [size] : size < 0x100 ? [0x81, size] : [0x82, size >> 8, size & 0xff];
   return Buffer.concat([Buffer.from([tag, ...length]), content]);
 };
 
@@ -51,7 +52,16 @@ export const createCertificate = (
   const privateKey = createPrivateKey(privateKeyPem);
   const publicKey = createPublicKey(privateKey).export({ format: 'der', type: 'spki' });
   const extensions = introductions.length > 0 ? [encodeAlternativeNames(introductions)] : [];
-  const body = sequence(VERSION_3, integer(1), ED25519, NAME, VALIDITY, NAME, publicKey, ...extensions);
+  const body = sequence(
+    VERSION_3,
+    integer(1),
+    ED25519,
+    NAME,
+    VALIDITY,
+    NAME,
+    publicKey,
+    ...extensions,
+  );
   const signature = encodeDer(0x03, Buffer.from([0]), sign(null, body, privateKey));
   return new X509Certificate(sequence(body, ED25519, signature));
 };

@@ -126,7 +126,8 @@ export class Connection {
 
   /** Releases the queued frames, unless the peer has failed to authenticate. */
   #start(isPeerValid: PeerCheck | undefined) {
-    if (!isPeerValid) return this.#fail('unreachable');
+    // Node.js 20 crashes if the TCP socket is reset from within the handshake's callback.
+    if (!isPeerValid) return void setImmediate(() => this.#fail('unreachable'));
     this.#isPeerValid = isPeerValid;
     this.#restartTimeout(ACK_TIMEOUT_MS);
     this.#socket.uncork();
@@ -148,6 +149,7 @@ export class Connection {
   }
 
   #handleAcks(count: number) {
+    if (!this.#isPeerValid) return;
     this.#wasAcknowledged = true;
     this.#unacknowledged = Math.max(0, this.#unacknowledged - count);
     if (this.#unacknowledged > 0) this.#restartTimeout(ACK_TIMEOUT_MS);

@@ -23,7 +23,7 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { HANDSHAKE_TIMEOUT_MS } from '../limits.ts';
-import type { SharedKeys } from '../transport.ts';
+import { acceptsSharedKey, type SharedKeys } from '../transport.ts';
 import { createCertificate, readCertificate } from './certificate.ts';
 
 const suite: SecureContextOptions = {
@@ -59,9 +59,6 @@ const getCredentials = (keys: SharedKeys): Credentials => {
   credentialsCache.set(keys, credentials);
   return credentials;
 };
-
-export const acceptsSharedKey = ({ holders }: SharedKeys): boolean =>
-  holders?.acceptsSharedKey ?? true;
 
 /** Returns false once the key with which a peer has authenticated is revoked or disabled. */
 export type PeerCheck = () => boolean;

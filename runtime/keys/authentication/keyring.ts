@@ -30,6 +30,7 @@ import { HolderKeys, isHolderCertificate, toAuthorship } from '../holders/holder
 import { encodeIntroductions, learnIntroduction } from '../holders/introductions.ts';
 import { commandDigest, type KeyPair, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';
+import { createLinkKeys } from './link-keys.ts';
 import { type KeySet, SharedKeyring } from './shared-keyring.ts';
 
 export {
@@ -48,6 +49,8 @@ const CLOSING_BRACE = Buffer.from('}');
 export class Keyring implements MessageAuthenticator, SharedKeys {
   readonly district: string;
   readonly registry: KeyRegistry;
+  /** The holders' keys as the transport needs them. */
+  readonly holders = createLinkKeys(this);
   readonly #holders: HolderKeys;
   readonly #shared: SharedKeyring | undefined;
 
