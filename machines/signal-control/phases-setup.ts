@@ -17,6 +17,7 @@ import {
   lastAmberEndMs,
   withLateStart,
 } from '../intersection-model/stage-sequence.ts';
+import { delayForClearance } from './clearance-hold.ts';
 import { planBridge } from './fallback-bridge.ts';
 import { checkForecast, isInFallback } from './forecast-check.ts';
 import { ownProgramOf } from './own-program.ts';
@@ -42,7 +43,7 @@ import {
   serveTransitCalls,
 } from './preemption-calls.ts';
 import { canServe, redirectChange } from './preemption-stage.ts';
-import { adaptGreen, advanceChange, delayForClearance, isSensorDriven } from './sensor-control.ts';
+import { adaptGreen, advanceChange, isSensorDriven } from './sensor-control.ts';
 import { plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
 import { applyPriority, decideNext, firstGreen, firstGreenAfterFlash } from './stage-choice.ts';

@@ -1,7 +1,6 @@
 /**
- * Sensor-based control of one intersection. Decides whether a green is extended or ends, which
- * stage follows, and whether the next green must wait for the intersection to clear. Pure helper
- * functions for `phases.ts`.
+ * Sensor-based control of one intersection. Decides whether a green is extended or ends, and which
+ * stage follows. Pure helper functions for `phases.ts`.
  *
  * Adaptive control ignores the district's plan as long as sensors report. Following the plan while
  * no vehicle was detected increased delay, because the next vehicle would arrive just after a stage
@@ -20,12 +19,10 @@ import {
   hasGreenAfter,
   lastGreenOf,
   openGreenOf,
-  postponeStarts,
 } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { cancelWalkEndsAfter, endWalksAtMinimum } from '../intersection-model/walks.ts';
-import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import {
   advance,
   findCycle,
@@ -33,6 +30,7 @@ import {
   planFieldOf,
 } from './actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
+import { GREEN_DELAY_MS_MAX } from './clearance-hold.ts';
 import type { TrafficView } from './planner-input.ts';
 import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import {
@@ -57,22 +55,6 @@ const EXTEND_WITHIN_LEADS = 3;
  * minimum green violation.
  */
 export const TIMER_SLACK_MS = 20;
-/**
- * Maximum time by which the next green is delayed while a vehicle is still inside the intersection.
- * The alternative, a red clearance sized for the slowest vehicle, would lose time at every stage
- * change.
- */
-const MAX_CLEARANCE_WAIT_MS = 6000;
-/**
- * Maximum time by which a green can be postponed while a vehicle is still inside the intersection.
- * Includes a margin for late timers.
- */
-export const GREEN_DELAY_MS_MAX = MAX_CLEARANCE_WAIT_MS + TIMER_MARGIN_MS;
-/**
- * To postpone a green, the new lamp sequence must reach the lamp driver at least this many
- * milliseconds before the green would start.
- */
-const DELAY_NOTICE_MS = 100;
 
 /**
  * Actuated coordination never postpones a green. Its starts also stand if another plan is adopted
@@ -300,33 +282,4 @@ const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueChange |
   if (latenessOf(update, chosen) === 0) return chosen;
   const urgent = findMostUrgentChange(state, current, atMs);
   return urgent && timeChange(update, urgent.stage, urgent.calls, urgent.group);
-};
-
-/**
- * Delays the next green until the next sensor update because a vehicle is still inside the
- * intersection. Returns null if no delay is needed, if it is too late to delay the green, or if the
- * maximum delay or the waiting limit has been reached.
- */
-export const delayForClearance = (
-  state: ControllerState,
-  next: Green,
-  { inside, stepS, at }: Pick<TrafficEstimate, 'inside' | 'stepS'> & { readonly at: number },
-): Green | null => {
-  if (inside === 0) return null;
-  const period = { atMs: at + DELAY_NOTICE_MS, untilMs: at + stepS * 1000 + COMMAND_LEAD_MS };
-  const times = postponeStarts(state.intersection, next.times, period);
-  const startsMs = Object.keys(times).flatMap((group) => {
-    const [before, after] = [openGreenOf(next.times, group), openGreenOf(times, group)];
-    return before && after && after.fromMs > before.fromMs ? [after.fromMs] : [];
-  });
-  const delayMs = Math.max(next.fromMs, ...startsMs) - next.fromMs;
-  const postponedMs = (next.postponedMs ?? 0) + delayMs;
-  if (delayMs === 0 || postponedMs > GREEN_DELAY_MS_MAX) return null;
-  const [fromMs, untilMs] = [next.fromMs + delayMs, next.untilMs + delayMs];
-  const delayed = { ...next, fromMs, untilMs, times, postponedMs };
-  const soonest = { atMs: at, untilMs: fromMs + stepS * 1000 };
-  const isStartLate = findDeadlines(state, state.current?.times ?? times, at).some(
-    ({ group, atMs }) => (openGreenOf(times, group)?.fromMs ?? atMs) > atMs,
-  );
-  return isStartLate || computeLatenessMs(state, delayed, soonest) > 0 ? null : delayed;
 };

@@ -5,7 +5,7 @@
  */
 import { lampIn } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
 import { splitsOf } from '../signal-control/splits.ts';
 import { cyclePositionOf, withoutUncalled } from '../signal-control/stage-change.ts';
 import type { ForecastInput } from './forecast-types.ts';

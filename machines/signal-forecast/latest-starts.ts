@@ -5,7 +5,7 @@
  */
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
 import { computeLatenessMs, findDeadlines } from '../signal-control/waiting-limit.ts';
 import type { ForecastInput } from './forecast-types.ts';
 

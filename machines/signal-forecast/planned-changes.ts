@@ -6,8 +6,8 @@
  * and latest times over all simulations.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
 import { activePreemption, type Call } from '../signal-control/preemption-calls.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/sensor-control.ts';
 import { splitsOf } from '../signal-control/splits.ts';
 import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';

@@ -18,7 +18,7 @@ import {
   type StandingQueues,
   updateStandingQueues,
 } from './standing-queues.ts';
-import type { EstimatorState, TrafficEstimate } from './traffic-estimate.ts';
+import { describeInside, type EstimatorState, type TrafficEstimate } from './traffic-estimate.ts';
 import { describeDetection, estimateUnseenDemand, type UnseenDemand } from './unseen-demand.ts';
 
 /** The state that carries over between sensor updates. */
@@ -90,7 +90,10 @@ export const completeEstimate = (
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
-    inside: expected.inside + completed.inside,
+    ...describeInside(
+      completed.inside.map((group) => [group]),
+      expected,
+    ),
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
     ...(competing.length > 0 && { competing }),

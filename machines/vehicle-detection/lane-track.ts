@@ -85,8 +85,8 @@ export interface LaneTrack {
 }
 
 /**
- * Additional inputs for lane tracking: the signal states, and each lane's free-flow speed and
- * approach.
+ * Additional inputs for lane tracking: the signal states, who yields to whom, and each lane's
+ * free-flow speed and approach.
  */
 export interface LaneContext {
   readonly lamps: Lamps;
@@ -97,6 +97,8 @@ export interface LaneContext {
    * it.
    */
   readonly approachOf: (lane: string) => string | undefined;
+  /** True if the first signal group yields to the second during a permissive green. */
+  readonly yields: (turn: string, other: string) => boolean;
 }
 
 /** The input for one tracking update of a lane, including the lane's previous state. */
@@ -126,6 +128,18 @@ export const CARS_MAX = 100;
  */
 export const mayBeInside = ({ noDepartureS, yields, clearingS = 0 }: LaneTrack): boolean =>
   clearingS > 0 || noDepartureS < (yields ? PERMISSIVE_CLEAR_S : PROTECTED_CLEAR_S);
+
+/**
+ * Returns the signal groups that a lane's vehicle inside the intersection may belong to: those that
+ * have just had green or amber. If none has, the vehicle entered on red, and may belong to any.
+ */
+export const listGroupsInside = (
+  { groups }: LaneTrack,
+  redSOf: (group: string) => number,
+): readonly string[] => {
+  const recent = groups.filter((group) => redSOf(group) <= PERMISSIVE_CLEAR_S);
+  return recent.length > 0 ? recent : groups;
+};
 
 /**
  * Restarts the clearance time of a yielding vehicle at each oncoming departure, because it cannot

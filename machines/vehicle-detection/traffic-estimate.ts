@@ -10,6 +10,7 @@ import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
+import { timingTableOf } from '../intersection-model/timing-table.ts';
 import {
   BARRED_S,
   FLOW_STEPS_MAX,
@@ -22,7 +23,13 @@ import {
   STUCK_S_MAX,
 } from '../intersection-model/tuning.ts';
 import { trackLanes } from './lane-counts.ts';
-import { assignGroup, type LaneTrack, mayBeInside, turnShare } from './lane-track.ts';
+import {
+  assignGroup,
+  type LaneTrack,
+  listGroupsInside,
+  mayBeInside,
+  turnShare,
+} from './lane-track.ts';
 
 /** The estimator state that carries over between sensor updates. Lists are sorted by id. */
 export interface EstimatorState {
@@ -135,10 +142,14 @@ export const estimateTraffic = (
   const speedOf = (lane: string) =>
     Math.max((lanesById.get(lane)?.speedMps ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
   const approachOf = (lane: string) => lanesById.get(lane)?.approach;
+  const { yields } = timingTableOf(intersection).conflicts;
   const identifiesVehicles = read.sensing === 'vehicles';
   const observation = identifiesVehicles
     ? observeVehicles(previous, read, { speedOf, lamps })
-    : observeLanes(trackLanes(previous.lanes, read, { lamps, speedOf, approachOf }));
+    : observeLanes(
+        trackLanes(previous.lanes, read, { lamps, speedOf, approachOf, yields }),
+        previous,
+      );
   const steps = Math.min(FLOW_STEPS_MAX, previous.steps + 1);
   const crossings = new Map(read.people?.map(({ group, waiting }) => [group, waiting]));
   const missed = new Set(
@@ -181,13 +192,27 @@ export const estimateTraffic = (
       lanes: observation.lanes,
       ...(gaps.length > 0 && { gaps }),
       flows: groups.map(({ group, flow }) => ({ group, perS: flow })),
-      inside: observation.inside,
+      ...describeInside(observation.inside),
       stuck: selectGroups(({ stuckS }) => stuckS > 0),
       barred: selectGroups(({ barredS }) => barredS > 0),
       overdue: due.filter(({ inS }) => inS < 0).map(({ group }) => group),
       ...(due.length > 0 && { due }),
     },
   };
+};
+
+type Inside = Pick<TrafficEstimate, 'inside' | 'insideGroups'>;
+
+/** Returns the fields of an estimate for the vehicles inside, added to those of `known`. */
+export const describeInside = (
+  vehicles: readonly (readonly string[])[],
+  known: Inside = { inside: 0 },
+): Inside => {
+  const inside = known.inside + vehicles.length;
+  if (inside === 0) return { inside };
+  // The empty id stands for a vehicle whose sensor names no signal group.
+  const added = vehicles.flatMap((groups) => (groups.length > 0 ? groups : ''));
+  return { inside, insideGroups: [...new Set([...(known.insideGroups ?? []), ...added])].sort() };
 };
 
 /** Returns the gaps at the stop-line loops of lanes on which no advance loop detects arrivals. */
@@ -227,7 +252,8 @@ interface StepObservation {
   readonly firsts: ReadonlyMap<string, FirstVehicle>;
   /** Number of vehicles that arrived for each signal group. */
   readonly arrived: ReadonlyMap<string, number>;
-  readonly inside: number;
+  /** For each vehicle that may block the intersection, the signal groups that it may belong to. */
+  readonly inside: readonly (readonly string[])[];
 }
 
 const observeVehicles = (
@@ -294,10 +320,10 @@ const observeInside = (
       waitedS: (previousWaits.get(vehicle) ?? 0) + (speedMps < STOPPED_MPS ? stepS : 0),
     }))
     .filter(({ waitedS }) => waitedS > 0);
-  return { waitsInside, inside: present.filter(isBlocking).length };
+  return { waitsInside, inside: present.filter(isBlocking).map(({ group }) => [group]) };
 };
 
-const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
+const observeLanes = (tracks: readonly LaneTrack[], previous: EstimatorState): StepObservation => {
   const firsts = new Map<string, FirstVehicle>();
   const arrived = new Map<string, number>();
   const lanes = tracks.map((track) => {
@@ -318,7 +344,8 @@ const observeLanes = (tracks: readonly LaneTrack[]): StepObservation => {
     return { lane, vehicles };
   });
   const occupied = lanes.filter(({ vehicles }) => vehicles.length > 0);
-  const inside = tracks.filter(mayBeInside).length;
+  const redSOf = (id: string) => previous.groups.find(({ group }) => group === id)?.redS ?? 0;
+  const inside = tracks.filter(mayBeInside).map((track) => listGroupsInside(track, redSOf));
   return { waits: [], waitsInside: [], tracks, lanes: occupied, firsts, arrived, inside };
 };
 

@@ -90,18 +90,18 @@ interface Observation extends LoopUpdate {
 
 /**
  * Returns the state after one sensor update, the detected and estimated vehicles on the lanes, and
- * the estimated vehicles inside the intersection.
+ * the signal groups of the estimated vehicles inside the intersection.
  */
 export const estimateUnseenDemand = (
   intersection: Intersection,
   previous: UnseenDemand,
   observation: Observation,
-): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes']; inside: number } => {
+): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes']; inside: string[] } => {
   const { read, lamps, estimator, recalled, unfed } = observation;
   const { stepS } = read;
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive')
-    return { unseen: initialUnseenDemand, lanes: observation.detected, inside: 0 };
+    return { unseen: initialUnseenDemand, lanes: observation.detected, inside: [] };
   const step = { lamps, estimator, stepS };
   const loops = updateLoopActivity(previous.loops, observation);
   const loopLanes = listLoopLanes(intersection, loops, observation);

@@ -16,12 +16,12 @@ const CLEARING_S = 3;
 /** At a lower undetected flow (36 vehicles an hour), a green rarely ends with a waiting vehicle. */
 const FLOW_PER_S_MIN = 0.01;
 
-/** Returns the turns after one sensor update, and the number of those that are still clearing. */
+/** Returns the turns after one sensor update, and the signal groups that are still clearing. */
 export const advanceUnseenTurns = (
   { opposing = [] }: Pick<Intersection, 'opposing'>,
   previous: UnseenTurns,
   { flows, lamps, stepS }: { flows: readonly UnseenFlow[]; lamps: Lamps; stepS: number },
-): { turns: UnseenTurns; inside: number } => {
+): { turns: UnseenTurns; inside: string[] } => {
   const remainingS = (group: string): number => {
     const lamp = lamps[group] ?? 'red';
     if (lamp === 'green' || unseenFlowOf(flows, group) < FLOW_PER_S_MIN) return 0;
@@ -32,5 +32,6 @@ export const advanceUnseenTurns = (
     .sort()
     .map((group) => [group, remainingS(group)] as const)
     .filter(([, seconds]) => seconds > 0);
-  return { turns, inside: turns.filter(([group]) => lamps[group] !== 'greenPermissive').length };
+  const inside = turns.flatMap(([group]) => (lamps[group] === 'greenPermissive' ? [] : group));
+  return { turns, inside };
 };

@@ -916,6 +916,8 @@ export const facts = {
     competing: Type.Optional(Type.Array(text)),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,
+    /** The signal groups that the vehicles `inside` may belong to. Absent if that is unknown. */
+    insideGroups: Type.Optional(Type.Array(text)),
     stuck: Type.Array(text),
     barred: Type.Array(text),
     overdue: Type.Array(text),

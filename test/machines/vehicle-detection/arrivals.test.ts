@@ -72,7 +72,7 @@ describe('the traffic estimate', () => {
     runner.send(
       read(car('in', 0, { place: 'inside' }), car('out', 0, { place: 'inside', speedMps: 9 })),
     );
-    expect(expected(runner)).toMatchObject({ inside: 1, lanes: [] });
+    expect(expected(runner)).toMatchObject({ inside: 1, insideGroups: ['a'], lanes: [] });
   });
 
   test('counts a vehicle that was held up inside the junction until it has accelerated', () => {

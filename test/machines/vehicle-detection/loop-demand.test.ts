@@ -174,9 +174,12 @@ test('a lane that most vehicles enter after its advance loop gets a queue from i
 
 describe('a vehicle that entered on a permissive green', () => {
   const lanes = ['a', 'b'].map((id) => ({ id, speedMps: 13.9, approach: id }));
-  const insideAfter = (oncomingAt: (second: number) => Values) => {
+  const insideAfter = (
+    oncomingAt: (second: number) => Values,
+    yields: [string, string][] = [['a', 'b']],
+  ) => {
     const lamps: Lamps = { a: 'greenPermissive', b: 'green' };
-    return new Street({ ...junction, lanes })
+    return new Street({ ...junction, lanes, yields })
       .run(1, lamps, () => [loop('a', stream(0, 2)), loop('b', EMPTY)])
       .run(12, lamps, (second) => [loop('a', EMPTY), loop('b', oncomingAt(second))])
       .run(2, { a: 'red', b: 'red' }, () => [loop('a', EMPTY), loop('b', EMPTY)]).expected.inside;
@@ -184,6 +187,10 @@ describe('a vehicle that entered on a permissive green', () => {
 
   test('may still be inside after oncoming traffic without a gap', () => {
     expect(insideAfter((second) => stream(second, 2))).toBe(1);
+  });
+
+  test('has left if it does not yield to that traffic', () => {
+    expect(insideAfter((second) => stream(second, 2), [])).toBe(0);
   });
 
   test('has left if there was a gap', () => {

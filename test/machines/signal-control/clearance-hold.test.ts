@@ -1,0 +1,44 @@
+/** The next green waits only for vehicles inside the intersection that conflict with it. */
+import { expect, test } from 'vitest';
+import { delayForClearance } from '../../../machines/signal-control/clearance-hold.ts';
+import { controllerStateOf } from '../../../machines/signal-control/phases-context.ts';
+import { changeStage, startStage } from '../../../machines/signal-control/stage-change.ts';
+import type { Stage } from '../../../protocol/district/district.ts';
+import { fromStages, vehicles } from './dual-ring.ts';
+import { startController } from './two-stage-intersection.ts';
+
+const intersection = fromStages(
+  ['far', 'near', 'side', 'apart', 'turn', 'slip'].map((id) => vehicles(id)),
+  { stages: ['far+near+apart+(turn)+(slip)', 'far+side+(slip)'] },
+  { conflicts: [['near', 'side']] },
+);
+
+const isHeldFor = (insideGroups: string[] | undefined): boolean => {
+  const [from, to] = intersection.stages as [Stage, Stage];
+  const { next } = changeStage(intersection, startStage(intersection, from, 0), to, {
+    atMs: 20_000,
+  });
+  const at = next.fromMs - 500;
+  const state = controllerStateOf(startController(intersection).snapshot.context, at);
+  if (!state) throw new Error('the controller has no intersection');
+  const update = { inside: 1, stepS: 1, at, ...(insideGroups && { insideGroups }) };
+  return delayForClearance(state, { ...next, untilMs: next.fromMs + 5000 }, update) !== null;
+};
+
+test.each([
+  ['a conflicting group', ['near']],
+  ['one of two groups, of which one conflicts', ['far', 'near']],
+  ['a permissive turn that has ended', ['turn']],
+  ['a group that the file does not have', ['tram']],
+  ['an unknown group', undefined],
+])('the next green waits for a vehicle of %s', (_, groups) => {
+  expect(isHeldFor(groups)).toBe(true);
+});
+
+test.each([
+  ['a protected green that continues', ['far']],
+  ['a permissive green that continues and yields to no starting group', ['slip']],
+  ['a green that has ended and conflicts with no starting group', ['apart']],
+])('the next green does not wait for a vehicle of %s', (_, groups) => {
+  expect(isHeldFor(groups)).toBe(false);
+});
