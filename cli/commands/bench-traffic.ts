@@ -23,6 +23,7 @@ import {
   assertComparable,
   districtOption,
   lightsOption,
+  newPhasingOption,
   summariseDistrictOptions,
   toDistrictOptions,
 } from '../options/district-options.ts';
@@ -45,7 +46,7 @@ import {
 } from '../options/request-options.ts';
 import { parseSense, senseOption } from '../options/sense-option.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
-import { formatAsFiled, formatTimeSetting } from '../output/drive-text.ts';
+import { formatImportSettings, formatTimeSetting } from '../output/drive-text.ts';
 
 const ALL_CONTROLS: readonly AnyControl[] = [...BASELINE_CONTROLS, ...DRIVE_CONTROLS];
 const DEFAULT_CONTROLS: readonly AnyControl[] = [
@@ -144,6 +145,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   )
   .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
   .addOption(asFiledOption())
+  .addOption(newPhasingOption())
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
@@ -275,6 +277,6 @@ const formatCaption = (settings: ReturnType<typeof summariseSettings>): string =
   return (
     `amber ${formatTimeSetting(amberS)}${overrides.join('')}, red clearance ` +
     `${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}` +
-    formatAsFiled(settings)
+    formatImportSettings(settings)
   );
 };

@@ -35,6 +35,7 @@ import {
   assertComparable,
   districtOption,
   lightsOption,
+  newPhasingOption,
   summariseDistrictOptions,
   toDistrictOptions,
 } from '../options/district-options.ts';
@@ -132,6 +133,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   )
   .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
   .addOption(asFiledOption())
+  .addOption(newPhasingOption())
   .option(
     '--teleport <seconds>',
     'time after which SUMO teleports stuck vehicles; 0 disables teleporting',

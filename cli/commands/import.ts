@@ -29,6 +29,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { type ImportResult, isCity } from '../../runtime/import/import-result.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
+import { newPhasingOption } from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { reachOption } from '../options/options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
@@ -47,6 +48,7 @@ export interface ImportArguments extends TimingWarningOptions {
   readonly redClearance?: string;
   readonly minGreen?: string;
   readonly asFiled?: boolean;
+  readonly newPhasing?: boolean;
   readonly json?: boolean;
   readonly reach?: string;
   readonly plan?: string;
@@ -78,6 +80,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     'keep the network’s pedestrian clearance times, even if they are too short to cross ' +
       'at walking speed',
   )
+  .addOption(newPhasingOption())
   .addOption(reachOption())
   .option('--plan <id>', 'import only this Synchro timing plan (default: all)')
   .option('--json', 'print the summary as JSON')
@@ -145,7 +148,7 @@ export const runImport = async (
  */
 const importFile = async (
   file: string,
-  { name, reach, plan, planFiles = [] }: ImportArguments,
+  { name, reach, plan, planFiles = [], newPhasing }: ImportArguments,
   times: SumoImportOptions,
 ): Promise<ImportResult> => {
   assertPlanOptions({ plan, planFiles });
@@ -156,6 +159,7 @@ const importFile = async (
           'remove --amber, --red-clearance, --min-green and --as-filed',
       );
     }
+    if (newPhasing) throw new OperatorError(`${file} defines its own phases; remove --new-phasing`);
     return importSynchro(file, { name, plan, planFiles });
   }
   if (planFiles.length > 0) throw notUtdfError(file);
@@ -164,7 +168,7 @@ const importFile = async (
       `--plan requires a Synchro file, but ${file} is not one; remove the option`,
     );
   }
-  return importSumo(file, { ...times, name, rootDirectory: reach });
+  return importSumo(file, { ...times, name, rootDirectory: reach, allowNewPhasing: newPhasing });
 };
 
 /**

@@ -11,11 +11,18 @@ interface DistrictArguments {
   readonly district?: string;
   readonly lights?: readonly string[];
   readonly asFiled?: true;
+  readonly newPhasing?: true;
 }
 
 type DistrictOptions = Pick<
   DriveOptions,
-  'districtFile' | 'lights' | 'control' | 'redClearanceS' | 'minGreenS' | 'keepClearanceTimes'
+  | 'districtFile'
+  | 'lights'
+  | 'control'
+  | 'redClearanceS'
+  | 'minGreenS'
+  | 'keepClearanceTimes'
+  | 'allowNewPhasing'
 >;
 
 export const districtOption = (): Option =>
@@ -38,19 +45,26 @@ export const asFiledOption = (): Option =>
       'that a comparison with the existing program has equal conditions',
   );
 
+export const newPhasingOption = (): Option =>
+  new Option(
+    '--new-phasing',
+    'let adaptive control protect movements that the network’s programs only permit, as if the ' +
+      'street had arrows for them',
+  );
+
 const isGiven = (command: Command, name: string): boolean =>
   ![undefined, 'default'].includes(command.getOptionValueSource(name));
 
 /** Returns the library's options. With a district file, the command's defaults do not apply. */
 export const toDistrictOptions = (command: Command): DistrictOptions => {
-  const { district, lights, asFiled: keepClearanceTimes } = command.opts<DistrictArguments>();
-  if (district === undefined) return { lights, keepClearanceTimes };
+  const { district, lights, asFiled, newPhasing } = command.opts<DistrictArguments>();
+  const common = { lights, keepClearanceTimes: asFiled, allowNewPhasing: newPhasing };
+  if (district === undefined) return common;
   const given = (name: string) =>
     isGiven(command, name) ? command.getOptionValue(name) : undefined;
   return {
     districtFile: district,
-    lights,
-    keepClearanceTimes,
+    ...common,
     control: given('control'),
     redClearanceS: given('redClearance'),
     minGreenS: given('minGreen'),
@@ -59,7 +73,7 @@ export const toDistrictOptions = (command: Command): DistrictOptions => {
 
 /** Returns the settings to print with the results, where they differ from those of a plain run. */
 export const summariseDistrictOptions = (command: Command) => {
-  const { district, lights, asFiled } = command.opts<DistrictArguments>();
+  const { district, lights, asFiled, newPhasing } = command.opts<DistrictArguments>();
   const hasOwnControl = command.getOptionValueSource('control') === 'default';
   return {
     ...(district !== undefined && {
@@ -71,6 +85,7 @@ export const summariseDistrictOptions = (command: Command) => {
     }),
     ...(lights && { lights }),
     ...(asFiled && { asFiled }),
+    ...(newPhasing && { newPhasing }),
   };
 };
 

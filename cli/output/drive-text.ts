@@ -32,10 +32,15 @@ interface DistrictSettings {
   readonly minGreenS: number | string;
   readonly lights?: readonly string[];
   readonly asFiled?: true;
+  readonly newPhasing?: true;
 }
 
-export const formatAsFiled = ({ asFiled }: Pick<DistrictSettings, 'asFiled'>): string =>
-  asFiled ? ', pedestrian clearance and minimum red as in the network' : '';
+export const formatImportSettings = ({
+  asFiled,
+  newPhasing,
+}: Pick<DistrictSettings, 'asFiled' | 'newPhasing'>): string =>
+  (asFiled ? ', pedestrian clearance and minimum red as in the network' : '') +
+  (newPhasing ? ', new phasing' : '');
 
 export const formatTimeSetting = (seconds: number | string): string =>
   typeof seconds === 'number' ? `${seconds} s` : `from the ${seconds}`;
@@ -97,7 +102,7 @@ export const formatDriveOutcome = (
   return [
     `${controlName}${weighing}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
       `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}` +
-      formatAsFiled(settings),
+      formatImportSettings(settings),
     ...(settings.lights ? [`controlled lights: ${settings.lights.join(', ')}`] : []),
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,

@@ -50,6 +50,7 @@ export const describeControl = (
       (options.keepClearanceTimes || options.control === 'fixed'
         ? 'As in the network'
         : 'Lengthened where too short, but not in the existing program'),
+    Phasing: options.allowNewPhasing && 'May protect turns that the existing program only permits',
     Detection: `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`,
     'Controlled lights': options.lights?.join(', '),
     Controller: options.controller,

@@ -52,6 +52,11 @@ export interface DriveOptions extends RequestOptions {
    */
   readonly keepClearanceTimes?: boolean | undefined;
   /**
+   * Lets adaptive control give a protected green to movements that the programs only permit, as if
+   * the street had arrows for them. Default: false.
+   */
+  readonly allowNewPhasing?: boolean | undefined;
+  /**
    * The time that a vehicle may be stuck before SUMO teleports it; 0 disables this. Default: 300.
    */
   readonly teleportAfterS?: number | undefined;

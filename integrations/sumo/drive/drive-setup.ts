@@ -40,6 +40,7 @@ export const prepareDrive = async (
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
     asFiled: options.keepClearanceTimes,
+    allowsNewPhasing: options.allowNewPhasing,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
   };
   const imported = importScenarioDistrict(

@@ -31,6 +31,7 @@ export interface SignalSettings {
   readonly redClearance: number | 'network';
   readonly minGreen: number;
   readonly asFiled?: boolean | undefined;
+  readonly allowsNewPhasing?: boolean | undefined;
   readonly forecasts: boolean;
 }
 
@@ -82,17 +83,15 @@ export const importScenarioDistrict = (
   return alignWithScenario({ ...district, intersections }, scenario.beginS);
 };
 
-const importWithSettings = (
-  scenario: Scenario,
-  { control, sensing, amber, redClearance: clearance, minGreen, asFiled }: SignalSettings,
-  lightsMax: number,
-) => {
+const importWithSettings = (scenario: Scenario, settings: SignalSettings, lightsMax: number) => {
+  const { control, sensing, amber, redClearance: clearance, minGreen, asFiled } = settings;
   // These modes start from the program, whose greens may be shorter than the default minimum.
   const runsProgram = control === 'fixed' || control === 'coordinated';
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
     ...((asFiled || control === 'fixed') && { asFiled: true }),
     ...((!runsProgram || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
+    ...(settings.allowsNewPhasing && { allowsNewPhasing: true }),
   };
   // Simulated loops also lie inside the junction before a very short lane, so they need no recall.
   const skipsRecall = control === 'fixed' || sensing === 'vehicles' || sensing === 'loops';
@@ -114,6 +113,7 @@ const IMPORT_OPTIONS = [
   ['redClearanceS', '--red-clearance'],
   ['minGreenS', '--min-green'],
   ['keepClearanceTimes', '--as-filed'],
+  ['allowNewPhasing', '--new-phasing'],
 ] as const;
 
 const loadDistrictFile = (
@@ -125,7 +125,7 @@ const loadDistrictFile = (
   if (ignored.length > 0) {
     const flags = ignored.map(([, flag]) => flag).join(' and ');
     throw new OperatorError(
-      `${flags} cannot be used with --district, because ${file} sets the signal times; ` +
+      `${flags} cannot be used with --district, because ${file} sets the signal times and stages; ` +
         `edit the file, or create it with greenwave import and ${flags}`,
     );
   }

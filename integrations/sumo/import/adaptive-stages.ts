@@ -3,6 +3,8 @@
  * Automatically generated programs serve few movements at a time: for example two left turns, with
  * red for all compatible movements. A stage generated here contains as many compatible signal
  * groups as possible.
+ * A group that the program only ever permits stays permissive, because the street may have no arrow
+ * for it, unless the user asks for new phasing.
  * Pedestrian greens are never added to a stage, because they lengthen the transition by the
  * crossing time. A permissive turn is never green beside its own red through signal, because only a
  * flashing yellow arrow could display that.
@@ -38,6 +40,7 @@ export const generateAdaptiveStages = (
   { light, groups, pairs }: GroupedLight,
   stages: readonly Stage[],
   edges: SumoNetwork['edges'],
+  { allowsNewPhasing = false } = {},
 ): Stage[] => {
   const table = conflictsOf(pairs);
   const vehicleGroups = groups
@@ -46,7 +49,11 @@ export const generateAdaptiveStages = (
   const permissiveOnly = new Set(
     groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id),
   );
-  const protectable = vehicleGroups.filter((id) => !permissiveOnly.has(id));
+  const protectable = vehicleGroups.filter(
+    (id) =>
+      !permissiveOnly.has(id) &&
+      (allowsNewPhasing || stages.some(({ green }) => green.includes(id))),
+  );
   const throughGroups = new Map(
     groups.map((group) => [group.id, findThroughGroups(group, groups)]),
   );

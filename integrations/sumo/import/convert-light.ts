@@ -129,7 +129,7 @@ export const convertLight = (
   const adaptive =
     keepsProgram || windows.length > 0
       ? []
-      : generateAdaptiveStages({ ...grouped, pairs: stagePairs }, stages, edges);
+      : generateAdaptiveStages({ ...grouped, pairs: stagePairs }, stages, edges, options);
   const [x, y] = light.position;
   const description = {
     position: [roundToHundredths(x), roundToHundredths(y)] as [number, number],

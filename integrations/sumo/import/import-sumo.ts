@@ -31,6 +31,11 @@ export interface SumoImportOptions {
    * cross. Default: false.
    */
   readonly keepClearanceTimes?: boolean | undefined;
+  /**
+   * Lets adaptive control give a protected green to movements that the programs only permit, as if
+   * the street had arrows for them. Default: false.
+   */
+  readonly allowNewPhasing?: boolean | undefined;
   /** The directory that all files of a scenario must be in. Default: the scenario's directory. */
   readonly rootDirectory?: string | undefined;
 }
@@ -75,6 +80,7 @@ export const importSumo = async (
       ...(redClearanceS !== undefined && { redClearanceS }),
       ...(minGreenS !== undefined && { minGreenS }),
       ...(options.keepClearanceTimes && { asFiled: true }),
+      ...(options.allowNewPhasing && { allowsNewPhasing: true }),
     }),
   );
   return validateImport(file, imported);

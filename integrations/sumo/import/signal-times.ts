@@ -26,6 +26,8 @@ export interface TimingOverrides {
    * can run unchanged: its shortest yellow and red, and its pedestrian clearance.
    */
   readonly asFiled?: boolean;
+  /** If true, additional stages may protect a movement that the program only ever permits. */
+  readonly allowsNewPhasing?: boolean;
 }
 
 type Times = Pick<

@@ -204,7 +204,8 @@ const endsOnlyPedestrianGreens = (
 
 /**
  * Generates stages for the signal groups that no stage serves. Each new stage includes as many
- * compatible signal groups as possible, and unserved groups are added first.
+ * compatible signal groups as possible, and unserved groups are added first. It protects no group
+ * that the program only permits.
  */
 const generateMissingStages = (
   { light, groups, pairs }: GroupedLight,
@@ -217,11 +218,13 @@ const generateMissingStages = (
     groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id),
   );
   const generated: Stage[] = [];
+  const isProtected = (id: string) =>
+    [...stages, ...generated].some(({ green }) => green.includes(id));
   for (const id of usable) {
     if (served.has(id)) continue;
     const green = [id];
     const unserved = usable.filter((other) => !served.has(other));
-    for (const other of [...unserved, ...usable]) {
+    for (const other of [...unserved, ...usable.filter(isProtected)]) {
       const fits = green.every((lit) => lit !== other && table.allows(lit, false, other, false));
       if (fits) green.push(other);
     }

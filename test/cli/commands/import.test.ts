@@ -167,6 +167,7 @@ describe('greenwave import', () => {
       '--red-clearance',
       '--min-green',
       '--as-filed',
+      '--new-phasing',
       '--scenario-root',
       '--plan',
       '--json',

@@ -9,12 +9,12 @@ import type { Intersection } from '../../../../protocol/district/district.ts';
 import { importText, twoLights } from '../read-fixture.ts';
 
 const importIntersections = async (): Promise<readonly Intersection[]> => {
-  const { district } = await importText(twoLights, {});
+  const { district } = await importText(twoLights, { allowsNewPhasing: true });
   expect(checkDistrict(district)).toHaveProperty('district');
   return district.intersections;
 };
 
-test('every pair of compatible vehicle groups has a stage in which both have a protected green', async () => {
+test('with new phasing, every pair of compatible vehicle groups has a stage in which both have a protected green', async () => {
   for (const { id, groups, stages, adaptiveStages = [], ...pairs } of await importIntersections()) {
     const table = conflictsOf(pairs);
     const all = [...stages, ...adaptiveStages];
@@ -112,8 +112,8 @@ const crossing = (): { light: GroupedLight; edges: Map<string, SumoEdge> } => {
 test('no stage combines movements of crossing streets, even if they are compatible', () => {
   const { light, edges } = crossing();
   const through = { id: 's1', green: ['N-s', 'S-s'] };
-  const stages = generateAdaptiveStages(light, [through], edges).map(({ green }) =>
-    [...green].sort(),
+  const stages = generateAdaptiveStages(light, [through], edges, { allowsNewPhasing: true }).map(
+    ({ green }) => [...green].sort(),
   );
   expect(stages).toEqual([
     ['N-l', 'N-s'],
@@ -122,6 +122,25 @@ test('no stage combines movements of crossing streets, even if they are compatib
     ['E-s', 'W-s'],
     ['E-l', 'W-l'],
     ['S-l', 'S-s'],
+    ['W-l', 'W-s'],
+  ]);
+});
+
+test('a turn that the program only permits gets no protected green, and other combinations stay', () => {
+  const { light, edges } = crossing();
+  const yields: [string, string][] = [
+    ['N-l', 'S-s'],
+    ['S-l', 'N-s'],
+  ];
+  const program = [
+    { id: 's1', green: ['N-s', 'S-s'], permissive: ['N-l', 'S-l'] },
+    { id: 's2', green: ['E-l', 'W-l'] },
+    { id: 's3', green: ['E-s', 'W-s'] },
+  ];
+  const permitting = { ...light, pairs: { ...light.pairs, yields } };
+  const stages = generateAdaptiveStages(permitting, program, edges);
+  expect(stages.map(({ green }) => [...green].sort())).toEqual([
+    ['E-l', 'E-s'],
     ['W-l', 'W-s'],
   ]);
 });

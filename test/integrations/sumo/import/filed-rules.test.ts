@@ -319,11 +319,14 @@ describe('stated rules', () => {
   });
 
   test('no adaptive stage has a permissive turn beside its own red through signal', async () => {
-    const { adaptiveStages = [] } = await importSketch({
-      links: [...CROSSROADS.links, 'E>S l'],
-      foes: [...CROSSROADS.foes, '4>0', '3>4'],
-      program: '20 GgGrg, 3 yyyry, 10 rrGrG, 3 rryry, 20 rrrGr, 3 rrryr',
-    });
+    const { adaptiveStages = [] } = await importSketch(
+      {
+        links: [...CROSSROADS.links, 'E>S l'],
+        foes: [...CROSSROADS.foes, '4>0', '3>4'],
+        program: '20 GgGrg, 3 yyyry, 10 rrGrG, 3 rryry, 20 rrrGr, 3 rrryr',
+      },
+      { allowsNewPhasing: true },
+    );
     expect(adaptiveStages.length).toBeGreaterThan(0);
     for (const stage of adaptiveStages) {
       for (const turn of stage.permissive ?? []) {
