@@ -10,6 +10,7 @@ import { type BusEvent, REPORTED_ORDERS_MAX } from '../protocol/cluster/event.ts
 import { intersectionOf } from '../protocol/district/queries.ts';
 import { watchClocks } from './clock-alarms.ts';
 import { watchCommits } from './commit-alarm.ts';
+import { watchRevokedKeys } from './key-alarms.ts';
 import { watchMerges } from './merge-alarms.ts';
 import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
@@ -113,6 +114,7 @@ export const createStatusResponder = (
   if (!options.isObserver) {
     watchClocks(wiring, options, alarms);
     watchCommits(wiring, options, alarms);
+    watchRevokedKeys(wiring, options, alarms);
     watchRoster(wiring, options, alarms);
     watchMerges(wiring, alarms);
     wiring.watch((emitted) => {

@@ -35,17 +35,21 @@ export const removeDurably = async (file: string): Promise<void> => {
   }
 };
 
-/** Replaces a file atomically without blocking, and creates its directory if necessary. */
-export const replaceFile = async (file: string, text: string): Promise<void> => {
+/**
+ * Replaces a file atomically without blocking, and creates its directory if necessary.
+ *
+ * @param suffix Names the draft. Processes that may write the same file need different ones.
+ */
+export const replaceFile = async (file: string, text: string, suffix = '.draft'): Promise<void> => {
   await createDirectory(dirname(file));
-  const draft = await open(`${file}.draft`, 'w');
+  const draft = await open(`${file}${suffix}`, 'w');
   try {
     await draft.writeFile(text);
     await draft.sync();
   } finally {
     await draft.close();
   }
-  await renameWithRetry(`${file}.draft`, file);
+  await renameWithRetry(`${file}${suffix}`, file);
   await syncDirectory(dirname(file));
 };
 

@@ -25,6 +25,7 @@ import { enrolmentMachine } from './description/enrolment.ts';
 import { reloadMachine } from './description/reload.ts';
 import { DISTRICT_WAIT_MS, startupMachine } from './description/startup.ts';
 import { fallbackMachine } from './fallback/fallback.ts';
+import { keysMachine } from './keys/keys.ts';
 import { detectorMachine } from './membership/detector.ts';
 import { genesisMachine } from './membership/genesis.ts';
 import { membershipMachine } from './membership/membership.ts';
@@ -71,6 +72,7 @@ export const concerns = {
   mode: modeMachine,
   phases: phasesMachine,
   witness: witnessMachine,
+  keys: keysMachine,
 } as const;
 
 /**
@@ -383,6 +385,11 @@ export const nodeMachine = setup({
           }),
         },
         { src: 'witness', systemId: 'witness', input: ({ context }) => intersectionInput(context) },
+        {
+          src: 'keys',
+          systemId: 'keys',
+          input: ({ context: { id, district } }) => ({ id, district }),
+        },
         // The sensors start after every machine that consumes their readings.
         { src: 'sensors', systemId: 'sensors', input: ({ context }) => context },
         // The network actor (`wire`) starts last, because it begins delivering messages

@@ -8,6 +8,8 @@ const ALARM_DESCRIPTIONS: Readonly<Record<AlarmKind, string>> = {
   descriptionUnchecked: 'shows no green until its file has been compared with the district',
   descriptionDiffers: 'has a district file that differs from the district’s description',
   keyFileUnusable: 'cannot restart with its key file',
+  keysNotStored: 'cannot store revocations',
+  revokedKey: 'uses a revoked key',
   driverTooOld: 'has a lamp driver that is too old for the override',
   storeFailed: 'cannot use its store',
   storeSlow: 'has a slow disk',

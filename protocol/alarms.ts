@@ -27,6 +27,10 @@ export const alarmTable = {
   descriptionDiffers: 'urgent',
   /** The node's key file cannot be used, so the node could not start again. */
   keyFileUnusable: 'urgent',
+  /** The node cannot store grants and revocations, so a restart would forget them. */
+  keysNotStored: 'urgent',
+  /** A process sends messages with a revoked key. */
+  revokedKey: 'passing',
   /** The lamp driver is too old to carry out the active flash or dark override. */
   driverTooOld: 'urgent',
   /** A starting node shows no green, because it cannot compare its file with the district. */

@@ -34,7 +34,9 @@ import {
 import { InspectorStream } from './inspector-client.ts';
 import { isSupervised } from './io/supervision.ts';
 import type { Keyring } from './keys/authentication/keyring.ts';
+import { persistRegistry } from './keys/holders/registry-file.ts';
 import {
+  assertKeyOfNode,
   INSECURE_WARNING,
   isInsecure,
   type KeyOptions,
@@ -202,6 +204,33 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     if (alarm !== undefined) current?.alarms.raise(alarm, message);
   };
   const keyring = loadKeyring(district.name, address, options);
+  /** The problems of files, which outlast an incarnation and its alarms. */
+  const fileAlarms = new Map<AlarmKind, string>();
+  const setFileAlarm = (alarm: AlarmKind, reason: string | undefined) => {
+    if (reason === undefined) {
+      fileAlarms.delete(alarm);
+      current?.alarms.end(alarm);
+    } else {
+      fileAlarms.set(alarm, reason);
+      report(reason, alarm);
+    }
+  };
+  if (keyring) {
+    assertKeyOfNode(keyring, id, options);
+    persistRegistry(keyring, {
+      name: id,
+      report: (problem) => setFileAlarm('keysNotStored', problem),
+      onRecovered: () => setFileAlarm('keysNotStored', undefined),
+    });
+    const checkOwnKey = () => {
+      const reason = `the key of ${id} is revoked, so its peers refuse it: give it a new key file`;
+      const isRevoked = keyring.holder?.isRevoked === true;
+      if (isRevoked !== fileAlarms.has('revokedKey'))
+        setFileAlarm('revokedKey', isRevoked ? reason : undefined);
+    };
+    keyring.records.onChange(checkOwnKey);
+    checkOwnKey();
+  }
   const openStore = createStoreOpener(options.data, report);
   const open: OpenStore = async (previous) =>
     withSlowDiskAlarm(await openStore(previous), options, { node: () => current, report });
@@ -221,17 +250,6 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     options.data === undefined || isSupervised() ? undefined : checkStoreLocation(options.data);
   if (locationWarning !== undefined) report(locationWarning);
   if (isInsecure(address, options)) report(INSECURE_WARNING);
-  /** The problems of files, which outlast an incarnation and its alarms. */
-  const fileAlarms = new Map<AlarmKind, string>();
-  const setFileAlarm = (alarm: AlarmKind, reason: string | undefined) => {
-    if (reason === undefined) {
-      fileAlarms.delete(alarm);
-      current?.alarms.end(alarm);
-    } else {
-      fileAlarms.set(alarm, reason);
-      report(reason, alarm);
-    }
-  };
   if (options.fileProblem !== undefined) fileAlarms.set('descriptionDiffers', options.fileProblem);
   const unwatchKeys = watchKeys(keyring, options, report, (problem) =>
     setFileAlarm(

@@ -54,6 +54,7 @@ export const CLUSTER_MACHINES = [
   'machines/membership/genesis.ts',
   'machines/consensus/election.ts',
   'machines/consensus/progress.ts',
+  'machines/keys/keys.ts',
 ];
 
 /**
@@ -61,4 +62,4 @@ export const CLUSTER_MACHINES = [
  * `protocol/cluster/` declare every event, and `timing.ts` holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|consensus|membership)\/|protocol\/(digest|district\/timing|cluster\/(cluster-name|event|incarnation|log-commands|timing-change))\.ts$)/;
+  /^(machines\/(collections|consensus|keys|membership)\/|protocol\/(digest|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|timing-change))\.ts$)/;

@@ -7,6 +7,7 @@
 import type { NodeInput } from '../../machines/node.ts';
 import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import { type Command, isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
@@ -29,6 +30,7 @@ import { RateLimit, TokenBucket } from './rate-limit.ts';
 import type { RejectionLog } from './rejection-log.ts';
 import { isChallengeOrProof, messageAs, ReplayCheck } from './replay-check.ts';
 import { SeenMacs } from './seen-macs.ts';
+import { findSenderViolation } from './sender-rules.ts';
 
 /**
  * The rate of duplicate messages that is considered normal, because networks duplicate datagrams.
@@ -53,6 +55,8 @@ export interface AdmissionOptions {
   readonly decode: (bytes: Uint8Array) => Decoded;
   readonly rejections: RejectionLog;
   readonly now: () => number;
+  /** Returns the district's Unix time, by which keys expire. */
+  readonly wallMs?: () => number;
   /** Returns the index of the last entry in the node's log. */
   readonly getLastLogIndex: () => number;
   /**
@@ -64,6 +68,9 @@ export interface AdmissionOptions {
     | undefined;
   /** Called when a message is found to be a duplicate after it has been decoded. */
   readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
+  /** Called when a message is signed with a key of this district whose grant is unknown. */
+  readonly onUnknownKey?: () => void;
+  readonly onRevokedKey?: (name: string, host: string) => void;
 }
 
 /** An accepted message and its sender's message counter. */
@@ -138,7 +145,8 @@ export class Admission {
       return undefined;
     }
     const { message, counter, timestamp } = decoded;
-    if (!this.#isRelevant(message)) return undefined;
+    // The sender comes first, or one key could exhaust the counters and the rate limit of another.
+    if (!this.#isRelevant(message) || !this.#isRightSender(message, author)) return undefined;
     const freshness = this.#replayCheck.check(decoded, origin);
     if (freshness === 'repeated') this.#handleDuplicate(message, counter, origin);
     if (freshness === 'unproven') this.#rejectUnproven(message);
@@ -173,6 +181,8 @@ export class Admission {
       this.#seenMacs.add(bytes);
       return opened;
     }
+    if (opened.fault === 'no grant') this.#options.onUnknownKey?.();
+    if (opened.holder) this.#options.onRevokedKey?.(opened.holder.name, source);
     const detail = () => AUTHENTICATION_FAULT_TEXTS[opened.fault];
     rejections.add({ why: opened.fault, source, detail });
     return undefined;
@@ -237,6 +247,19 @@ export class Admission {
     return message.incarnation !== node.incarnation || isOtherStore;
   }
 
+  #isRightSender(message: ReceivedMessage, { holder }: Authorship): boolean {
+    const records = this.#options.keyed?.seal.records;
+    if (!holder || !records) return true;
+    const problem = findSenderViolation(messageAs(message), holder, (id) => records.isBoard(id));
+    if (problem === undefined) return true;
+    this.#options.rejections.add({
+      why: 'wrong sender',
+      source: holder.name,
+      detail: () => problem,
+    });
+    return false;
+  }
+
   #exceedsRate({ from, type }: ReceivedMessage): boolean {
     if (this.#rateLimit.allows(from, type)) return false;
     const detail = () => `${from} exceeded the rate limit: dropped one ${type}`;
@@ -285,10 +308,14 @@ export class Admission {
    * Checks the sender's permissions. If operators have their own key, some commands require that
    * key.
    */
-  #isPermitted(message: ReceivedMessage, { by, limits }: Authorship): boolean {
-    const { keyed, rejections } = this.#options;
-    if ((by === 'operator' && !limits) || !keyed?.seal.hasOperators) return true;
-    const denialReason = findDenialReason(message, keyed.seal, limits);
+  #isPermitted(message: ReceivedMessage, { by, limits, holder }: Authorship): boolean {
+    const { keyed, rejections, wallMs = Date.now } = this.#options;
+    if ((by === 'operator' && !limits) || !keyed) return true;
+    if (!holder && !keyed.seal.hasOperators) return true;
+    const isCommand = message.type === 'replica.propose' || message.type === 'node.acknowledge';
+    const denialReason =
+      (isCommand && holder ? findKeyProblem(holder, wallMs()) : undefined) ??
+      findDenialReason(message, keyed.seal, limits, holder);
     if (denialReason === undefined) return true;
     rejections.add({ why: 'no operator', source: message.from, detail: () => denialReason });
     return false;
@@ -305,6 +332,7 @@ const findDenialReason = (
   message: ReceivedMessage,
   seal: MessageAuthenticator,
   limits?: OperatorLimits,
+  holder?: Holder,
 ): string | undefined => {
   const checkLimits = (command?: Command) =>
     limits && seal.objection ? seal.objection(limits, command) : RESTRICTED_KEYS_UNSUPPORTED;
@@ -313,6 +341,10 @@ const findDenialReason = (
   }
   if (message.type !== 'replica.propose') return undefined;
   const { command } = messageAs<'replica.propose'>(message);
-  if (!isOperatorCommand(command)) return undefined;
+  if (!isOperatorCommand(command)) {
+    // A node ends a preemption without a permission, but a person or a gateway needs it.
+    const isDenied = holder && limits && !limits.commands.includes('preempt');
+    return isDenied ? `this key may not issue ${command.kind}` : undefined;
+  }
   return limits ? checkLimits(command) : `${command.kind} requires the operator’s key`;
 };

@@ -19,7 +19,10 @@ import {
   type Send,
 } from '../../protocol/cluster/event.ts';
 import { isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
-import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import type {
+  Authorship,
+  MessageAuthenticator,
+} from '../../protocol/cluster/message-authentication.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,
@@ -37,8 +40,11 @@ import { Admission, type ReceivedMessage } from './admission.ts';
 import { stampCommand } from './command-audit.ts';
 import { listUnverified, signCommand } from './command-signature.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
+import { Introducer } from './introducer.ts';
 import { isHighPriority } from './message-priority.ts';
+import { answerFetch, buildFetch } from './record-transfer.ts';
 import { RejectionLog, ReportLimit } from './rejection-log.ts';
+import { mayObserverSend } from './sender-rules.ts';
 
 /** The event types that the network actor handles. */
 export const wireEvents = [
@@ -49,6 +55,7 @@ export const wireEvents = [
   'genesis.formed',
   'election.advanced',
   'storage.reset',
+  'keys.differ',
 ] as const;
 
 /**
@@ -67,33 +74,6 @@ const LOAD_TIMEOUT_MS = 200;
  * expensive.
  */
 const LOAD_PEERS_MAX = 16;
-/**
- * The message types that an observer may send. An observer is not a cluster member, but it may
- * fetch the replicated state, request the cluster time, propose commands and forward traffic
- * forecasts from other districts. None of these messages counts towards a quorum.
- */
-const OBSERVER_MESSAGES: ReadonlySet<string> = new Set([
-  'wire.challenge',
-  'wire.proof',
-  'membership.announce',
-  'membership.contract',
-  'replica.fetch',
-  'replica.nack',
-  'replica.propose',
-  'phases.ask',
-  'node.acknowledge',
-  'timekeeper.ask',
-  'arrivals.forecast',
-]);
-
-/**
- * An observer asks to follow another cluster only after its own has lost its leader. An earlier
- * request would take part in the decision about which cluster yields.
- */
-const mayObserverSend = (message: Message): boolean =>
-  message.type === 'merge.ask'
-    ? message.isLeaderless === true
-    : OBSERVER_MESSAGES.has(message.type);
 
 export interface WireOptions {
   readonly transport: Transport;
@@ -150,6 +130,8 @@ class Wire {
   readonly #addresses = new AddressBook();
   readonly #admission: Admission;
   readonly #challenge: FreshnessChallenge | undefined;
+  readonly #introducer: Introducer | undefined;
+  #unwatchRecords: (() => void) | undefined;
   /**
    * The node's most recent membership announcement. The node sends it again after responding to an
    * anti-replay challenge.
@@ -170,6 +152,7 @@ class Wire {
    */
   #isMuted = false;
   readonly #duplicateReports = new ReportLimit();
+  readonly #revokedKeyReports = new ReportLimit();
 
   constructor(node: NodeInput, options: WireOptions) {
     this.#node = node;
@@ -189,6 +172,7 @@ class Wire {
         send: (message) => this.#send({ to: ALL, message }),
         announcement: () => this.#announcement,
       });
+    this.#introducer = seal && new Introducer(seal, clock, (bytes) => this.#port?.sendAll(bytes));
     const keyed = seal && this.#challenge && { seal, proof: this.#challenge };
     const onDuplicate = (message: ReceivedMessage, counter: number) =>
       this.#reportDuplicate(message, counter);
@@ -198,7 +182,13 @@ class Wire {
       rejections,
       keyed,
       onDuplicate,
+      onUnknownKey: () => this.#introducer?.introduce({ isAsking: true }),
+      onRevokedKey: (name, host) => {
+        if (this.#revokedKeyReports.isDue(clock.now()))
+          deliver({ type: 'keys.revokedInUse', name, host });
+      },
       now: clock.now,
+      wallMs: () => options.districtClock?.read().wallMs ?? options.timestamp() * 1000,
       getLastLogIndex: options.getLastLogIndex,
     });
     options.transport
@@ -214,7 +204,9 @@ class Wire {
           return;
         }
         const { host, port: portNumber } = port.address;
+        this.#introducer?.introduce();
         options.deliver({ type: 'wire.opened', host, port: portNumber });
+        this.#watchRecords();
       })
       .catch((error: Error) => options.onFatalError(error.message));
   }
@@ -224,6 +216,7 @@ class Wire {
     else if (event.type === 'genesis.formed') this.#admission.group = event.group;
     else if (event.type === 'election.advanced') this.#admission.onTermEntered(event.term);
     else if (event.type === 'storage.reset') this.#isMuted = true;
+    else if (event.type === 'keys.differ') this.#fetchRecords(event);
     else if (event.type === 'membership.left') this.#admission.onPeerLeft(event.peer);
     else if (event.type === 'membership.sighted' && event.phase === 'observer') {
       this.#addresses.setObserver(event.peer, { host: event.host, port: event.port });
@@ -238,7 +231,43 @@ class Wire {
   close(): void {
     this.#isClosed = true;
     this.#challenge?.close();
+    this.#introducer?.close();
+    this.#unwatchRecords?.();
     void this.#port?.close();
+  }
+
+  #watchRecords(): void {
+    const { seal: { records } = {}, deliver } = this.#options;
+    if (!records) return;
+    let reported = '';
+    const report = () => {
+      const { status } = records;
+      if (JSON.stringify(status) === reported) return;
+      reported = JSON.stringify(status);
+      deliver({ type: 'keys.changed', status });
+    };
+    this.#unwatchRecords = records.onChange(report);
+    report();
+  }
+
+  #fetchRecords({ host, port }: Address): void {
+    const records = this.#options.seal?.records;
+    if (!records || !this.#port) return;
+    const sender = { district: this.#node.district, address: this.#port.address };
+    this.#send({ to: { host, port }, message: buildFetch(records, sender) });
+  }
+
+  /** Handles what a message means for the key records, before any machine receives it. */
+  #exchangeRecords(received: InboundMessage, { holder }: Authorship): void {
+    const records = this.#options.seal?.records;
+    if (!records || !this.#port) return;
+    if (received.type === 'keys.report' && holder) received.key = holder.key;
+    if (received.type === 'keys.ask') records.createKey();
+    if (received.type === 'keys.records') records.add(received.records);
+    if (received.type !== 'keys.fetch') return;
+    const sender = { district: this.#node.district, address: this.#port.address };
+    for (const message of answerFetch(records, received, sender))
+      this.#send({ to: received.reply, message });
   }
 
   #send({ to, message }: Pick<Send, 'to' | 'message'>): void {
@@ -329,6 +358,7 @@ class Wire {
   }
 
   #receive(bytes: Uint8Array, origin: Origin): void {
+    if (this.#introducer?.receive(bytes)) return;
     const at = this.#options.clock.now();
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
@@ -344,6 +374,7 @@ class Wire {
       });
     }
     this.#verifyCommands(received);
+    this.#exchangeRecords(received, author);
     this.#options.deliver(received);
     // Record the timestamp afterwards, because an announcement may add its sender to the members.
     if (timestamp !== undefined) districtClock?.record(message.from, timestamp, at);

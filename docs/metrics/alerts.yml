@@ -22,6 +22,18 @@ groups:
         annotations:
           summary: "The district file of node {{ $labels.node }} differs from the district's description of {{ $labels.intersection }}"
           action: "Restore the file, or approve it: greenwave change {{ $labels.intersection }} FILE"
+      - alert: GreenwaveKeysNotStored
+        expr: greenwave_alarm{alarm="keysNotStored"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} cannot store revocations"
+          action: "Make its state directory writable before the next power cut"
+      - alert: GreenwaveRevokedKey
+        expr: greenwave_alarm{alarm="revokedKey"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} has seen a revoked key in use"
+          action: "Stop the process that uses it, or give it a new key"
       - alert: GreenwaveKeyFileUnusable
         expr: greenwave_alarm{alarm="keyFileUnusable"} == 1
         labels: { severity: critical }

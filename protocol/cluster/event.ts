@@ -25,6 +25,7 @@ import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import { descriptionStatusSchema } from './intersection-change.ts';
+import { hashSchema, keyStatusSchema, RECORD_CHARS_MAX, RECORDS_MAX } from './key-records.ts';
 import type { Command, State } from './log-commands.ts';
 import {
   commandSchema,
@@ -184,6 +185,39 @@ export const messages = {
     payload: Type.Object({
       district: nameSchema,
       nonces: Type.Array(nonceSchema, { minItems: 1, maxItems: NONCES_MAX }),
+    }),
+  },
+  /** Asks every node and gateway for a `keys.report`. */
+  'keys.ask': { scope: 'open', payload: Type.Object({ district: nameSchema }) },
+  /** States which grants and revocations the sender has stored. */
+  'keys.report': {
+    scope: 'open',
+    payload: Type.Object({
+      district: nameSchema,
+      ...addressFields,
+      digest: hashSchema,
+      root: keyStatusSchema.properties.root,
+      key: keyStatusSchema.properties.key,
+      name: keyStatusSchema.properties.name,
+      driver: Type.Optional(hashSchema),
+    }),
+  },
+  /** Requests the grants and revocations that the sender lacks. */
+  'keys.fetch': {
+    scope: 'open',
+    payload: Type.Object({
+      district: nameSchema,
+      reply: addressSchema,
+      has: Type.Array(hashSchema, { maxItems: 2 * RECORDS_MAX }),
+      isReturn: Type.Optional(Type.Boolean()),
+    }),
+  },
+  /** Carries signed grants and revocations. */
+  'keys.records': {
+    scope: 'open',
+    payload: Type.Object({
+      district: nameSchema,
+      records: Type.Array(Type.String({ maxLength: RECORD_CHARS_MAX }), { maxItems: RECORDS_MAX }),
     }),
   },
   /**
@@ -770,6 +804,14 @@ export const facts = {
     counter: count,
     bytes: count,
   }),
+  /** This process has learned or stored key records, or has generated its key. */
+  'keys.changed': Type.Object({ status: keyStatusSchema }),
+  /** The lamp driver has stored the key records with this digest. */
+  'keys.driver': Type.Object({ digest: hashSchema }),
+  /** The process at this address has other key records, so the network actor fetches from it. */
+  'keys.differ': Type.Object(addressFields),
+  /** A message from this host was signed with the revoked key of `name`. */
+  'keys.revokedInUse': Type.Object({ name: text, host: text }),
   /** The write batch with this request id (`ticket`) is durable. */
   'storage.written': Type.Object({ owner: text, ticket: count }),
   /** The store has failed or hangs, so this node can neither vote nor acknowledge entries. */

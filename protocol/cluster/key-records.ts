@@ -99,3 +99,30 @@ export const findKeyProblem = (holder: Holder, nowMs: number): string | undefine
   if (expiresMs === undefined || nowMs < expiresMs) return undefined;
   return `the key of ${name} expired at ${new Date(expiresMs).toISOString()}`;
 };
+
+export const keyStatusSchema = Type.Object({
+  /** The digest of the records that the process knows. */
+  digest: hashSchema,
+  /** The digest of those that it has stored. */
+  stored: hashSchema,
+  root: Type.Optional(keySchema),
+  /** The process's own public key, which has no grant yet during a migration. */
+  key: Type.Optional(keySchema),
+  name: Type.Optional(Type.String({ maxLength: AUDIT_CHARS_MAX })),
+});
+export type KeyStatus = Static<typeof keyStatusSchema>;
+
+/** The verified records of a process, as the network actor exchanges them. */
+export interface RecordSet {
+  /** Each record comes after the one that appoints its issuer. */
+  readonly records: readonly { readonly id: string; readonly text: string }[];
+  readonly status: KeyStatus;
+  /** Adds the valid ones of the records that a sender with a valid key has delivered. */
+  add(texts: readonly string[]): void;
+  /** Returns true if a board with this node id has, or had, a key. */
+  isBoard(id: string): boolean;
+  /** Makes sure that a node or gateway has a key pair that it can announce for the migration. */
+  createKey(): void;
+  /** Calls `listener` when `status` may have changed. Returns a function that ends this. */
+  onChange(listener: () => void): () => void;
+}

@@ -16,7 +16,7 @@
  * multicast.
  */
 
-import type { Holder } from './key-records.ts';
+import type { Holder, RecordSet } from './key-records.ts';
 import type { Command } from './log-commands.ts';
 import type { OperatorLimits } from './operator-limits.ts';
 
@@ -146,6 +146,8 @@ export interface MessageAuthenticator {
     grant?: string,
     options?: VerifyOptions,
   ): Omit<Authorship, 'by'> | undefined;
+  /** The grants and revocations that this process knows. */
+  readonly records?: RecordSet;
   /** Returns the datagrams that carry this holder's grants to processes that lack them. */
   introductions?(isAsking?: boolean): Uint8Array[];
   /** Takes the grant from an introduction. Returns undefined if the bytes are something else. */

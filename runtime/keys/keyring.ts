@@ -7,6 +7,7 @@ import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { type HolderKeySet, Keyring, type KeySet } from './authentication/keyring.ts';
 import { isHolderFile } from './holders/holder-file.ts';
+import { loadStoredRecords } from './holders/registry-file.ts';
 import {
   type AnyKeyFile,
   KEY_FILE_BYTES_MAX,
@@ -30,10 +31,12 @@ export interface KeyOptions {
 export const loadOptionalKeyring = (
   district: string,
   { keyFile }: KeyOptions,
-): Keyring | undefined =>
-  keyFile === undefined
-    ? undefined
-    : new Keyring(district, selectKeys(district, keyFile, readAnyKeyFile(keyFile)));
+): Keyring | undefined => {
+  if (keyFile === undefined) return undefined;
+  const keyring = new Keyring(district, selectKeys(district, keyFile, readAnyKeyFile(keyFile)));
+  loadStoredRecords(keyring);
+  return keyring;
+};
 
 const selectKeys = (district: string, file: string, content: AnyKeyFile): KeySet | HolderKeySet => {
   if (!isHolderFile(content)) return toKeySet(content);
@@ -98,6 +101,15 @@ export const assertOperator = (keyring: Keyring | undefined, { keyFile }: KeyOpt
   throw new OperatorError(
     `this command requires the operator key, but ${file} is a node key file: ` +
       'pass the operator key file with --key-file',
+  );
+};
+
+/** Throws if the key file belongs to another holder than the node, which its peers would refuse. */
+export const assertKeyOfNode = ({ holder }: Keyring, id: string, { keyFile }: KeyOptions): void => {
+  if (!holder || (holder.role === 'board' && holder.name === id)) return;
+  throw new OperatorError(
+    `${keyFile} is the key of ${holder.name} (${holder.role}), but ${id} needs the key of its ` +
+      'own board: create one with greenwave key add',
   );
 };
 

@@ -30,6 +30,7 @@ import type { Contract } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
+import { persistRegistry } from '../keys/holders/registry-file.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
 import { assertOperator, loadKeyring } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
@@ -103,6 +104,7 @@ const startObserver = async (
   const keyring = loadedKeyring ?? loadKeyring(district.name, address, keys);
   if (!onlyWatches) assertOperator(keyring, keys);
   warnIfInsecure(address, keys);
+  if (keyring) persistRegistry(keyring);
   const watchers: ((event: Emitted & { at: number }) => void)[] = onEvent ? [onEvent] : [];
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<never>((_, reject) => {

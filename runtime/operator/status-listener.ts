@@ -4,13 +4,14 @@
  */
 import { realClock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
+import { Introducer } from '../../actors/wire/introducer.ts';
 import { ReplayCheck } from '../../actors/wire/replay-check.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage, Message } from '../../protocol/cluster/event.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type AuthenticationFault,
-  hasMacField,
+  hasProof,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
@@ -48,6 +49,7 @@ export class StatusListener implements Handlers {
   readonly received = new ReceivedStatuses();
   readonly #keyring: Keyring | undefined;
   readonly #challenge: FreshnessChallenge | undefined;
+  readonly #introducer: Introducer | undefined;
   readonly #replayCheck: ReplayCheck;
   readonly #faults = new Map<KeyFault, number>();
   readonly #id = `status-${process.pid}`;
@@ -67,17 +69,25 @@ export class StatusListener implements Handlers {
         send: (message) => this.#send(message),
         announcement: () => this.#request,
       });
+    this.#introducer =
+      keyring && new Introducer(keyring, realClock, (bytes) => this.#port?.sendAll(bytes));
     this.#replayCheck = new ReplayCheck(realClock.now, this.#challenge);
   }
 
   sendRequest(port: Port, request: Message): void {
     this.#port = port;
     this.#request = request;
+    this.#introducer?.introduce();
     this.#send(request);
   }
 
   heard(bytes: Uint8Array, origin: Origin): void {
+    if (this.#introducer?.receive(bytes)) return;
     const fault = this.#checkAuthentication(bytes);
+    if (fault === 'no grant') {
+      this.#introducer?.introduce({ isAsking: true });
+      return;
+    }
     if (fault !== undefined) {
       this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + 1);
       return;
@@ -104,7 +114,7 @@ export class StatusListener implements Handlers {
   }
 
   #checkAuthentication(bytes: Uint8Array): KeyFault | undefined {
-    if (!this.#keyring) return hasMacField(bytes) ? 'sealed' : undefined;
+    if (!this.#keyring) return hasProof(bytes) ? 'sealed' : undefined;
     const opened = this.#keyring.open(bytes);
     return 'fault' in opened ? opened.fault : undefined;
   }

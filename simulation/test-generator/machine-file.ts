@@ -6,6 +6,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   coordination: ['coordination'],
   description: ['description', 'enrolment', 'reload', 'startup'],
   fallback: ['fallback'],
+  keys: ['keys'],
   orders: ['orders'],
   membership: ['detector', 'genesis', 'membership'],
   merge: ['merge'],

@@ -44,6 +44,7 @@ const COMBINATIONS_MAX = 12;
 const PATTERN_EXAMPLES: readonly (readonly [RegExp, string])[] = [
   [/\[0-9a-f\]\{16\}/, '0123456789abcdef'],
   [/\{22\}/, 'abcdefghijklmnopqrstuv'],
+  [/\{42\}/, 'A'.repeat(43)],
   [/22\[4-9\]/, '239.255.255.250'],
 ];
 

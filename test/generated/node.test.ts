@@ -87,8 +87,9 @@ given('a node', `
     spawns 26.node.running from mode
     spawns 27.node.running from phases with 907 characters, digest 605cd1719f86b780
     spawns 28.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 29.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
-    spawns 30.node.running from wire with 1680 characters, digest 5b87daf11efc9940
+    spawns 29.node.running from keys with {id: b, district: d}
+    spawns 30.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
+    spawns 31.node.running from wire with 1680 characters, digest 5b87daf11efc9940
   node.failed → failSafe
     stops 0.node.running
     stops 1.node.running
@@ -121,6 +122,7 @@ given('a node', `
     stops 28.node.running
     stops 29.node.running
     stops 30.node.running
+    stops 31.node.running
     says node.failed {reason: a reason}
   node.stop → stopped
     stops 0.node.running
@@ -154,6 +156,7 @@ given('a node', `
     stops 28.node.running
     stops 29.node.running
     stops 30.node.running
+    stops 31.node.running
     is done
   xstate.error.actor.wire → failSafe
     stops 0.node.running
@@ -187,6 +190,7 @@ given('a node', `
     stops 28.node.running
     stops 29.node.running
     stops 30.node.running
+    stops 31.node.running
     says node.failed {reason: a reason}
 `);
 

@@ -23,6 +23,7 @@ const ROOT = resolvePackagePath('./');
 const TOPICS = [
   'Node',
   'Membership',
+  'Keys',
   'Merge',
   'Description',
   'Consensus',

@@ -26,6 +26,7 @@ const CONTROLLER_ALARM_CODES: ReadonlyMap<string, string> = new Map([
   ['lampsMismatched', 'A0003'],
   ['descriptionDiffers', 'A0004'],
   ['keyFileUnusable', 'A0004'],
+  ['keysNotStored', 'A0004'],
   ['driverTooOld', 'A0004'],
   ['leaderless', 'A0005'],
   ['lampsLatched', 'A0006'],

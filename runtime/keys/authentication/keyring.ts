@@ -30,6 +30,7 @@ import { HolderKeys, isHolderCertificate, toAuthorship } from '../holders/holder
 import { encodeIntroductions, learnIntroduction } from '../holders/introductions.ts';
 import { commandDigest, type KeyPair, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';
+import { LocalRecords } from '../holders/record-set.ts';
 import { createLinkKeys } from './link-keys.ts';
 import { type KeySet, SharedKeyring } from './shared-keyring.ts';
 
@@ -49,6 +50,7 @@ const CLOSING_BRACE = Buffer.from('}');
 export class Keyring implements MessageAuthenticator, SharedKeys {
   readonly district: string;
   readonly registry: KeyRegistry;
+  readonly records: LocalRecords;
   /** The holders' keys as the transport needs them. */
   readonly holders = createLinkKeys(this);
   readonly #holders: HolderKeys;
@@ -63,6 +65,7 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
       'root' in keys ? { root: keys.root } : { mayMigrate: (key) => !!shared?.mayMigrate(key) },
     );
     this.#holders = new HolderKeys(district, this.registry);
+    this.records = new LocalRecords(this.registry, this.#holders);
     if ('root' in keys) this.replace(keys);
   }
 
@@ -98,6 +101,11 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   /** The key pair that can introduce a root, if the key file is an operator's shared one. */
   get migrationKeyPair(): KeyPair | undefined {
     return this.#shared?.migrationKeyPair;
+  }
+
+  /** The public key from which this key file derives all trust. */
+  get anchor(): string | undefined {
+    return this.#shared ? (this.operators ?? this.migrationKeyPair?.public) : this.registry.root;
   }
 
   get #enabledShared(): SharedKeyring | undefined {

@@ -19,6 +19,7 @@ import { enrolment } from './enrolment.ts';
 import { fallback } from './fallback.ts';
 import { genesis } from './genesis.ts';
 import { holder } from './holder.ts';
+import { keys } from './keys.ts';
 import { lease } from './lease.ts';
 import { membership } from './membership.ts';
 import { merge } from './merge.ts';
@@ -60,6 +61,7 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   mode,
   phases,
   witness,
+  keys,
   node,
 };
 

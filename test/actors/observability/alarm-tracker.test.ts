@@ -251,6 +251,8 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'orderExpiryInDoubt',
     'descriptionDiffers',
     'keyFileUnusable',
+    'keysNotStored',
+    'revokedKey',
     'descriptionUnchecked',
     'fallbackActive',
     'fallbackUnavailable',

@@ -52,6 +52,8 @@ const lamps = 'district="d", intersection="x1"';
 const faultSeries: Readonly<Record<string, readonly string[]>> = {
   LampsLatched: [`greenwave_lamps_latched{${lamps}}`],
   LampsMismatched: [`greenwave_alarm{${node}, alarm="lampsMismatched"}`],
+  KeysNotStored: [`greenwave_alarm{${node}, alarm="keysNotStored"}`],
+  RevokedKey: [`greenwave_alarm{${node}, alarm="revokedKey"}`],
   KeyFileUnusable: [`greenwave_alarm{${node}, alarm="keyFileUnusable"}`],
   DescriptionDiffers: [`greenwave_alarm{${node}, alarm="descriptionDiffers"}`],
   DriverTooOld: [`greenwave_alarm{${node}, alarm="driverTooOld"}`],

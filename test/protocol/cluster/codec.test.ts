@@ -213,6 +213,10 @@ test('only messages that do not require a shared cluster are accepted from other
   expect(types.filter(hasOpenScope)).toEqual([
     'wire.challenge',
     'wire.proof',
+    'keys.ask',
+    'keys.report',
+    'keys.fetch',
+    'keys.records',
     'membership.announce',
     'node.alarms',
     'node.forecast',

@@ -1,0 +1,32 @@
+/**
+ * Raises `revokedKey` while a process sends with a revoked key: a lost laptop, or a retired board
+ * that has returned.
+ */
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import type { AlarmTracker } from './observability/alarm-tracker.ts';
+
+/** The alarm ends after this long without such a message. */
+const QUIET_MS = 60_000;
+
+export const watchRevokedKeys = (
+  wiring: Pick<NodeWiring, 'watch' | 'onStop'>,
+  { clock }: Pick<ResolvedNodeOptions, 'clock'>,
+  alarms: AlarmTracker,
+): void => {
+  const timers = new Map<string, unknown>();
+  wiring.watch((event) => {
+    if (event.type !== 'keys.revokedInUse') return;
+    const { name, host } = event;
+    const reason = `a process at ${host} uses the revoked key of ${name}, and is refused: stop it, or give it a new key`;
+    if (timers.has(name)) clock.clearTimeout(timers.get(name));
+    else alarms.raise('revokedKey', reason, name);
+    const end = () => {
+      timers.delete(name);
+      alarms.end('revokedKey', name);
+    };
+    timers.set(name, clock.setTimeout(end, QUIET_MS));
+  });
+  wiring.onStop(() => {
+    for (const timer of timers.values()) clock.clearTimeout(timer);
+  });
+};

@@ -1,0 +1,65 @@
+/** Presents a process's registry, its storage and its own key to the network actor. */
+import type { KeyStatus, RecordSet } from '../../../protocol/cluster/key-records.ts';
+import type { KeyPair } from './key-pair.ts';
+import { KeyRegistry } from './key-registry.ts';
+
+export interface RecordStorage {
+  /** The name of the node or gateway, if the process is one. */
+  readonly name: string | undefined;
+  /** The digest of the records that a restart would find. Empty until the first write has ended. */
+  readonly digest: string;
+  /** Generates and stores a key pair, if the process has a name and no key pair yet. */
+  createKey(): void;
+  flush(): Promise<void>;
+}
+
+const NOTHING_STORED = new KeyRegistry({}).digest;
+
+export class LocalRecords implements RecordSet {
+  /** Without storage, as in a simulation, every record counts as stored. */
+  storage: RecordStorage | undefined;
+  readonly #registry: KeyRegistry;
+  readonly #own: { readonly keyPair: KeyPair | undefined };
+  readonly #listeners = new Set<() => void>();
+
+  constructor(registry: KeyRegistry, own: { readonly keyPair: KeyPair | undefined }) {
+    this.#registry = registry;
+    this.#own = own;
+    registry.onChange(() => this.notify());
+  }
+
+  get records(): RecordSet['records'] {
+    return this.#registry.records;
+  }
+
+  get status(): KeyStatus {
+    const { digest, root } = this.#registry;
+    const key = this.#own.keyPair?.public;
+    const name = this.storage?.name ?? (key && this.#registry.find(key)?.name);
+    const stored = this.storage ? this.storage.digest || NOTHING_STORED : digest;
+    return { digest, stored, ...(root && { root }), ...(key && { key }), ...(name && { name }) };
+  }
+
+  add(texts: readonly string[]): void {
+    this.#registry.add(texts);
+  }
+
+  isBoard(id: string): boolean {
+    return this.#registry.holders.some(({ role, name }) => role === 'board' && name === id);
+  }
+
+  createKey(): void {
+    if (this.#own.keyPair) return;
+    this.storage?.createKey();
+    this.notify();
+  }
+
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  notify(): void {
+    for (const listener of [...this.#listeners]) listener();
+  }
+}
