@@ -83,6 +83,11 @@ export interface LampHandlers {
   armed?(refused?: string): void;
   /** Answers `requestSchedule`, with times on the node's clock. */
   scheduled?(schedule: DriverSchedule | undefined): void;
+  /**
+   * Reports the digest of the key records that the driver has stored, or undefined if it runs
+   * without keys.
+   */
+  keysStored?(digest: string | undefined): void;
 }
 
 /** A node's connection to its lamp driver, as returned by {@link OpenLamps}. */
@@ -116,6 +121,11 @@ export interface LampPort {
    * retry (see the `compared` handler).
    */
   allowReload?(): void;
+  /**
+   * Passes all signed key records of the district to the driver, at the start and after every
+   * change. An implementation that omits this method has no keys, and so nothing to confirm.
+   */
+  setKeyRecords?(records: readonly string[]): void;
   /**
    * Gives up control of the lamps during a graceful stop. The driver still completes the sequence
    * that it has already accepted.

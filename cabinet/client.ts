@@ -23,6 +23,7 @@ import {
   type Timelines,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { ClockComparison, type ClockOffset } from './clock-comparison.ts';
+import { KeySender } from './key-transfer.ts';
 import { readSocketLines } from './lines.ts';
 import type { SocketAddress } from './local-socket.ts';
 import { connectLocal } from './local-socket.ts';
@@ -63,6 +64,8 @@ export interface LampsClientHandlers {
   readonly onArmed?: (refused: string | undefined) => void;
   /** Called with the answer to `requestSchedule`. Its times are on the node's clock. */
   readonly onSchedule?: (schedule: DriverSchedule | undefined) => void;
+  /** Called with the digest of the driver's key records, or undefined if it runs without keys. */
+  readonly onKeysStored?: (digest: string | undefined) => void;
   /** Called with the current lamp states after registration and on every change. */
   readonly onLampChange: (line: LampsShowing) => void;
   /**
@@ -137,6 +140,8 @@ export interface LampsClient {
   requestSchedule(): boolean;
   /** Asks the driver to change over to the description with this digest. */
   load(digest: string): void;
+  /** Passes all key records to the driver, now and on every new connection, if it takes them. */
+  setKeyRecords(records: readonly string[]): void;
   /** Notifies the lamp driver that this incarnation of the node will send no more commands. */
   leave(): void;
   /** Flushes pending lines and closes the connection permanently. */
@@ -151,6 +156,10 @@ export const connectLamps = (options: LampsClientOptions): LampsClient =>
 
 class LampsConnection implements LampsClient {
   readonly #options: LampsClientOptions;
+  readonly #keys = new KeySender((text) => {
+    const { intersection } = this.#options;
+    return this.#isRegistered && this.#write({ type: 'lamps.keys', intersection, text });
+  });
   #clocks = new ClockComparison();
   #socket: Socket | undefined;
   #isRegistered = false;
@@ -242,6 +251,10 @@ class LampsConnection implements LampsClient {
     if (this.#isRegistered) this.#write({ type: 'lamps.load', intersection, digest });
   }
 
+  setKeyRecords(records: readonly string[]): void {
+    this.#keys.setRecords(records);
+  }
+
   leave(): void {
     const { intersection, incarnation } = this.#options;
     if (this.#isRegistered) this.#write({ type: 'lamps.leave', intersection, incarnation });
@@ -296,6 +309,7 @@ class LampsConnection implements LampsClient {
     this.#probeCount = 0;
     clearTimeout(this.#syncTimer);
     this.#isRegistered = false;
+    this.#keys.close();
     this.#pendingRegistration = undefined;
     this.#clocks = new ClockComparison();
     if (this.#isClosed) return;
@@ -317,7 +331,11 @@ class LampsConnection implements LampsClient {
     else if (line.type === 'lamps.armed') handlers.onArmed?.(line.refused);
     else if (line.type === 'lamps.schedule') this.#receiveSchedule(line.schedule);
     else if (line.type === 'lamps.loading') handlers.onLoading?.(line.refused);
+    else if (line.type === 'lamps.keysReceived') this.#keys.acknowledge();
+    else if (line.type === 'lamps.keysStored') handlers.onKeysStored?.(line.digest);
     else if (line.type === 'lamps.time') {
+      // Retries a part that a full send buffer has held back.
+      this.#keys.flush();
       this.#clocks.recordResponse(line, now());
       if (this.#isRegistered) handlers.onClockSync();
       else this.#completeRegistration();
@@ -337,6 +355,7 @@ class LampsConnection implements LampsClient {
     this.#isRegistered = true;
     this.#failures = 0;
     this.#options.handlers.onRegistered(registration, this.#features);
+    if (this.#features.includes('keys')) this.#keys.open();
   }
 
   #syncClock(initialSyncsLeft: number): void {

@@ -24,15 +24,20 @@ export interface ConnectedClient {
   readonly subscriptions: Set<string>;
   /** The nonce that the client must sign to clear a latch. */
   nonce?: string | undefined;
+  /** The incomplete key record at the end of the last part. Undefined until the first part. */
+  begunRecord?: string;
   /** Number of malformed lines received from the client. */
   malformedCount: number;
 }
+
+export const OPERATOR_KEY_NEEDED = 'clearing a latch requires the operator key';
 
 /** Authenticates operators, if an operator key is configured. */
 export interface OperatorAuthenticator {
   readonly hasOperators: boolean;
   nonce(): string;
-  hasSigned(text: string, proof: string): boolean;
+  /** Returns why a signature of `text` does not authorise its sender to clear the latch. */
+  findObjection(text: string, proof: string, grant: string | undefined): string | undefined;
 }
 
 /**
@@ -42,7 +47,7 @@ export interface OperatorAuthenticator {
  */
 export const authoriseClear = (
   client: ConnectedClient,
-  { intersection, proof }: LampsClear,
+  { intersection, proof, grant }: LampsClear,
   operators: OperatorAuthenticator | undefined,
 ): { readonly refused?: string; readonly nonce?: string } => {
   if (client.registrations.size > 0)
@@ -54,9 +59,9 @@ export const authoriseClear = (
     client.nonce = operators.nonce();
     return { nonce: client.nonce };
   }
-  const isVerified =
-    nonce !== undefined && operators.hasSigned(formatClearChallenge(intersection, nonce), proof);
-  return isVerified ? {} : { refused: 'clearing a latch requires the operator key' };
+  if (nonce === undefined) return { refused: OPERATOR_KEY_NEEDED };
+  const refused = operators.findObjection(formatClearChallenge(intersection, nonce), proof, grant);
+  return refused === undefined ? {} : { refused };
 };
 
 /**

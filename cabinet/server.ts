@@ -13,6 +13,7 @@ import {
   type LampsFallback,
   type LampsFlash,
   type LampsInput,
+  type LampsKeys,
   type LampsLoad,
   type LampsSequence,
   type LampsShowing,
@@ -39,6 +40,7 @@ import type { DriverClock } from './driver-timer.ts';
 import { type AnyHardware, describeMissingBulbs } from './hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware-lock.ts';
 import { CabinetInputs } from './inputs.ts';
+import { type DriverKeys, splitRecords } from './key-transfer.ts';
 import { LampOutput } from './lamp-output.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
 import { readSocketLines } from './lines.ts';
@@ -72,6 +74,8 @@ export interface CabinetOptions {
    * operator key is configured, any client other than a node may clear latched faults.
    */
   readonly operators?: OperatorAuthenticator | undefined;
+  /** Receives the key records that nodes pass on. Omitted if the driver runs without keys. */
+  readonly keys?: DriverKeys | undefined;
   /** A reason to refuse everything that could lead to a green, and to refuse clearing a latch. */
   readonly blocked?: string | undefined;
   /**
@@ -157,6 +161,9 @@ class CabinetServer implements Cabinet {
     this.#options = options;
     this.#server = createServer((socket) => this.#accept(socket));
     this.#server.maxConnections = CLIENTS_MAX;
+    options.keys?.onStored(() => {
+      for (const client of this.#clients) this.#reportKeys(client);
+    });
   }
 
   async open(address: SocketAddress): Promise<void> {
@@ -343,6 +350,7 @@ class CabinetServer implements Cabinet {
     } else if (line.type === 'lamps.sequence' || line.type === 'lamps.flash') {
       this.#handleCommand(client, line, driver);
     } else if (line.type === 'lamps.clear') this.#handleClear(client, line, driver);
+    else if (line.type === 'lamps.keys') this.#handleKeys(client, line);
     else if (line.type === 'lamps.input') this.#handleInput(client, line);
     else if (line.type === 'lamps.watch') this.#subscribe(client, line.intersection, driver);
     else {
@@ -493,6 +501,29 @@ class CabinetServer implements Cabinet {
     void whenResolved(refused === undefined ? driver.clear() : { refused }, (cleared) =>
       this.#send(client, { type: 'lamps.cleared', intersection, ...cleared }),
     );
+  }
+
+  #handleKeys(client: ConnectedClient, { intersection, text }: LampsKeys): void {
+    if (!client.registrations.has(intersection)) {
+      this.#reject(client, 'not registered: send lamps.enter first');
+      return;
+    }
+    const isFirst = client.begunRecord === undefined;
+    const { records, begun } = splitRecords(client.begunRecord ?? '', text);
+    client.begunRecord = begun;
+    if (records.length > 0) this.#options.keys?.add(records);
+    this.#send(client, { type: 'lamps.keysReceived', intersection });
+    if (isFirst) this.#reportKeys(client);
+  }
+
+  #reportKeys(client: ConnectedClient): void {
+    const { keys, blocked } = this.#options;
+    const digest = keys?.storedDigest;
+    // A blocked driver may get keys when its files are corrected, so it confirms nothing.
+    const isUnknown = blocked !== undefined || (keys !== undefined && digest === undefined);
+    if (isUnknown || client.begunRecord === undefined) return;
+    for (const intersection of client.registrations.keys())
+      this.#send(client, { type: 'lamps.keysStored', intersection, ...(digest && { digest }) });
   }
 
   #rejectMalformed(client: ConnectedClient): void {

@@ -98,6 +98,7 @@ export const lampsAt =
           else readiness.markMismatched(MISMATCH, 'descriptionMismatch');
         },
         onArmed: (refused) => handlers.armed?.(refused),
+        onKeysStored: (stored) => handlers.keysStored?.(stored),
         onSchedule: (schedule) => handlers.scheduled?.(schedule),
         onLoading: (refused) => {
           if (needsReload && refused !== undefined)
@@ -144,6 +145,7 @@ export const lampsAt =
         command(options, () => client.flash({ counter, lamps, untilMs })),
       setFallback,
       requestSchedule: () => client.requestSchedule(),
+      setKeyRecords: (records) => client.setKeyRecords(records),
       allowReload: () => {
         if (needsReload) client.load(digest);
       },

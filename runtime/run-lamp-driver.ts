@@ -5,7 +5,6 @@
  */
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../cabinet/address.ts';
 import type { ExtraBulb } from '../cabinet/bulbs.ts';
-import type { OperatorAuthenticator } from '../cabinet/connected-client.ts';
 import type { Driver } from '../cabinet/driver.ts';
 import type { DriverClock } from '../cabinet/driver-timer.ts';
 import { latchFile } from '../cabinet/file-latch.ts';
@@ -18,12 +17,14 @@ import type { LampsShowing } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { openDescriptions } from './driver-descriptions.ts';
+import { DriverKeyring } from './driver-keys.ts';
 import { OperatorError } from './files/operator-error.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';
 import { openDiskLatch, waitForDiskIdle } from './io/disk.ts';
 import { openIo } from './io/io-process.ts';
 import { disableSignalDefaults } from './io/stop-signals.ts';
+import type { Keyring } from './keys/authentication/keyring.ts';
 import { loadOptionalKeyring, watchKeyFile } from './keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
@@ -58,8 +59,8 @@ export interface LampsOptions {
    */
   readonly latch?: string;
   /**
-   * The path of the key file that the nodes use. If set, clearing a latched fault requires the
-   * operator key.
+   * The path of the key file that the node uses. If set, clearing a latched fault requires a key
+   * with that permission, and the driver stores the revocations that its node passes on.
    */
   readonly keyFile?: string;
   /**
@@ -122,6 +123,7 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
   // log output.
   openIo('ignore');
   const { operators, unwatch } = watchOperatorKeys(options);
+  const keyrings: DriverKeyring[] = [];
   const lateness = new TimerLag();
   const onSuspended = (byMs: number) => {
     for (const cabinet of cabinets) cabinet.handleSuspension(byMs);
@@ -141,10 +143,11 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
     await Promise.all(cabinets.map((cabinet) => cabinet.close()));
     suspension.stop();
     unwatch();
+    for (const keys of keyrings) keys.close();
   };
   try {
     const clock = { ...hostClock, now, read: hostClock.now };
-    await openAll(cabinets, clock, { ...options, operators, lateness });
+    await openAll(cabinets, clock, { ...options, operators, keyrings, lateness });
   } catch (error) {
     await stopDrivers();
     await close();
@@ -206,7 +209,9 @@ const watchOperatorKeys = ({ district, keyFile, report }: LampsOptions) => {
 };
 
 interface OpenOptions extends LampsOptions {
-  readonly operators: OperatorAuthenticator | undefined;
+  readonly operators: Keyring | undefined;
+  /** Collects the keys of the drivers, which must be closed with them. */
+  readonly keyrings: DriverKeyring[];
   readonly lateness: TimerLag;
 }
 
@@ -235,28 +240,37 @@ const openAll = async (
     }
     const path = socket ?? cabinetSocket(district, target.id);
     if (socket === undefined) createSocketDirectory(path);
+    const reportFileError = (message: string) => {
+      // An unusable directory has already been reported.
+      if (latchError === undefined) safeReport({ kind: 'error', intersection: target.id, message });
+    };
+    const keys =
+      operators &&
+      new DriverKeyring(operators, {
+        intersection: target.id,
+        folder: latch,
+        report: reportFileError,
+      });
+    if (keys) options.keyrings.push(keys);
     const cabinet = await openCabinet(
       { path },
       {
         intersections: [target],
         clock,
-        operators,
+        operators: keys,
+        keys,
         blocked: options.blocked,
         lateness,
         timestamp: hostTimestamp,
-        latchOf: (id) => openDiskLatch(latchFile(latch, id)),
+        latchOf: async (id) => {
+          // Like the latch, the records are read only after the previous driver has stopped.
+          const [opened] = await Promise.all([openDiskLatch(latchFile(latch, id)), keys?.load()]);
+          return opened;
+        },
         ...(hardwareOf && { hardwareOf: requireReview(hardwareOf, district) }),
         ...(options.loaded && { onLoaded: deferErrors(options.loaded) }),
         descriptionsOf: (current) =>
-          openDescriptions(current, {
-            folder: latch,
-            file: options.file,
-            report: (message) => {
-              // An unusable directory has already been reported.
-              if (latchError === undefined)
-                safeReport({ kind: 'error', intersection: target.id, message });
-            },
-          }),
+          openDescriptions(current, { folder: latch, file: options.file, report: reportFileError }),
         show: (intersection, line) => safeShown({ intersection, ...line }),
         report: (value) => safeReport({ intersection: target.id, ...value }),
       },

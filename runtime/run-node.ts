@@ -53,7 +53,7 @@ import { sensorsAt } from './sensor-socket.ts';
 import { serveStatus } from './status-socket.ts';
 import { openKnownPeers } from './store/known-peers.ts';
 import { hasStore, StoreInUseError } from './store/level-store.ts';
-import { pinOperatorKey } from './store/operator-key-pin.ts';
+import { pinKeyRecords, pinOperatorKey } from './store/operator-key-pin.ts';
 import { checkStoreLocation } from './store/store-location.ts';
 import { describeSlowDisk, monitorWrites } from './store/write-monitor.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
@@ -238,8 +238,10 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   // Save the id of the operator key in the data directory, for `greenwave recover`. Skip this if
   // the store does not exist: that failure has already been reported, and there is nothing to
   // recover.
+  let unpinRecords = () => {};
   if (options.data !== undefined && hasStore(options.data)) {
     pinOperatorKey(options.data, keyring, report);
+    unpinRecords = pinKeyRecords(options.data, keyring, report);
   }
   const knownPeers =
     options.data !== undefined && hasStore(options.data) && peers?.length
@@ -370,6 +372,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       status.close();
       forecast.close();
       unwatchKeys();
+      unpinRecords();
       unwatchFile();
       missing.close();
       await stop();

@@ -4,9 +4,11 @@
  * it stays with the command through log, snapshot, merge and recovery. Earlier releases ignore it.
  *
  * It covers the district and the whole command with its request id, but not the audit data or the
- * version vector. A node that lies can therefore present an old signed command as a new one.
+ * version vector. A node that lies can therefore present an old signed command as a new one, except
+ * to a cabinet that has seen it end.
  * A key rotation voids no signature: the certificate in an old command never shows its renewals.
  */
+import { certifiedKeyOf, SHARED_KEY } from '../../protocol/cluster/key-records.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { CommandRecord } from '../../protocol/cluster/registers.ts';
@@ -29,27 +31,69 @@ export const readSignature = (by: unknown): Signature => {
   return isText(proof) ? { proof, ...(isText(grant) && { grant }) } : {};
 };
 
-const toSignedText = (command: Command): string =>
+export const toSignedText = (command: Command): string =>
   `command ${canonicalJson({ ...command, by: undefined })}`;
 
-/** A command without audit data stays unchanged, as it does at the leader (`command-audit.ts`). */
-export const signCommand = (command: Command, seal: MessageAuthenticator): Command => {
+type CabinetCommand = Extract<
+  Command,
+  { kind: 'order.give' | 'district.dismiss' | 'district.admit' }
+>;
+
+/** True for the commands that the affected cabinet verifies itself. */
+export const isCabinetCommand = (command: Command): command is CabinetCommand =>
+  command.kind === 'order.give' ||
+  command.kind === 'district.dismiss' ||
+  (command.kind === 'district.admit' && command.change !== undefined);
+
+const signatureOf = (command: Command): Signature => readSignature('by' in command && command.by);
+
+/**
+ * A cabinet needs a signature, and a request id that tells a repeated order from a replayed one.
+ * With the shared keys, a command without audit data stays unchanged (`command-audit.ts`).
+ */
+const complete = (command: Command, seal: MessageAuthenticator): Command => {
+  const isHolder = certifiedKeyOf(seal.grant ?? '') !== undefined;
+  if (!isHolder || !isCabinetCommand(command)) return command;
+  return { by: {}, requestId: seal.nonce(), ...command };
+};
+
+export const signCommand = (unsigned: Command, seal: MessageAuthenticator): Command => {
+  const command = complete(unsigned, seal);
   if (!('by' in command) || !seal.signText) return command;
   const { grant } = seal;
   const signature = { proof: seal.signText(toSignedText(command)), ...(grant && { grant }) };
   return { ...command, by: { ...command.by, ...signature } };
 };
 
-const isVerified = ({ command }: CommandRecord, seal: MessageAuthenticator): boolean => {
-  const { proof, grant } = readSignature('by' in command && command.by);
-  const signer =
-    proof !== undefined &&
-    seal.verifySigner?.(toSignedText(command), proof, grant, { isStored: true });
+/**
+ * True if a stored command has the signature of a key that permits it, or if the revocation of that
+ * key lists it. The revocation of the shared keys can also list a command without a signature.
+ */
+export const isAuthorised = (command: Command, seal: MessageAuthenticator): boolean => {
+  const { proof = '', grant } = signatureOf(command);
+  const signer = seal.verifySigner?.(toSignedText(command), proof, grant, { isStored: true });
   if (!signer) return false;
   return (
     !signer.limits || (!!seal.objection && seal.objection(signer.limits, command) === undefined)
   );
 };
+
+export interface SignedCommand {
+  readonly command: Command;
+  /** The text that was signed. A revocation lists `commandDigest(signedText)` to keep it valid. */
+  readonly signedText: string;
+}
+
+/**
+ * Lists the commands in a state that claim a holder's public key, or with `shared`, all that claim
+ * no holder. Commands that a merge has held back are omitted. No signature is verified.
+ */
+export const listSignedCommands = (state: State, key: string): SignedCommand[] =>
+  (state.registers?.records ?? [])
+    .filter(
+      ({ command }) => (certifiedKeyOf(signatureOf(command).grant ?? '') ?? SHARED_KEY) === key,
+    )
+    .map(({ command }) => ({ command, signedText: toSignedText(command) }));
 
 /** Returns the ids of the received commands, and of this cluster's overrides, that fail verification. */
 export const listUnverified = (
@@ -59,6 +103,6 @@ export const listUnverified = (
 ): string[] => {
   const orders = own?.registers?.records.filter(({ command }) => command.kind === 'order.give');
   return [...received, ...(orders ?? [])]
-    .filter((one) => !isVerified(one, seal))
+    .filter((one) => !isAuthorised(one.command, seal))
     .map(({ id }) => id);
 };

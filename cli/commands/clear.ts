@@ -40,9 +40,9 @@ export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
         'when conflicting lamps were lit or when lamps did not follow their commands. After ' +
         'the latch is cleared, the lamp driver shows steady red and then accepts commands from ' +
         'its nodes again. The driver rejects the request while it still detects the fault.',
-      'A lamp driver that was started with `--key-file` requires the ' +
-        'operator key. Pass the key file with `--key-file`, or on ' +
-        'standard input: `--key-file - < town.operator.key`.',
+      'A lamp driver that was started with `--key-file` requires a key with the permission ' +
+        '`clear` for this intersection, also while the driver is stopped. Pass the key file with ' +
+        '`--key-file`, or on standard input: `--key-file - < ann.key`.',
     ],
     examples: [
       {

@@ -47,7 +47,7 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
       'Never run a recovery while a majority of the voters is merely unreachable. Those ' +
         'voters would keep running as a separate cluster, with its own orders and plan, ' +
         'until they discover the recovered cluster.',
-      'If the node ran with `--key-file`, `--yes` requires the operator key. Pass it with `--key-file`.',
+      'If the node ran with `--key-file`, `--yes` requires a key with the permission `recover`. Pass it with `--key-file`.',
       'Use `--by-file` for configuration changes that cannot be applied to a running ' +
         'district: stop all nodes, update all district files, recover one node with this ' +
         'option, and start all nodes.',

@@ -27,10 +27,11 @@ export type DriverFeature = (typeof DRIVER_FEATURES)[number];
 
 /**
  * The optional commands that a lamp driver announces with its features: `flash` for `lamps.flash`,
- * `fallback` for `lamps.fallback`, `reload` if `lamps.load` can read the district file again, and
- * `handover` for `lamps.schedule` and the fields `bridge`, `resumes` and `continues`.
+ * `fallback` for `lamps.fallback`, `reload` if `lamps.load` can read the district file again,
+ * `handover` for `lamps.schedule` and the fields `bridge`, `resumes` and `continues`, and `keys` for
+ * `lamps.keys`.
  */
-export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback', 'handover'] as const;
+export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback', 'handover', 'keys'] as const;
 
 /** Explains that a driver cannot carry out a flash or dark override. */
 export const describeOldDriver = (intersection: string): string =>

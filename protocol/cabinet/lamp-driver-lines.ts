@@ -25,6 +25,8 @@ import { LATCHED_PREFIX } from './latch-refusal.ts';
 export const LAMP_LINE_BYTES_MAX = 131_072;
 /** Maximum number of lamp states per signal group in a single command to the lamp driver. */
 export const TIMELINE_STEPS_MAX = 64;
+/** Maximum length of one part of the key records, which holds about ten signatures to verify. */
+export const KEY_PART_CHARS_MAX = 4_096;
 
 const closed = { additionalProperties: false };
 
@@ -37,6 +39,13 @@ export const clearSchema = Type.Object(
         maxLength: 128,
         description:
           'The operator’s Ed25519 signature of the nonce from `lamps.prove`, in base64url.',
+      }),
+    ),
+    grant: Type.Optional(
+      Type.String({
+        maxLength: 8_192,
+        description:
+          'The certificate of the holder who signed `proof`. Absent for the shared operator key. Needs the feature `keys`.',
       }),
     ),
   },
@@ -84,6 +93,43 @@ export const clearedSchema = Type.Object(
     refused: Type.Optional(Type.String({ description: 'Reason why the latch was not cleared.' })),
   },
   { ...closed, description: 'Response to `lamps.clear`.' },
+);
+
+const keysSchema = Type.Object(
+  {
+    type: Type.Literal('lamps.keys'),
+    intersection: idSchema,
+    text: Type.String({ maxLength: KEY_PART_CHARS_MAX }),
+  },
+  {
+    ...closed,
+    description:
+      'The next part of the district’s signed key records, each of which ends with a newline. A registered node sends all records on every connection, and then each new one. It sends a part only after the previous one is acknowledged. Needs the feature `keys`.',
+  },
+);
+export type LampsKeys = Static<typeof keysSchema>;
+
+const keysReceivedSchema = Type.Object(
+  { type: Type.Literal('lamps.keysReceived'), intersection: idSchema },
+  { ...closed, description: 'Response to `lamps.keys`.' },
+);
+
+const keysStoredSchema = Type.Object(
+  {
+    type: Type.Literal('lamps.keysStored'),
+    intersection: idSchema,
+    digest: Type.Optional(
+      Type.String({
+        maxLength: 64,
+        description: 'Digest of the stored records. Absent if the driver runs without keys.',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Reports the key records that the driver has verified and stored durably. Sent after the first `lamps.keys` of a connection, and after every change.',
+  },
 );
 
 const nodeSchema = Type.String({ minLength: 1, maxLength: 64 });
@@ -568,6 +614,7 @@ export const fromNodeSchema = Type.Union([
   latchSchema,
   leaveSchema,
   clearSchema,
+  keysSchema,
   inputSchema,
   watchSchema,
 ]);
@@ -584,6 +631,8 @@ export const fromDriverSchema = Type.Union([
   scheduleSchema,
   showingSchema,
   clearedSchema,
+  keysReceivedSchema,
+  keysStoredSchema,
   refusedSchema,
   inputSchema,
 ]);

@@ -27,6 +27,16 @@ export const keySchema = Type.String({ pattern: '^[A-Za-z0-9_-]{42}[AEIMQUYcgkos
 /** The first 132 bits of a SHA-256 hash in base64url. */
 export const hashSchema = Type.String({ pattern: '^[A-Za-z0-9_-]{22}$' });
 
+/** Separates the key and the grants in the certificate that accompanies a signed text. */
+export const CHAIN_SEPARATOR = '~';
+
+/** Tells a holder's certificate from that of a restricted key. */
+export const isHolderCertificate = (text: string): boolean => text.includes(CHAIN_SEPARATOR);
+
+/** Returns the public key that a holder's certificate claims. Nothing is verified. */
+export const certifiedKeyOf = (certificate: string): string | undefined =>
+  isHolderCertificate(certificate) ? certificate.split(CHAIN_SEPARATOR, 1)[0] : undefined;
+
 const exact = { additionalProperties: false };
 
 const grantSchema = Type.Object(

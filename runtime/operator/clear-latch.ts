@@ -1,9 +1,11 @@
 /**
  * Clears the fault latch that keeps an intersection flashing. If a lamp driver is running, it
- * performs the reset and reports the result. Otherwise the latch file is removed.
+ * performs the reset and reports the result. Otherwise the latch file is removed, if the key records
+ * that the driver has stored allow it.
  */
 
 import { cabinetSocket, isListening } from '../../cabinet/address.ts';
+import { OPERATOR_KEY_NEEDED } from '../../cabinet/connected-client.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 import { readSocketLines } from '../../cabinet/lines.ts';
 import { connectLocal } from '../../cabinet/local-socket.ts';
@@ -13,13 +15,17 @@ import {
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { clearPermissionAt, locateDriverKeys } from '../driver-keys.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
+import { findHolderProblem, findHostProblem, readHostRecords } from '../keys/host-records.ts';
 import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
 
 /** Timeout for the lamp driver's response. */
 const RESPONSE_TIMEOUT_MS = 5_000;
+const OLD_DRIVER_REASON =
+  'the lamp driver is too old for the keys of holders; upgrade it, or pass the shared operator key';
 
 export interface ClearOptions extends KeyOptions {
   /** The Unix socket of the lamp driver. If omitted, the intersection's default socket is used. */
@@ -54,15 +60,19 @@ export const clearLatch = async (
 ): Promise<ClearResult> => {
   const path = options.socket ?? cabinetSocket(district, id);
   const keyring = loadOptionalKeyring(district.name, options);
-  assertUnlimited(keyring, options);
+  assertMayClear(keyring, id, options);
   if (await isListening(path)) return requestClear(path, id, keyring);
-  const latchPath = latchFile(options.latch ?? latchFolder(district), id);
+  const folder = options.latch ?? latchFolder(district);
+  const latchPath = latchFile(folder, id);
   const reason = await readLatch(latchPath);
   if (reason === undefined) {
     const notFound = `no lamp driver for ${id} is listening at ${path}, and the latch file ${latchPath} does not exist`;
     throw new OperatorError(`${notFound}; use the same --socket or --latch as the driver`);
   }
   const common = { intersection: id, isRunning: false, reason };
+  const stored = readHostRecords(locateDriverKeys(folder, id));
+  const problem = stored && findHostProblem(stored, keyring, clearPermissionAt(id));
+  if (problem !== undefined) return { ...common, isCleared: false, refused: problem };
   return writeLatch(latchPath, undefined).then(
     () => ({ ...common, isCleared: true }),
     ({ message }: Error) => {
@@ -70,6 +80,15 @@ export const clearLatch = async (
       return { ...common, isCleared: false, refused };
     },
   );
+};
+
+/** Throws if the key file itself says that its key may not clear this latch. */
+const assertMayClear = (keyring: Keyring | undefined, id: string, options: KeyOptions): void => {
+  if (!keyring?.holder) assertUnlimited(keyring, options);
+  const problem =
+    keyring?.holder &&
+    findHolderProblem(keyring.registry, keyring.holder.key, clearPermissionAt(id));
+  if (problem !== undefined) throw new OperatorError(`${options.keyFile}: ${problem}`);
 };
 
 const requestClear = (
@@ -90,12 +109,13 @@ const requestClear = (
     );
     socket.on('error', ({ message }) => fail(`the lamp driver is not responding: ${message}`));
     socket.on('close', () => fail('the lamp driver closed the connection'));
+    let hasSentGrant = false;
     readSocketLines(socket, (text) => {
       const line = parseLineFromDriver(text);
-      if (line?.type === 'lamps.refused') fail(line.reason);
+      // A driver of an earlier release rejects the certificate as a malformed line.
+      if (line?.type === 'lamps.refused') fail(hasSentGrant ? OLD_DRIVER_REASON : line.reason);
       if (line?.type === 'lamps.prove') {
-        if (!keyring?.isOperator)
-          fail('clearing a latch requires the operator key: pass it with --key-file');
+        if (!keyring?.isOperator) fail(`${OPERATOR_KEY_NEEDED}: pass it with --key-file`);
         else sendProof(keyring.signText(formatClearChallenge(intersection, line.nonce)));
       }
       if (line?.type !== 'lamps.cleared') return;
@@ -103,7 +123,11 @@ const requestClear = (
       const isCleared = reason !== null && refused === undefined;
       end({ reason, isCleared, ...(refused !== undefined && { refused }) });
     });
-    const sendProof = (proof: string) =>
-      socket.write(serialiseLampLine({ type: 'lamps.clear', intersection, proof }));
+    const sendProof = (proof: string) => {
+      const grant = keyring?.holder && keyring.grant;
+      hasSentGrant = grant !== undefined;
+      const line = { type: 'lamps.clear' as const, intersection, proof, ...(grant && { grant }) };
+      socket.write(serialiseLampLine(line));
+    };
     socket.write(serialiseLampLine({ type: 'lamps.clear', intersection }));
   });

@@ -1,6 +1,7 @@
 /**
- * Records which operator key the node last used, in a file next to the store. Disaster recovery of
- * the store requires that key. File permissions already exclude other users. The key check also
+ * Records which keys the node last used, in files next to the store. Disaster recovery of the
+ * store requires a holder's key with the permission `recover`, or the shared operator key until it is
+ * disabled. File permissions already exclude other users. The key check also
  * stops someone who has only the node key from creating a recovered cluster, which all other
  * clusters would then merge into.
  */
@@ -9,9 +10,11 @@ import { join } from 'node:path';
 import { OperatorError } from '../files/operator-error.ts';
 import { describeCause, formatWriteError } from '../files/system-errors.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
+import { findHostProblem, readHostRecords, writeHostRecords } from '../keys/host-records.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 
 const pinFilePath = (data: string): string => join(data, 'OPERATORS');
+const recordsFilePath = (data: string): string => join(data, 'KEYS');
 
 /**
  * Records the id of the operator key, or removes the record if there is no such key. Failures are
@@ -33,14 +36,43 @@ export const pinOperatorKey = (
   }
 };
 
+/**
+ * Keeps a copy of the key records next to the store, where `recover` finds it whichever user runs
+ * it. The keyring first gets the records of the last run. Returns a function that ends this.
+ */
+export const pinKeyRecords = (
+  data: string,
+  keyring: Keyring | undefined,
+  report: (message: string) => void,
+): (() => void) => {
+  const file = recordsFilePath(data);
+  try {
+    keyring?.registry.add(readHostRecords(file)?.records ?? []);
+    if (keyring?.registry.root === undefined) rmSync(file, { force: true });
+  } catch (error) {
+    report(error instanceof OperatorError ? error.message : formatWriteError(file, error));
+  }
+  return keyring ? writeHostRecords(keyring.registry, { file, report }) : () => {};
+};
+
 /** Throws unless the keyring is authorised to recover the store. */
 export const assertCanRecover = (
   data: string,
   keyring: Keyring | undefined,
   { insecure }: KeyOptions,
 ): void => {
+  if (insecure) return;
+  const stored = readHostRecords(recordsFilePath(data));
+  // A recovery affects every intersection.
+  const permission = { command: 'recover', intersections: ['the whole district'] } as const;
+  const problem = stored && findHostProblem(stored, keyring, permission);
+  if (problem !== undefined) {
+    throw new OperatorError(
+      `cannot recover ${data}: ${problem}; if all such keys are lost, use --insecure to skip this check`,
+    );
+  }
   const keyId = readPinnedKey(data);
-  if (keyId === undefined || insecure) return;
+  if (keyId === undefined || (stored && keyring?.holder)) return;
   const isLimited = keyring?.limits !== undefined;
   if (keyring?.isOperator && !isLimited && keyring.operators === keyId) return;
   const detail =

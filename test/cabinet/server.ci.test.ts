@@ -21,6 +21,7 @@ import {
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
+import { DriverKeyring } from '../../runtime/driver-keys.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { ownDiscovery } from '../transport/ports.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
@@ -186,7 +187,13 @@ test('if an operator key is configured, clearing a latch requires it and signatu
   const district = [{ secret: new Uint8Array(32), isSealing: true }];
   const ofNodes = new Keyring('town', { district, operatorPublic: publicKey });
   const both = { district, operatorPublic: publicKey, operatorPrivate: privateKey };
-  const { address, driver, lamps } = await setUpCabinet(ofNodes);
+  const { address, driver, lamps } = await setUpCabinet(
+    new DriverKeyring(ofNodes, {
+      intersection: 'crossing',
+      folder: temporaryFolder(),
+      report: expect.fail,
+    }),
+  );
   driver?.fail('a relay');
   const { send, received, waitForLine } = connectClient(address);
   const clear = { type: 'lamps.clear', intersection: 'crossing' };

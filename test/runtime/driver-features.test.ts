@@ -105,7 +105,7 @@ test('the lamp driver announces all features', async () => {
     await cabinet.close();
   });
   expect(await connect(path, TIMED)).toEqual({
-    features: [...DRIVER_FEATURES, 'flash', 'fallback', 'handover'],
+    features: [...DRIVER_FEATURES, 'flash', 'fallback', 'handover', 'keys'],
   });
 });
 

@@ -7,7 +7,7 @@
  * messages that have only a MAC, until a record disables the shared keys.
  */
 import { randomBytes } from 'node:crypto';
-import type { Holder } from '../../../protocol/cluster/key-records.ts';
+import { type Holder, isHolderCertificate } from '../../../protocol/cluster/key-records.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   type AuthenticationResult,
@@ -26,7 +26,7 @@ import {
 } from '../../../protocol/cluster/operator-limits.ts';
 import type { SharedKeys } from '../../../transport/transport.ts';
 import type { HolderFile } from '../holders/holder-file.ts';
-import { HolderKeys, isHolderCertificate, toAuthorship } from '../holders/holder-keys.ts';
+import { HolderKeys, toAuthorship } from '../holders/holder-keys.ts';
 import { encodeIntroductions, learnIntroduction } from '../holders/introductions.ts';
 import { commandDigest, type KeyPair, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';

@@ -3,7 +3,11 @@
  * purpose and the district, so that no signature is valid for anything else.
  */
 import { type KeyObject, sign, verify } from 'node:crypto';
-import { findKeyProblem, type Holder } from '../../../protocol/cluster/key-records.ts';
+import {
+  CHAIN_SEPARATOR,
+  findKeyProblem,
+  type Holder,
+} from '../../../protocol/cluster/key-records.ts';
 import {
   type AuthenticationResult,
   type Authorship,
@@ -20,16 +24,6 @@ import {
   keyIdOf,
 } from './key-pair.ts';
 import type { KeyRegistry } from './key-registry.ts';
-
-/** Separates the key and the grants in the certificate that accompanies a signed text. */
-const CHAIN_SEPARATOR = '~';
-
-/** Tells a holder's certificate from that of a restricted key. */
-export const isHolderCertificate = (text: string): boolean => text.includes(CHAIN_SEPARATOR);
-
-/** Returns the public key that a holder's certificate claims. Nothing is verified. */
-export const certifiedKeyOf = (certificate: string): string | undefined =>
-  isHolderCertificate(certificate) ? certificate.split(CHAIN_SEPARATOR, 1)[0] : undefined;
 
 export const toAuthorship = (holder: Holder): Authorship => {
   const { role, name, commands, intersections } = holder;

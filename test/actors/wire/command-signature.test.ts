@@ -2,10 +2,17 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { expect, test } from 'vitest';
 import { stampCommand } from '../../../actors/wire/command-audit.ts';
-import { listUnverified, signCommand } from '../../../actors/wire/command-signature.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import {
+  isAuthorised,
+  listSignedCommands,
+  listUnverified,
+  signCommand,
+} from '../../../actors/wire/command-signature.ts';
+import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
 import { Keyring, type KeySet } from '../../../runtime/keys/authentication/keyring.ts';
 import { createGrant } from '../../../runtime/keys/authentication/operator-grant.ts';
+import { commandDigest } from '../../../runtime/keys/holders/key-pair.ts';
+import { TestRoot } from '../../runtime/keys/test-root.ts';
 
 const [operator, other] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')];
 const keys = {
@@ -56,4 +63,39 @@ test.each<[string, Command, boolean]>([
   expect(listUnverified(records, undefined, createKeyring({}))).toEqual(isVerified ? [] : ['r']);
   const rotated = createKeyring({ generationMin: 3 });
   expect(listUnverified(records, undefined, rotated)).toEqual(isVerified ? [] : ['r']);
+});
+
+const root = new TestRoot('town');
+const ann = root.createKeyring('ann', { role: 'person', commands: ['order'] });
+const toState = (...commands: Command[]): State => {
+  const records = commands.map((command, k) => ({ id: `${k}`, command, writes: [] }));
+  const position = { cluster: 'c', term: 1, count: 1 };
+  return { voters: [], members: [], registers: { ...position, records, held: [], conflicts: [] } };
+};
+
+test('a merge accepts only those commands of a revoked key that its revocation lists', () => {
+  const [listed, unlisted] = [commit(ann), signCommand({ ...dark, requestId: 's' }, ann)];
+  const [shared, unsigned] = [commit(createKeyring(main)), { ...dark, requestId: 't' }];
+  const state = toState(listed, shared, unsigned);
+  const listDigests = (key: string) =>
+    listSignedCommands(state, key).map(({ signedText }) => commandDigest(signedText));
+  const annDigests = listDigests(root.pairOf('ann').public);
+  expect([annDigests.length, listDigests('shared').length]).toEqual([1, 2]);
+  const board = root.createKeyring('n1', { role: 'board' }, [
+    root.revoke('shared', listDigests('shared')),
+  ]);
+  const records =
+    toState(listed, unlisted, shared, unsigned, { ...dark, requestId: 'u' }).registers?.records ??
+    [];
+  expect(listUnverified(records, undefined, board)).toEqual(['4']);
+  board.registry.add([root.revoke('ann', annDigests)]);
+  expect(listUnverified(records, undefined, board)).toEqual(['1', '4']);
+});
+
+test('a holder signs an order that has neither audit data nor a request id', () => {
+  const bare = { kind: 'order.give', intersection: 'x1', order: 'dark' } as const;
+  const [first, second] = [signCommand(bare, ann), signCommand(bare, ann)];
+  expect(isAuthorised(first, root.createKeyring('n1', { role: 'board' }))).toBe(true);
+  expect(requestIdOf(first)).not.toBe(requestIdOf(second));
+  expect(signCommand(bare, createKeyring(main))).toEqual(bare);
 });

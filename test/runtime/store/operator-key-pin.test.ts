@@ -2,11 +2,16 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import { newDistrictKey, toKeySet } from '../../../runtime/keys/key-file.ts';
-import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
+import {
+  assertCanRecover,
+  pinKeyRecords,
+  pinOperatorKey,
+} from '../../../runtime/store/operator-key-pin.ts';
+import { type GrantFields, TestRoot } from '../keys/test-root.ts';
 
 let data: string;
 beforeEach(() => {
@@ -60,4 +65,36 @@ test('an unwritable directory is reported and is not fatal', () => {
   expect(reports).toEqual([
     expect.stringMatching(/OPERATORS cannot be written: no such directory/),
   ]);
+});
+
+test('recovery requires the permission recover, according to the records beside the store', async () => {
+  const keys = new TestRoot('town');
+  const mayRecover: GrantFields = { role: 'person', commands: ['recover'] };
+  const board = keys.createKeyring('n1', { role: 'board' });
+  onTestFinished(pinKeyRecords(data, board, expect.fail));
+  board.registry.add([keys.revoke('lost')]);
+  const recover = (keyring?: Keyring) => () => assertCanRecover(data, keyring, {});
+  await vi.waitFor(
+    () => expect(recover(keys.createKeyring('lost', mayRecover))).toThrow(/revoked/),
+    10_000,
+  );
+  expect(recover(keys.createKeyring('ann', mayRecover))).not.toThrow();
+  expect(recover(keys.createKeyring('administrator'))).not.toThrow();
+  for (const [keyring, reason] of [
+    [undefined, /is required/],
+    [operatorKeyring, /is required/],
+    [board, /may not issue recover/],
+    [keys.createKeyring('bob', { role: 'person', commands: ['clear'] }), /may not issue recover/],
+    [keys.createKeyring('eve', { ...mayRecover, intersections: ['x1'] }), /only for x1/],
+    [keys.createKeyring('old', { ...mayRecover, expiresMs: 1 }), /expired/],
+    [new TestRoot('town', 'other').createKeyring('administrator'), /another root/],
+  ] as const)
+    expect(recover(keyring)).toThrow(reason);
+  expect(() => assertCanRecover(data, undefined, { insecure: true })).not.toThrow();
+});
+
+test('the key of a root that the host has never seen does not replace the operator key', () => {
+  pin(nodeKeyring);
+  const administrator = new TestRoot('town').createKeyring('administrator');
+  expect(() => assertCanRecover(data, administrator, {})).toThrow(/a different operator key/);
 });

@@ -1,0 +1,108 @@
+/**
+ * The keys of a lamp driver: its key file, and the records that its nodes pass on. The driver
+ * verifies each record itself, so a node cannot grant a key. It stores them, so that a revocation
+ * outlasts a power cut even if the node stays down.
+ */
+import { OPERATOR_KEY_NEEDED, type OperatorAuthenticator } from '../cabinet/connected-client.ts';
+import type { DriverKeys } from '../cabinet/key-transfer.ts';
+import { certifiedKeyOf } from '../protocol/cluster/key-records.ts';
+import type { RequiredPermission } from '../protocol/cluster/operator-limits.ts';
+import { locateDescription } from './driver-descriptions.ts';
+import { submitWithTimeout } from './io/disk.ts';
+import type { Keyring } from './keys/authentication/keyring.ts';
+import {
+  describeNeededKey,
+  findHolderProblem,
+  parseHostRecords,
+  writeHostRecords,
+} from './keys/host-records.ts';
+
+export const locateDriverKeys = (latchFolder: string, intersection: string): string =>
+  locateDescription(latchFolder, intersection, '.keys');
+
+export const clearPermissionAt = (intersection: string): RequiredPermission => ({
+  command: 'clear',
+  intersections: [intersection],
+});
+
+interface DriverKeyOptions {
+  readonly intersection: string;
+  /** The directory of the latch files. */
+  readonly folder: string;
+  readonly report: (message: string) => void;
+}
+
+export class DriverKeyring implements DriverKeys, OperatorAuthenticator {
+  storedDigest: string | undefined;
+  readonly #keyring: Keyring;
+  readonly #options: DriverKeyOptions;
+  readonly #file: string;
+  readonly #listeners: (() => void)[] = [];
+  /** Why the stored records are unknown, until a node has passed its own. */
+  #loadProblem: string | undefined;
+  #stopWriting: (() => void) | undefined;
+
+  constructor(keyring: Keyring, options: DriverKeyOptions) {
+    this.#keyring = keyring;
+    this.#options = options;
+    this.#file = locateDriverKeys(options.folder, options.intersection);
+  }
+
+  /** Adds the stored records to those of the key file. Never rejects. */
+  async load(): Promise<void> {
+    const file = this.#file;
+    try {
+      const text = await submitWithTimeout({ kind: 'readLatch', file });
+      this.add(text === undefined ? [] : parseHostRecords(file, text).records);
+    } catch (error) {
+      const { message } = error as Error;
+      this.#loadProblem = `the driver does not know which keys are revoked until its node has connected: ${message}`;
+      this.#options.report(this.#loadProblem);
+    }
+  }
+
+  add(records: readonly string[]): void {
+    const { registry } = this.#keyring;
+    registry.add(records);
+    this.#loadProblem = undefined;
+    this.#stopWriting ??= writeHostRecords(registry, {
+      file: this.#file,
+      report: this.#options.report,
+      onStored: (digest) => {
+        this.storedDigest = digest;
+        for (const listener of this.#listeners) listener();
+      },
+    });
+  }
+
+  onStored(listener: () => void): void {
+    this.#listeners.push(listener);
+  }
+
+  close(): void {
+    this.#stopWriting?.();
+  }
+
+  get hasOperators(): boolean {
+    return this.#keyring.hasOperators || this.#loadProblem !== undefined;
+  }
+
+  nonce(): string {
+    return this.#keyring.nonce();
+  }
+
+  findObjection(text: string, proof: string, grant: string | undefined): string | undefined {
+    if (this.#loadProblem !== undefined) return this.#loadProblem;
+    const keyring = this.#keyring;
+    const permission = clearPermissionAt(this.#options.intersection);
+    const key = grant === undefined ? undefined : certifiedKeyOf(grant);
+    if (grant === undefined || key === undefined) {
+      if (keyring.hasSigned(text, proof)) return undefined;
+      return keyring.acceptsSharedKey ? OPERATOR_KEY_NEEDED : describeNeededKey(permission);
+    }
+    // Verification comes first, because it takes the grants from the certificate.
+    const isSigned = keyring.verifyHolder(text, proof, grant) !== undefined;
+    const problem = findHolderProblem(keyring.registry, key, permission);
+    return problem ?? (isSigned ? undefined : 'the signature is invalid');
+  }
+}
