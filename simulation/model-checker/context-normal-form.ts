@@ -28,8 +28,10 @@
  * ballot below the accepted one is never read again, and a node that has joined a cluster reads
  * none of the ballot state.
  *
- * `nackedAt` and `ledAt` are only used to check whether an interval has elapsed. In an untimed
- * model any interval may have elapsed, so they are set to "never" and to the distant past.
+ * The replica's `nackedAt` and `awaited.at` are only used to check whether an interval has elapsed.
+ * In an untimed model any interval may have elapsed, so they are set to "never" and to the distant
+ * past. The only effect of an elapsed interval is a request to the leader, and a run in which it has
+ * not elapsed is one in which that request is never delivered.
  */
 import type { Context as Election } from '../../machines/consensus/election.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
@@ -51,6 +53,9 @@ export interface NormaliseOptions {
    */
   readonly nowMs?: number;
 }
+
+/** A timestamp so long before zero that every interval has elapsed since. */
+const DISTANT_PAST_MS = -1e9;
 
 export const normalForms: Readonly<Record<string, Normalise>> = {
   genesis: (context, { ticketOffset, state }) => {
@@ -96,6 +101,7 @@ export const normalForms: Readonly<Record<string, Normalise>> = {
     return {
       ...replica,
       nackedAt: null,
+      ...(replica.awaited && { awaited: { ...replica.awaited, at: DISTANT_PAST_MS } }),
       ticket: replica.ticket - ticketOffset,
       writes: replica.writes.map(renumber),
       ...(!isLeading && { followers: {}, serving: null }),

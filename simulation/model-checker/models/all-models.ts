@@ -123,7 +123,7 @@ const voters = votersModel({
     requests: 1,
     letters: 4,
   },
-  counts: { states: 1_825_753, transitions: 10_050_929, depth: 37 },
+  counts: { states: 1_792_115, transitions: 9_890_187, depth: 37 },
 });
 
 /** The first leader promotes a learner to voter, and the second leader removes a voter. */
@@ -141,7 +141,7 @@ const votersAdded = votersModel({
     requests: 1,
     letters: 4,
   },
-  counts: { states: 1_244_272, transitions: 7_287_039, depth: 44 },
+  counts: { states: 1_273_156, transitions: 7_473_717, depth: 44 },
 });
 
 /**

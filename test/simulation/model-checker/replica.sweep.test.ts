@@ -10,7 +10,7 @@ import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.
  * The expected size of the state space when messages are never duplicated. `greenwave check`
  * explores the full model.
  */
-const withoutDuplicates = { counts: { states: 979_353, transitions: 5_150_671, depth: 36 } };
+const withoutDuplicates = { counts: { states: 1_032_440, transitions: 5_378_160, depth: 35 } };
 
 test(
   'committed entries are preserved and logs match in every state of one leader change',
