@@ -86,6 +86,8 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
       provide: { tier },
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
+      // The default of one second is too short on a busy host.
+      expect: { poll: { timeout: 30_000 } },
       // Needs run one after another, starting with the tests that only compute.
       sequence: { groupOrder: NEEDS.length - index },
     },

@@ -19,8 +19,9 @@ import {
 import { createHardware } from '../runtime/lamp-hardware.ts';
 import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
+import { ownDiscovery } from './ports.ts';
 import { ROOT } from './source-text.ts';
-import { ownDiscovery } from './transport/ports.ts';
+import { waitFor } from './wait-for.ts';
 
 const usePlatform = (name: NodeJS.Platform) =>
   vi.spyOn(process, 'platform', 'get').mockReturnValue(name);
@@ -62,7 +63,7 @@ test('multicast works with the wildcard binding of macOS and Windows', async () 
   const multicast = await Multicast.open({ ...options, onMessage, onStatusChange: () => {} });
   onTestFinished(() => multicast.close());
   multicast.send(Buffer.from('hello'));
-  await vi.waitFor(() => expect(onMessage).toHaveBeenCalledWith(Buffer.from('hello'), '127.0.0.1'));
+  await waitFor(() => expect(onMessage).toHaveBeenCalledWith(Buffer.from('hello'), '127.0.0.1'));
 });
 
 test('a quoted command line runs in the shell of this system', async () => {
@@ -105,7 +106,6 @@ test('a replaced file does not inherit the mode of a leftover draft', { tags: 'p
 
 test('stopping a child does not wait for a descendant that holds its output', {
   tags: 'posix',
-  timeout: 20_000,
 }, async () => {
   const child = spawn('sh', ['-c', 'sleep 60 & echo $!; wait']);
   const [pid] = await once(child.stdout, 'data');

@@ -28,4 +28,4 @@ test('createNode can be bundled for the browser without any Node.js module', asy
   expect(code).not.toMatch(/from ["']node:|import\(["']node:|require\(["']/);
   expect(moduleIds.filter((id) => /browser-external|node:|\.node$/.test(id))).toEqual([]);
   expect(warnings.filter((message) => /external/i.test(message))).toEqual([]);
-}, 20_000);
+});

@@ -1,12 +1,13 @@
 /** Tests the node's lamp driver client against a real lamp driver. */
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import { ClockComparison } from '../../cabinet/clock-comparison.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../cabinet/server.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { waitFor } from '../wait-for.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const close = async (cabinet: Cabinet) => {
@@ -56,7 +57,7 @@ const setUp = async () => {
     },
   });
   onTestFinished(() => client.close());
-  const waitForEvent = (event: string) => vi.waitFor(() => expect(events).toContain(event), 4_000);
+  const waitForEvent = (event: string) => waitFor(() => expect(events).toContain(event));
   return { open, client, events, waitForEvent, shown, checker };
 };
 
@@ -83,7 +84,7 @@ test('timestamps are converted from the node’s clock to the driver’s clock',
   expect(client.send({ counter: 1, notAfterMs: startMs, timelines })).toBe(true);
   await waitForEvent('1 accepted');
   const whole = ['green', 'amber', 'red', 'flashingAmber'];
-  await vi.waitFor(() => expect(shown.slice(shown.indexOf('green'))).toEqual(whole), 4_000);
+  await waitFor(() => expect(shown.slice(shown.indexOf('green'))).toEqual(whole));
   expect(checker.verdict().unsafe).toEqual([]);
   client.leave();
   expect(client.send({ counter: 2, notAfterMs: startMs, timelines })).toBe(false);

@@ -5,13 +5,14 @@
  */
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { CabinetError } from '../../cabinet/address.ts';
 import { fileHardware, findWiringWarnings } from '../../cabinet/file-hardware.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import { waitFor } from '../wait-for.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const fileOf = (folder: string, bulb: string) => join(folder, 'crossing', bulb, 'value');
@@ -157,10 +158,10 @@ describe('a cabinet with file-backed bulbs', () => {
   test('flashes by writing the files, and leaves the lamps red on shutdown', async () => {
     const folder = temporaryFolder();
     const { end, latch } = await open(folder);
-    await vi.waitFor(() => expect(shows(folder, 'north/amber')).toBe(true), 4_000);
+    await waitFor(() => expect(shows(folder, 'north/amber')).toBe(true));
     expect(shows(folder, 'north/red')).toBe(false);
-    await vi.waitFor(() => expect(shows(folder, 'north/amber')).toBe(false), 4_000);
-    await vi.waitFor(() => expect(shows(folder, 'north/amber')).toBe(true), 4_000);
+    await waitFor(() => expect(shows(folder, 'north/amber')).toBe(false));
+    await waitFor(() => expect(shows(folder, 'north/amber')).toBe(true));
     await end();
     expect(shows(folder, 'north/amber')).toBe(false);
     expect(shows(folder, 'north/red')).toBe(true);
@@ -171,7 +172,7 @@ describe('a cabinet with file-backed bulbs', () => {
     const folder = temporaryFolder();
     const { latch, shown, reports } = await open(folder);
     writeFileSync(fileOf(folder, 'north/green'), '1\n');
-    await vi.waitFor(() => expect(latch.read()).toBeDefined(), 4_000);
+    await waitFor(() => expect(latch.read()).toBeDefined());
     expect(latch.read()).toBe('north green is lit but switched off');
     expect(shown.at(-1)).toMatchObject({ north: 'flashingRed', east: 'flashingRed' });
     expect(reports).toEqual([

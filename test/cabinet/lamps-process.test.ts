@@ -1,16 +1,18 @@
 /** Tests the lamp driver as a process: output, signal handling and shutdown. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import {
   createSafetyChecker,
   type LampObservation,
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { removeFolder } from '../remove-folder.ts';
+import { waitFor } from '../wait-for.ts';
 import {
   quickCrossing,
   quickDistrictFile,
@@ -30,7 +32,7 @@ beforeAll(async () => {
   });
 });
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 interface Line extends LampObservation {
   readonly node: string;
@@ -70,7 +72,7 @@ const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => 
     child,
     lines,
     stderr: () => stderr,
-    shows: (lamp: string) => vi.waitFor(() => expect(northOf(lines().at(-1))).toBe(lamp), 6_000),
+    shows: (lamp: string) => waitFor(() => expect(northOf(lines().at(-1))).toBe(lamp)),
     exit: new Promise<number | null>((resolve) => child.on('exit', resolve)),
   };
 };
@@ -174,7 +176,7 @@ test('the driver keeps running when the reader of its output closes the pipe', {
   await shows('red');
   child.stdout?.destroy();
   const client = requestGreen(socket);
-  await vi.waitFor(() => expect(client.clockOffset()).toBeDefined(), 4_000);
+  await waitFor(() => expect(client.clockOffset()).toBeDefined());
   await new Promise((resolve) => setTimeout(resolve, 2 * START_UP_MS));
   expect(child.exitCode).toBeNull();
   child.kill('SIGTERM');

@@ -1,9 +1,10 @@
 /** A district with sub-second signal timings, for tests that run in real time. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { crossing, sharedCrossing } from './crossing.ts';
 
 const quick = (intersection: Intersection): Intersection => ({
@@ -26,7 +27,7 @@ export const START_UP_MS = 400;
 /** Creates a temporary directory that is removed after the test. */
 export const temporaryFolder = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'gw-cabinet-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  onTestFinished(() => removeFolder(folder));
   return folder;
 };
 

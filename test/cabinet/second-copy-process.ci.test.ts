@@ -4,17 +4,18 @@
  * green.
  */
 import { spawn } from 'node:child_process';
-import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { removeFolder } from '../remove-folder.ts';
+import { waitFor } from '../wait-for.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
@@ -28,7 +29,7 @@ beforeAll(async () => {
     build: { ssr: here('run-node.ts'), outDir: folder, emptyOutDir: true, minify: false },
   });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 const openAt = async (path: string) => {
   const checker = createSafetyChecker([quickCrossing()]);
@@ -63,7 +64,7 @@ const startNode = (path: string, incarnation: number) => {
   onTestFinished(() => {
     child.kill('SIGKILL');
   });
-  const waitForOutput = (pattern: RegExp) => vi.waitFor(() => expect(out).toMatch(pattern), 10_000);
+  const waitForOutput = (pattern: RegExp) => waitFor(() => expect(out).toMatch(pattern));
   return { child, waitForOutput, output: () => out };
 };
 
@@ -109,8 +110,8 @@ test('a resumed node process cannot change the lamps once a newer incarnation ha
   await former.waitForOutput(/north green/);
   former.child.kill('SIGSTOP');
   const answers = endNorth(path);
-  await vi.waitFor(() => expect(answers).toEqual(['accepted']), 4_000);
-  await vi.waitFor(() => expect(north.at(-1)).toBe('red'), 10_000);
+  await waitFor(() => expect(answers).toEqual(['accepted']));
+  await waitFor(() => expect(north.at(-1)).toBe('red'));
   const changes = north.length;
   former.child.kill('SIGCONT');
   await former.waitForOutput(

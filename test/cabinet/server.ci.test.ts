@@ -23,7 +23,8 @@ import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { DriverKeyring } from '../../runtime/driver-keys.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
-import { ownDiscovery } from '../transport/ports.ts';
+import { ownDiscovery } from '../ports.ts';
+import { waitFor } from '../wait-for.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
 
 const openAt = async (
@@ -66,7 +67,7 @@ const connectClient = (address: SocketAddress, socket: Socket = connectLocal(add
     received,
     send: (value: object) => socket.write(`${JSON.stringify(value)}\n`),
     waitForLine: (expected: object) =>
-      vi.waitFor(() => expect(received).toContainEqual(expect.objectContaining(expected)), 4_000),
+      waitFor(() => expect(received).toContainEqual(expect.objectContaining(expected))),
   };
 };
 
@@ -159,7 +160,7 @@ test('an operator can clear a latch and receives its cause; clearing is idempote
   await waitForLine({ type: 'lamps.cleared', intersection: 'crossing', reason: 'a relay' });
   expect(lamps()).toMatchObject({ north: 'red', east: 'red' });
   send(clear);
-  await vi.waitFor(() => expect(received).toHaveLength(2));
+  await waitFor(() => expect(received).toHaveLength(2));
   expect(received[1]).toEqual({ type: 'lamps.cleared', intersection: 'crossing' });
   send({ ...clear, intersection: 'elsewhere' });
   await waitForLine({
@@ -201,13 +202,13 @@ test('if an operator key is configured, clearing a latch requires it and signatu
   const nonce = async () => {
     const before = received.length;
     send(clear);
-    await vi.waitFor(() => expect(received).toHaveLength(before + 1));
+    await waitFor(() => expect(received).toHaveLength(before + 1));
     return String((received[before] as { nonce?: string }).nonce);
   };
   const expectRejected = async (proof: string) => {
     const before = received.length;
     send({ ...clear, proof });
-    await vi.waitFor(() => expect(received).toHaveLength(before + 1));
+    await waitFor(() => expect(received).toHaveLength(before + 1));
     expect(received[before]).toMatchObject({ type: 'lamps.cleared', refused });
     expect(lamps()).toMatchObject({ east: 'flashingRed' });
   };
@@ -233,11 +234,11 @@ test('after a host suspension, the lamp driver disconnects all clients and disca
   const { address, cabinet, reports } = await setUpCabinet();
   const before = connectClient(address);
   before.send(enter);
-  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
+  await waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
   // This command is still unread in the socket buffer when the lamp driver detects the suspension.
   before.send(sequence(['east']));
   cabinet.handleSuspension(60_000);
-  await vi.waitFor(() => expect(before.socket.closed).toBe(true));
+  await waitFor(() => expect(before.socket.closed).toBe(true));
   expect(before.received.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
   expect(reports.map(({ message }) => message)).toEqual([
     'the host was suspended for 60000 ms; discarded all sequences',
@@ -263,10 +264,10 @@ test('the lamp driver discards the message that it is processing if reading the 
   const cabinet = await openAt(address, reports, { clock: { ...hostClock, now } });
   const { send, socket, received } = connectClient(address);
   send(enter);
-  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
+  await waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
   isAsleep = true;
   send(sequence(['east']));
-  await vi.waitFor(() => expect(socket.closed).toBe(true));
+  await waitFor(() => expect(socket.closed).toBe(true));
   expect(received.filter(({ type }) => type === 'lamps.answer')).toEqual([]);
   // If the driver had accepted the lamp sequence, it would reject a second one with the same
   // sequence number.
@@ -343,7 +344,7 @@ test('malformed lines are rejected and counted, and too many close the connectio
   send({ type: 'lamps.time', id: 1 });
   await waitForLine({ type: 'lamps.time', id: 1 });
   socket.write('x\n'.repeat(200));
-  await vi.waitFor(() => expect(socket.closed).toBe(true));
+  await waitFor(() => expect(socket.closed).toBe(true));
 });
 
 test('an oversized line closes its connection without affecting other clients', async () => {
@@ -351,7 +352,7 @@ test('an oversized line closes its connection without affecting other clients', 
   await openAt(address);
   const [endless, other] = [connectClient(address), connectClient(address)];
   endless.socket.write('x'.repeat(LAMP_LINE_BYTES_MAX + 10));
-  await vi.waitFor(() => expect(endless.socket.closed).toBe(true));
+  await waitFor(() => expect(endless.socket.closed).toBe(true));
   other.send({ type: 'lamps.time', id: 1 });
   await other.waitForLine({ type: 'lamps.time', id: 1 });
 });
@@ -362,10 +363,10 @@ test('a client that does not read is disconnected and does not delay other clien
   const [stalled, other] = [connectClient(address), connectClient(address)];
   stalled.send(enter);
   other.send({ ...enter, node: 'n1' });
-  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(2));
+  await waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(2));
   stalled.socket.pause();
   for (let id = 0; id < 40_000; id += 1) stalled.send({ type: 'lamps.time', id });
-  await vi.waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1), 4_000);
+  await waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
   other.send({ type: 'lamps.time', id: 1 });
   await other.waitForLine({ type: 'lamps.time', id: 1 });
 });
@@ -385,7 +386,7 @@ test('a second driver on the same socket is rejected', async () => {
 test('the stale socket of a dead driver is replaced', { tags: 'posix' }, async () => {
   const address = { path: join(temporaryFolder(), 's') };
   const dead = createServer().listen(address.path);
-  await vi.waitFor(() => expect(dead.listening).toBe(true));
+  await waitFor(() => expect(dead.listening).toBe(true));
   // Move the socket file aside while the server closes, to leave a stale socket file as a killed
   // process would.
   renameSync(address.path, `${address.path}.kept`);
@@ -517,7 +518,7 @@ test('a watching client receives lamp states and changes, and no input is sent t
   await watcher.waitForLine({ type: 'lamps.showing', intersection: 'crossing' });
   const seen = watcher.received.length;
   node.send(sequence(['east']));
-  await vi.waitFor(() => expect(watcher.received.length).toBeGreaterThan(seen), 4_000);
+  await waitFor(() => expect(watcher.received.length).toBeGreaterThan(seen));
   expect(node.received.map(({ type }) => type)).not.toContain('lamps.input');
   watcher.send({ type: 'lamps.watch', intersection: 'elsewhere' });
   await watcher.waitForLine({ type: 'lamps.refused' });

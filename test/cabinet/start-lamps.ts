@@ -61,10 +61,11 @@ export const startLamps = ({
     ],
     { stdio },
   );
-  onTestFinished(() => {
-    driver.kill('SIGKILL');
-  });
   const exit = new Promise<number | null>((resolve) => driver.on('exit', resolve));
+  onTestFinished(async () => {
+    driver.kill('SIGKILL');
+    await exit;
+  });
   return { driver, exit, socket, latch };
 };
 

@@ -6,7 +6,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  rmSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
@@ -20,12 +19,13 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { createEmptyView } from '../../visualizer/model/district-view.ts';
 import { parseJournal } from '../../visualizer/sources/file-source.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-hostile-'));
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => removeFolder(folder));
 
 const refusal = (file: string): string => {
   try {

@@ -2,15 +2,7 @@
  * Tests the operator messages for JSON syntax errors and for system errors on files, directories
  * and ports.
  */
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,9 +14,10 @@ import {
   formatSystemError,
   makeFolder,
 } from '../../runtime/files/system-errors.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-errors-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const thrownBy = (act: () => void): unknown => {
   try {

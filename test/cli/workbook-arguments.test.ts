@@ -1,14 +1,15 @@
 /** Gives a workbook to every argument and option, of every command, that accepts a path. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { afterAll, expect, test } from 'vitest';
 import { createProgram } from '../../cli/program.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { commands } from './all-commands.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-workbooks-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const write = (name: string, content: string): string => {
   writeFileSync(join(folder, name), content, 'latin1');

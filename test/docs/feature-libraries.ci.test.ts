@@ -4,12 +4,13 @@
  * the build through `exports`.
  */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasSumo } from '../../integrations/sumo/executables.ts';
 import { makeSquare } from '../integrations/sumo/square-network.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
@@ -52,7 +53,7 @@ beforeAll(async () => {
     (error: Error & { stdout: string }) => error.message + error.stdout,
   );
 });
-afterAll(() => rmSync(directory, { recursive: true }));
+afterAll(() => removeFolder(directory));
 
 test('every example has a documented output, and type-checks against the built declarations', () => {
   expect(examples.length).toBeGreaterThan(5);

@@ -3,7 +3,7 @@
  * project.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -11,6 +11,7 @@ import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 
@@ -24,7 +25,7 @@ test('a seventh intersection joins the cluster of six without violating an invar
   tags: 'posix',
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-how-to-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   cpSync(join(ROOT, 'districts'), join(folder, 'districts'), { recursive: true });
   const [seventh] = blocksOf('docs/operate/intersections.md', 'json');
   expect(parseDistrict(JSON.parse(seventh ?? '')).intersections).toHaveLength(1);

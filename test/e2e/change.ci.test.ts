@@ -32,9 +32,7 @@ const untilShown = (driver: Process, group: string, lamp: string) => {
   return driver.until(`${group} ${lamp}`, isShown, 60_000);
 };
 
-test('an amber and then a signal group change in a running district', {
-  timeout: 240_000,
-}, async () => {
+test('an amber and then a signal group change in a running district', async () => {
   const sandbox = new Sandbox();
   onTestFinished(() => sandbox.clear());
   const copyFile = (intersection: Intersection) => {

@@ -5,7 +5,6 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { realClock } from '../../actors/bus/clock.ts';
@@ -17,6 +16,7 @@ import {
 } from '../../simulation/conformance/conformance-run.ts';
 import type { RequirementId } from '../../simulation/conformance/requirements.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
+import { nextPort } from '../ports.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 
@@ -37,21 +37,12 @@ const relaxedTiming = {
 /** A timeout that is long enough even on a heavily loaded test host. */
 const WAIT_MS = 100_000;
 
-/** Returns an unused TCP port. */
-const freePort = () =>
-  new Promise<number>((resolve) => {
-    const server = createServer().listen(0, HOST, () => {
-      const { port } = server.address() as { port: number };
-      server.close(() => resolve(port));
-    });
-  });
-
 /**
  * Creates a single-node district with its own TCP ports, because all test districts share one
  * network and must not receive each other's messages.
  */
 const createTestDistrict = async (name: string) => {
-  const [tcpPort, port] = [await freePort(), await freePort()];
+  const [tcpPort, port] = [nextPort(), nextPort()];
   const plain = crossroads(1, discoveryPort(0), name);
   const contract: Contract = {
     timing: { ...lan(), ...relaxedTiming },

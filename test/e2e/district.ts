@@ -2,6 +2,7 @@
 
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import { firstNodePort } from '../ports.ts';
 import type { Process, Sandbox } from './processes.ts';
 
 export interface RunningDistrict {
@@ -29,7 +30,8 @@ export const startDistrict = async (
   await lamps.until('lamps', () => lamps.lines.length > 0);
   const start = (node: string) => {
     const data = sandbox.path(`${district.name}-${node}`);
-    return sandbox.start('node', file, node, '--json', '--data', data, ...extraArgs(node));
+    const options = ['--json', '--data', data, '--port', `${firstNodePort}`];
+    return sandbox.start('node', file, node, ...options, ...extraArgs(node));
   };
   const ids = district.intersections.map(({ node }) => node ?? '');
   const nodes = new Map(ids.map((id) => [id, start(id)]));

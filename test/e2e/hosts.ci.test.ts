@@ -1,7 +1,8 @@
 /** Tests what real hosts do to the commands: hang-ups, long socket paths and stores in memory. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { isSkipped, missingForRecorder, python } from '../network/prerequisites.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 
@@ -79,7 +80,7 @@ test.runIf(process.platform === 'linux')(
 
 test.runIf(existsSync('/dev/shm'))('a node warns that its store is in memory', async () => {
   const data = mkdtempSync('/dev/shm/greenwave-test-');
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+  onTestFinished(() => removeFolder(data));
   const node = sandbox.start('node', file, 'n1', '--lamps', 'own', '--data', data, '--quiet');
   await node.until('the warning', () => node.stdout.includes(`the store ${data} is in memory`));
 });

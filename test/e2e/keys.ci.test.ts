@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import type { KeyFile } from '../../runtime/keys/key-file.ts';
+import { nextPort } from '../ports.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
@@ -75,7 +76,7 @@ describe('an unauthorised peer', () => {
       const marks = markJournals();
       const file = sandbox.file('stranger.json', {
         ...crossroads(4, port, 'keyed'),
-        discovery: { port, tcpPort: port + 500 },
+        discovery: { port, tcpPort: nextPort() },
       });
       const unauthorisedNode = sandbox.start('node', file, 'n4', '--json', ...options);
       for (const { node, since } of marks) {

@@ -29,6 +29,7 @@ import {
   OMIT,
   SYSTEM_PATTERN,
 } from '../integrations/ntcip/cabinet-setup.ts';
+import { firstNodePort } from '../ports.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 const ROUNDS = Number(process.env['GREENWAVE_NTCIP_ROUNDS'] ?? 1);
@@ -63,7 +64,7 @@ const setUp = async ({ onTestFinished }: TestContext, options: Partial<AgentOpti
   const writeDistrict = async (index: number, change = (file: DistrictFile) => file) => {
     const { file } = await describeController(controller);
     const port = discoveryPort(index);
-    const discovery = { port, tcpPort: port };
+    const discovery = { port, tcpPort: firstNodePort };
     return sandbox.file('district.json', change({ ...file, name: `ntcip${port}`, discovery }));
   };
   return { sandbox, controller, agent, log, writesMs, ownProgram, address, start, writeDistrict };

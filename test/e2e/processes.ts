@@ -5,7 +5,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -13,6 +12,7 @@ import { fileURLToPath } from 'node:url';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { HAS_SIGNALS } from '../../runtime/io/child-processes.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
 /**
@@ -21,12 +21,7 @@ const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta
  */
 const WAIT_MS = 30_000;
 
-/**
- * Returns a discovery port that is unique within this test run, which isolates districts from each
- * other.
- */
-export const discoveryPort = (index: number): number =>
-  30_000 + ((process.pid * 16 + index) % 20_000);
+export { discoveryPort } from '../ports.ts';
 
 /** Returns the pids of the running processes whose command line contains `text`. */
 export const processesWith = (text: string): string[] =>
@@ -204,8 +199,6 @@ export class Sandbox {
         await process.ended(20_000).catch(() => process.signal('SIGKILL'));
       }),
     );
-    // Child processes may still be creating files. Unlike `rmSync`, `rm` lists a directory again
-    // when it retries.
-    await rm(this.folder, { recursive: true, force: true, maxRetries: 5 });
+    await removeFolder(this.folder);
   }
 }

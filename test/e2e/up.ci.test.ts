@@ -21,7 +21,6 @@ if (!hasScenarios) console.log('skipping imported districts: GREENWAVE_TEST_DATA
 
 test('a second Ctrl-C still ends the greens, and leaves no processes behind', {
   tags: 'linux',
-  timeout: 120_000,
 }, async () => {
   const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(5)));
   const up = sandbox.start('up', file, '--json', '--page-port', '0');
@@ -37,7 +36,6 @@ test('a second Ctrl-C still ends the greens, and leaves no processes behind', {
 
 test('if `greenwave up` is killed, its district shuts down and can be started again', {
   tags: 'linux',
-  timeout: 120_000,
 }, async () => {
   const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(6)));
   const up = sandbox.start('up', file, '--json');
@@ -54,7 +52,7 @@ test('if `greenwave up` is killed, its district shuts down and can be started ag
 test.skipIf(!hasScenarios).each([
   { name: 'ingolstadt7', count: 7 },
   { name: 'cologne3', count: 3 },
-])('the imported network $name runs', { timeout: 90_000 }, async ({ name, count }) => {
+])('the imported network $name runs', async ({ name, count }) => {
   const net = externalData(`scenarios/${name}/${name}.net.xml`);
   const file = sandbox.path(`${name}.json`);
   const imported = sandbox.start('import', net, '-o', file);
@@ -66,9 +64,7 @@ test.skipIf(!hasScenarios).each([
   expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
 });
 
-test('greenwave status shows the view, the leader and the commit index without joining the cluster', {
-  timeout: 60_000,
-}, async () => {
+test('greenwave status shows the view, the leader and the commit index without joining the cluster', async () => {
   const run = await startDistrict(sandbox, crossroads(3, discoveryPort(11)));
   const status = sandbox.start('status', run.file, '--for', '1.5', '--json');
   expect(await status.ended()).toBe(0);
@@ -81,9 +77,7 @@ test('greenwave status shows the view, the leader and the commit index without j
   for (const node of run.nodes.values()) expect(viewOf(node).size).toBe(2);
 });
 
-test('a node that is described only in its own district file joins a running district and then leaves', {
-  timeout: 90_000,
-}, async () => {
+test('a node that is described only in its own district file joins a running district and then leaves', async () => {
   const port = discoveryPort(10);
   const run = await startDistrict(sandbox, crossroads(3, port));
   const own = { ...crossroads(3, port), intersections: [crossroad(7)], links: [] };

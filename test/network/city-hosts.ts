@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,6 +13,7 @@ import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 import { Process } from '../e2e/processes.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { Network } from './network.ts';
 
 const execute = promisify(execFile);
@@ -128,7 +129,7 @@ leafnodes { ${leaves} }
   async close(): Promise<void> {
     await this.network.close();
     for (const folder of this.#mounted) execFileSync('umount', ['-l', folder]);
-    rmSync(this.#folder, { recursive: true, force: true, maxRetries: 5 });
+    await removeFolder(this.#folder);
   }
 
   async #startDistrict(name: string): Promise<void> {

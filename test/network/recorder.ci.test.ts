@@ -2,11 +2,12 @@
  * Tests the independent lamp checker (`recorder.py`) with synthetic lamp records. It must detect
  * the violation in each faulty record and report nothing for a correct record.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { ownIntersections, sharedIntersection } from './districts.ts';
 import {
   type DriverRecord,
@@ -24,7 +25,7 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-recorder-'));
   drivers = [];
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => removeFolder(folder));
 
 /**
  * Writes the journal file of a lamp driver. A signal group that is not listed in a lamp change is

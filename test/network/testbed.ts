@@ -2,9 +2,9 @@
  * Runs fault scenarios on a cluster. The cluster is healthy before each scenario and must recover
  * afterwards. `recorder.py` checks the lamp states shown during the scenario.
  */
-import { rmSync } from 'node:fs';
 import { expect } from 'vitest';
 import { createRandom } from '../../simulation/district/random.ts';
+import { removeFolder } from '../remove-folder.ts';
 import type { DistrictVariant } from './districts.ts';
 import { HostCluster } from './host-cluster.ts';
 import { machineMs, type RecorderResult } from './lamp-record.ts';
@@ -173,7 +173,7 @@ export class Testbed {
     if (this.rows.length > 0)
       console.log(`${formatRecoveryTable(title, this.rows)}\n${this.#summary()}`);
     await this.cluster.close();
-    rmSync(this.cluster.folder, { recursive: true, force: true });
+    await removeFolder(this.cluster.folder);
   }
 
   /** Restores a healthy cluster, because a failed scenario may have left faults active. */

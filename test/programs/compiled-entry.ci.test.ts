@@ -3,13 +3,14 @@
  * browser bundle.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { build } from 'vite';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { blocksOf } from '../docs/blocks.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { ROOT } from '../source-text.ts';
 
 interface Output {
@@ -20,7 +21,7 @@ interface Output {
 /** Creates a project with the built package, two copies of XState and `main.mjs`. */
 const createProject = (program: string, xstateVersion?: string): string => {
   const project = mkdtempSync(join(tmpdir(), 'greenwave-compiled-'));
-  onTestFinished(() => rmSync(project, { recursive: true, force: true }));
+  onTestFinished(() => removeFolder(project));
   const install = (from: string, to: string) =>
     cpSync(join(ROOT, from), join(project, 'node_modules', to), {
       recursive: true,

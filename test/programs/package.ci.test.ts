@@ -4,7 +4,7 @@
  */
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
@@ -13,6 +13,7 @@ import type { DistrictFile } from '../../protocol/district/district.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { libraryExamples } from '../docs/library-examples.ts';
 import { discoveryPort } from '../e2e/processes.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 const ROOT = new URL('../..', import.meta.url).pathname;
 /**
@@ -53,7 +54,7 @@ beforeAll(() => {
     writeFileSync(join(project, `${name}.ts`), source);
   }
 });
-afterAll(() => rmSync(project, { recursive: true, force: true }));
+afterAll(() => removeFolder(project));
 
 test('the package contains the runtime files, but no tests, benchmarks or source maps', () => {
   const paths = packed.files.map(({ path }) => path);

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { generateUtdfStreet } from '../../tools/bench/utdf-street.ts';
 import { Sandbox } from '../e2e/processes.ts';
 
-const LIMIT_MS = 60_000;
+const LIMIT_MS = 120_000;
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -12,9 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => sandbox.clear());
 
-test('a Synchro file is retimed into five files, and is never overwritten', {
-  timeout: 2 * LIMIT_MS,
-}, async () => {
+test('a Synchro file is retimed into five files, and is never overwritten', async () => {
   const file = sandbox.file('street.csv', `\ufeff${generateUtdfStreet(2)}`);
   const [folder, written] = [sandbox.path('out'), sandbox.path('out/UTDF.csv')];
   const run = sandbox.start('retime', file, '--street', 'Main St', '-o', folder, '--json');

@@ -3,7 +3,7 @@
  * its members, is handed over whole in a merge.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -13,6 +13,7 @@ import { operatorPlanOf } from '../../machines/replicated-state/plan-ids.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { openLevelStore } from '../../runtime/store/level-store.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { expectMerged, wait } from '../simulation/scenarios/merges.ts';
 import { RELEASES, releasedFile } from './releases.ts';
 
@@ -20,7 +21,7 @@ test.each(RELEASES)(
   'the last store of $release is handed over to an empty board',
   async ({ release }) => {
     const path = mkdtempSync(join(tmpdir(), 'greenwave-released-'));
-    onTestFinished(() => rmSync(path, { recursive: true }));
+    onTestFinished(() => removeFolder(path));
     execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', path]);
     const store = await openLevelStore(join(path, 'store', 'n2'), () => {});
     await store.close();

@@ -3,7 +3,7 @@
  * and every log entry.
  */
 import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,13 +12,14 @@ import { openLevelStore, readDistrict } from '../../index.ts';
 import { selectDescription } from '../../machines/description/description-choice.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { removeFolder } from '../remove-folder.ts';
 import { RELEASES, releasedFile } from './releases.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
 const createTempFolder = (): string => {
   const path = mkdtempSync(join(tmpdir(), 'greenwave-released-'));
-  onTestFinished(() => rmSync(path, { recursive: true }));
+  onTestFinished(() => removeFolder(path));
   return path;
 };
 

@@ -1,5 +1,5 @@
 /** Tests the contents, file permissions and size limits of crash reports. */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -7,12 +7,13 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Crash, RecentLines, writeReport } from '../../runtime/crash-report.ts';
 import { REPORTS_MAX } from '../../runtime/io/disk-job.ts';
 import { VERSION } from '../../runtime/version.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-crash-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => removeFolder(folder));
 
 const line = (t: number, message = 'x'): JournalLine => ({ t, node: 'n1', kind: 'error', message });
 

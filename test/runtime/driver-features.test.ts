@@ -22,6 +22,7 @@ import type { Transport } from '../../transport/transport.ts';
 import { crossing } from '../cabinet/crossing.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 import { timedCrossing } from '../cabinet/timing-cases.ts';
+import { waitFor } from '../wait-for.ts';
 
 const OPPOSING: [string, string][] = [['left', 'south']];
 const TIMED: Intersection = { ...crossing(), intergreensS: { north: { east: 6 } } };
@@ -134,7 +135,7 @@ test('a driver that closes the connection on an unknown line is not asked again'
     },
   );
   onTestFinished(() => port.close());
-  await vi.waitFor(() => expect(ready).toHaveBeenCalled(), 8_000);
+  await waitFor(() => expect(ready).toHaveBeenCalled());
 });
 
 test('an earlier driver supports no feature, which is reported before its different digest', async () => {
@@ -165,7 +166,7 @@ test('a node whose lamps announce nothing exits without a command', async () => 
   assert('district' in checked);
   const { district } = checked;
   const running = await runNode({ district, id: 'n1', lamps, ended, through: () => NO_NETWORK });
-  await vi.waitFor(() => expect(ended).toHaveBeenCalled(), 4_000).finally(running.stop);
+  await waitFor(() => expect(ended).toHaveBeenCalled()).finally(running.stop);
   expect(ended).toHaveBeenCalledWith({
     why: 'refused',
     reason: expect.stringMatching(/^n1 cannot run: .* does not support intergreens, which/),

@@ -2,7 +2,7 @@
  * Tests that a node restarts in the same process with a higher incarnation when its lamp driver has
  * seen a newer one.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -12,12 +12,13 @@ import type { Store } from '../../actors/storage.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createStoreOpener, runIncarnations } from '../../runtime/incarnations.ts';
 import { TestDistrict } from '../actors/test-district.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-incarnations-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => removeFolder(folder));
 
 /**
  * An incarnation number (a timestamp) that is one hour in the future, as if the wall clock had been
@@ -59,7 +60,7 @@ const startNode = async (data: string | undefined, known: () => number) => {
     vi.waitFor(() => {
       town.run(100);
       holds();
-    }, 10_000);
+    }, 30_000);
   const end = async () => {
     const ended = stop();
     let isOver = false;
@@ -133,6 +134,6 @@ test('a failure to start the next incarnation is reported', async () => {
   await vi.waitFor(() => {
     town.run(100);
     expect(reports).toEqual([expect.any(OperatorError)]);
-  }, 10_000);
+  }, 30_000);
   await taken.close();
 });

@@ -10,6 +10,7 @@ import { type CabinetOptions, openCabinet } from '../../cabinet/server.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';
+import { waitFor } from '../wait-for.ts';
 
 interface SandboxOptions {
   /**
@@ -73,7 +74,7 @@ const createSandbox = async ({ former, slowMs = 0 }: SandboxOptions = {}) => {
     for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
-  await vi.waitFor(() => expect(events).not.toEqual([]), 4_000);
+  await waitFor(() => expect(events).not.toEqual([]));
   const red = () => [{ lamp: 'red' as const, untilMs: now() + 1_000 }];
   return {
     events,
@@ -111,13 +112,13 @@ test('a sequence that requires no clock bound is always sent', async () => {
   const { events, show } = await createSandbox();
   show({ boundMs: 0, ticket: 1 });
   show({ ticket: 2 });
-  await vi.waitFor(() => expect(events).toEqual(['ready', 'accepted 2']), 4_000);
+  await waitFor(() => expect(events).toEqual(['ready', 'accepted 2']));
 });
 
 test('a node that connected on a busy host is notified when the clock bound improves', async () => {
   const { events, bounds } = await createSandbox({ slowMs: 600 });
   expect(bounds[0]).toBeGreaterThan(300);
-  await vi.waitFor(() => expect(bounds.at(-1)).toBeLessThan(200), 4_000);
+  await waitFor(() => expect(bounds.at(-1)).toBeLessThan(200));
   expect(new Set(events)).toEqual(new Set(['ready']));
 });
 
@@ -130,7 +131,7 @@ test.each([
   async (_, former) => {
     const { events, bounds } = await createSandbox({ former });
     const { incarnation } = former;
-    await vi.waitFor(() => expect(events).toHaveLength(2), 4_000);
+    await waitFor(() => expect(events).toHaveLength(2));
     expect(events).toEqual([
       `the lamp driver has accepted a newer incarnation of n1 (${incarnation})`,
       `outlived by ${incarnation}`,
@@ -151,7 +152,7 @@ test('a connected node is notified when a newer incarnation supersedes it', asyn
   const command = { incarnation: 2, counter: 1, timelines, notAfterMs: 1e15 };
   expect(cabinet.drivers.get('crossing')?.accept(command)).toEqual({});
   show();
-  await vi.waitFor(() => expect(events).toContain('outlived by 2'), 4_000);
+  await waitFor(() => expect(events).toContain('outlived by 2'));
 });
 
 test('a node that has left is not reported as superseded by its own leave command', async () => {
@@ -159,7 +160,7 @@ test('a node that has left is not reported as superseded by its own leave comman
   show();
   port.leave();
   show();
-  await vi.waitFor(() => expect(events).toContain('the lamp driver is not connected'), 4_000);
+  await waitFor(() => expect(events).toContain('the lamp driver is not connected'));
   expect(events.filter((event) => event.startsWith('outlived'))).toEqual([]);
 });
 
@@ -180,14 +181,14 @@ test('a driver that starts later with a different description is distinguished f
       },
     },
   );
-  await vi.waitFor(() => expect(events).toHaveLength(1), 4_000);
+  await waitFor(() => expect(events).toHaveLength(1));
   const cabinet = await openCabinet({ path }, openOptions);
   onTestFinished(async () => {
     port.close();
     for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
-  await vi.waitFor(() => expect(events).toHaveLength(2), 8_000);
+  await waitFor(() => expect(events).toHaveLength(2));
   expect(events[1]).toBe('the lamp driver has a different description of the intersection');
   expect(codes).toEqual([undefined, 'descriptionMismatch']);
 });
@@ -213,8 +214,8 @@ test('a latched driver rejects commands with the prefix that release 0.1 matches
     for (const driver of cabinet.drivers.values()) driver.stop(() => {});
     await cabinet.close();
   });
-  await vi.waitFor(() => expect(ready).toHaveBeenCalled(), 4_000);
+  await waitFor(() => expect(ready).toHaveBeenCalled());
   port.flash?.({ lamps: 'red', untilMs: performance.now() + 10_000 });
-  await vi.waitFor(() => expect(refused).toHaveBeenCalled(), 4_000);
+  await waitFor(() => expect(refused).toHaveBeenCalled());
   expect(refused.mock.calls).toEqual([['latched to flashing: a bulb failed', 'latched']]);
 });

@@ -1,11 +1,12 @@
 /** Tests a node's connection to the sensors of its intersection, over a real socket. */
 import { connect, createServer } from 'node:net';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { sensorSocket } from '../../cabinet/address.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { SensorSockets, sensorsAt } from '../../runtime/sensor-socket.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
+import { waitFor } from '../wait-for.ts';
 
 /** Creates a district with a unique name, so that no other test uses its sockets. */
 const district = () => ({
@@ -36,11 +37,11 @@ test('a node receives only the readings of its own intersection', async () => {
   const one = district();
   const sockets = await openSockets(one);
   const { received, refused, port } = listener(one);
-  await vi.waitFor(() => {
+  await waitFor(() => {
     sockets.publish('x2', { ...read, stepS: 9 });
     sockets.publish('x1', read);
     expect(received.length).toBeGreaterThan(0);
-  }, 5000);
+  });
   expect(received[0]).toEqual(read);
   expect(received.some(({ stepS }) => stepS === 9)).toBe(false);
   port.close();
@@ -51,10 +52,10 @@ test('a node connects to sensors that start after it', async () => {
   const one = district();
   const { received } = listener(one);
   const sockets = await openSockets(one);
-  await vi.waitFor(() => {
+  await waitFor(() => {
     sockets.publish('x1', read);
     expect(received.length).toBeGreaterThan(0);
-  }, 10_000);
+  });
 });
 
 test('a second sensor process for the same intersections is rejected', async () => {
@@ -74,6 +75,6 @@ test('malformed readings are reported once and ignored', async () => {
   server.listen(sensorSocket(one, 'x1'));
   onTestFinished(() => void server.close());
   const { received, refused } = listener(one);
-  await vi.waitFor(() => expect(refused).toEqual(['malformed sensor reading']), 8000);
+  await waitFor(() => expect(refused).toEqual(['malformed sensor reading']));
   expect(received).toEqual([]);
 });

@@ -1,11 +1,12 @@
 /** Tests a node's status socket, which sends exactly one line to each client. */
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { toEndpoint } from '../../cabinet/local-socket.ts';
 import type { NodeStatus } from '../../protocol/host-status.ts';
 import { serveStatus } from '../../runtime/status-socket.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
+import { waitFor } from '../wait-for.ts';
 
 const read = (path: string): Promise<string> =>
   new Promise((resolve) => {
@@ -33,7 +34,7 @@ const serve = (path: string) => {
 test('each client receives a freshly computed status line, and no status is computed without a client', async () => {
   const path = join(temporaryFolder(), 'status');
   const { requestCount } = serve(path);
-  await vi.waitFor(async () => expect(await read(path)).toContain('"node":"n1"'), 4_000);
+  await waitFor(async () => expect(await read(path)).toContain('"node":"n1"'));
   const before = requestCount();
   const [first, second] = [await read(path), await read(path)];
   expect([JSON.parse(first).term, JSON.parse(second).term]).toEqual([before + 1, before + 2]);
@@ -48,9 +49,9 @@ test('a node reports that its socket path is in use, and does not take over the 
     socket.end('other');
   }).listen(toEndpoint(path));
   onTestFinished(() => void other.close());
-  await vi.waitFor(async () => expect(await read(path)).toBe('other'), 4_000);
+  await waitFor(async () => expect(await read(path)).toBe('other'));
   const { reports } = serve(path);
-  await vi.waitFor(() => expect(reports).toHaveLength(1), 4_000);
+  await waitFor(() => expect(reports).toHaveLength(1));
   expect(reports[0]).toBe(`cannot serve the status of n1: another process is listening at ${path}`);
   expect(await read(path)).toBe('other');
 });

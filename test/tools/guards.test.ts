@@ -1,11 +1,12 @@
 /** Tests the comparison of two revisions in `npm run bench`, without starting any process. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { checkGuard, formatGuards, GUARDS } from '../../tools/bench/guards.ts';
 import { baselineRevision } from '../../tools/bench/revision.ts';
 import { sampleAlternately } from '../../tools/bench/suite/run.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 describe('a performance guard', () => {
   test.each([
@@ -38,7 +39,7 @@ describe('a performance guard', () => {
 describe('a baseline directory', () => {
   const createCheckout = (files: readonly string[]): string => {
     const directory = mkdtempSync(join(tmpdir(), 'greenwave-checkout-'));
-    onTestFinished(() => rmSync(directory, { recursive: true }));
+    onTestFinished(() => removeFolder(directory));
     for (const file of files) {
       mkdirSync(dirname(join(directory, file)), { recursive: true });
       writeFileSync(join(directory, file), '');

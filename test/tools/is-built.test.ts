@@ -2,10 +2,11 @@
  * Checks that `npm start` rebuilds if and only if the build output is missing, incomplete or stale.
  */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { removeFolder } from '../remove-folder.ts';
 import { ROOT } from '../source-text.ts';
 
 /** Modification times in seconds, keyed by file path. */
@@ -22,7 +23,7 @@ test.each<[string, Record<string, number>, boolean]>([
   ['a later build has failed', { ...built, 'dist/index.d.ts': 4 }, false],
 ])('is-built.mjs reports the correct build state when %s', (_, files, isBuilt) => {
   const cwd = mkdtempSync(join(tmpdir(), 'greenwave-built-'));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  onTestFinished(() => removeFolder(cwd));
   for (const [name, changedS] of Object.entries(files)) {
     const file = join(cwd, name);
     mkdirSync(dirname(file), { recursive: true });

@@ -3,7 +3,7 @@
  * benchmarks against, and how it reports systems that are not installed. None of those systems is
  * started.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -12,6 +12,7 @@ import { parseEtcdBytesSent } from '../../tools/bench/peers/etcd.ts';
 import { formatInstallHint, isInstalled } from '../../tools/bench/peers/installed-peers.ts';
 import { parseSerfBytesSent } from '../../tools/bench/peers/serf.ts';
 import { parseCpuMs, parseResidentMB } from '../../tools/bench/processes/measured-process.ts';
+import { removeFolder } from '../remove-folder.ts';
 
 describe('process statistics', () => {
   test('CPU time includes kernel time and is parsed correctly for any process name', () => {
@@ -84,7 +85,7 @@ describe('the result table', () => {
 
 test('a system counts as installed if its executable is on PATH', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-path-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   const [empty, full] = [join(folder, 'empty'), join(folder, 'full')];
   for (const one of [empty, full]) mkdirSync(one);
   writeFileSync(join(full, 'serf'), '', { mode: 0o755 });

@@ -2,7 +2,7 @@
  * Tests that `greenwave import` either writes a complete district file, or reports the error and
  * writes nothing.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,11 +17,12 @@ import {
   twoLights,
   warnIfScenariosMissing,
 } from '../../integrations/sumo/read-fixture.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 warnIfScenariosMissing('greenwave import of ingolstadt7 and cologne3');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-import-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const network = fileURLToPath(
   new URL('../../integrations/sumo/two-lights.net.xml', import.meta.url),

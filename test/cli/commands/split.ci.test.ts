@@ -2,7 +2,7 @@
  * Tests that `greenwave split` writes valid district files, and that a city file with too many
  * intersections cannot be used as a district file.
  */
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -11,9 +11,10 @@ import { runSplit } from '../../../cli/commands/split.ts';
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-split-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const captureOutput = () => {
   const printed = { text: '', stderr: '' };

@@ -54,5 +54,4 @@ test.skipIf(!isAvailable)(
     for (const { gateway } of running) gateway.signal('SIGTERM');
     for (const { gateway } of running) expect(await gateway.ended()).toBe(0);
   },
-  300_000,
 );

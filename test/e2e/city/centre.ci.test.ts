@@ -128,7 +128,6 @@ test.skipIf(!isAvailable)(
     next.signal('SIGTERM');
     expect(await next.ended()).toBe(0);
   },
-  180_000,
 );
 
 test.skipIf(!isAvailable)(
@@ -160,7 +159,6 @@ test.skipIf(!isAvailable)(
     centre.signal('SIGTERM');
     expect(await centre.ended()).toBe(0);
   },
-  120_000,
 );
 
 test.skipIf(!isAvailable)(
@@ -183,7 +181,6 @@ test.skipIf(!isAvailable)(
     centre.signal('SIGTERM');
     expect(await centre.ended()).toBe(0);
   },
-  120_000,
 );
 
 test.skipIf(!isAvailable)(
@@ -219,7 +216,6 @@ test.skipIf(!isAvailable)(
     await waitForDelivery(north, south, subjectsOf('north').platoons('south'));
     expect(forged).toEqual([]);
   },
-  60_000,
 );
 
 test.skipIf(!isAvailable)(
@@ -236,5 +232,4 @@ test.skipIf(!isAvailable)(
       /Permissions Violation/i,
     );
   },
-  60_000,
 );

@@ -13,7 +13,7 @@ import { connectToNats, type NatsOptions } from '../../../integrations/nats/clie
 import { isStreamMissing, readStored } from '../../../integrations/nats/client/streams.ts';
 import type { CityEvent } from '../../../integrations/nats/messages.ts';
 import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
-import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
+import { nextPort } from '../../ports.ts';
 import { crossroads } from '../crossroads.ts';
 import type { Sandbox } from '../processes.ts';
 
@@ -33,7 +33,7 @@ export class ConfiguredCity {
 
   /** Writes the configuration and starts both servers. */
   static async open(sandbox: Sandbox, options: ConfigOptions = {}): Promise<ConfiguredCity> {
-    const [hub = 0, leafPort = 0, leaf = 0] = await findFreePorts(3);
+    const [hub, leafPort, leaf] = [nextPort(), nextPort(), nextPort()];
     const city = new ConfiguredCity(sandbox.path(`city-${hub}`), { hub, leaf }, options.tlsCa);
     const files = ['north', 'south'].map((name) =>
       sandbox.file(`${name}-${hub}.json`, crossroads(1, 5007, name)),

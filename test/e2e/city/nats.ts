@@ -1,9 +1,9 @@
 /** Runs a real NATS server for tests, on a free local port and with its own storage directory. */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
 import { type JsMsg, jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
+import { nextPort } from '../../ports.ts';
 import type { Sandbox } from '../processes.ts';
 
 const isInstalled = (): boolean => {
@@ -29,7 +29,7 @@ export class NatsServer {
   #connection: NatsConnection | undefined;
 
   static async open(sandbox: Sandbox, name = 'nats'): Promise<NatsServer> {
-    const server = new NatsServer(await freePort(), sandbox.path(name));
+    const server = new NatsServer(nextPort(), sandbox.path(name));
     await server.start();
     return server;
   }
@@ -73,12 +73,3 @@ export class NatsServer {
     return found.map((message) => message.json<T>());
   }
 }
-
-const freePort = async (): Promise<number> => {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  await once(server, 'close');
-  return typeof address === 'object' && address ? address.port : 0;
-};

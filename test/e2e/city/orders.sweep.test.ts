@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { HistoryEntry } from '../../../protocol/cluster/audit.ts';
-import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
+import { nextPort } from '../../ports.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';
@@ -36,7 +36,7 @@ const readHistory = async (): Promise<HistoryEntry[]> =>
 
 /** Opens a link that drops all bytes for `forMs`, from the moment that `trigger` says. */
 const openFailingLink = async (trigger: 'nonce' | 'order' | 'commit', forMs: number) => {
-  const [port = 0] = await findFreePorts(1);
+  const port = nextPort();
   let cutMs: number | undefined;
   let orderInbox: string | undefined;
   const isCut = () => cutMs !== undefined && performance.now() - cutMs < forMs;

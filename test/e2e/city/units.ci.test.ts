@@ -81,5 +81,4 @@ test.skipIf(!hasNats('the units of a city'))(
       expect(Math.abs((happening?.atMs ?? 0) - t)).toBeLessThan(2_000);
     }
   },
-  180_000,
 );

@@ -1,5 +1,5 @@
 /** Checks that the event logs of a SUMO run are consistent with the statistics of the run. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -18,6 +18,7 @@ import type { Row } from '../../../integrations/event-log/measures/measure.ts';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
 import { buildScenarioDistrict } from '../../../integrations/sumo/drive/scenario-district.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import {
   isInstalled,
   makeSmallTown,
@@ -56,7 +57,7 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
   const scenario = await readScenario(makeSmallTown().config);
   const times = { amber: 3, redClearance: 1, minGreen: 5, forecasts: true };
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-run-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   const outcome = await drive({
     scenario,
     district: buildScenarioDistrict(scenario, { control: 'actuated', ...times }),

@@ -120,16 +120,18 @@ describe.skipIf(isSkipped('inputs from real servers', listMissingServers()))('in
       await playEdges(edges, (channel, isOn) => {
         for (const device of devices) device.set(channel, isOn);
       });
-      await sleep(1000);
       const expected = toPulses(edges).filter(({ fromMs, untilMs }) => untilMs > fromMs).length;
       expect(expected).toBeGreaterThan(20);
+      await inputs.until('every pulse', () =>
+        devices.every(({ name }) => count(name, 0) > expected),
+      );
+      // No further pulse follows.
+      await sleep(1000);
       expect(devices.map(({ name }) => count(name, 0) - 1)).toEqual([expected, expected, expected]);
     },
   );
 
-  test('a killed, frozen or flooding source raises an alarm within 5 s, and is served by recall', {
-    timeout: 150_000,
-  }, async () => {
+  test('a killed, frozen or flooding source raises an alarm within 5 s, and is served by recall', async () => {
     const { sandbox, start, startInputs } = setUp();
     const { file, modbus, mqtt } = await startDevices(sandbox.folder);
     // A program that rewrites its file regularly, and can stop or chatter.

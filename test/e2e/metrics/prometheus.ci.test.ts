@@ -2,12 +2,11 @@
  * A real Prometheus server scrapes a six-node district and fires an alert when a node is killed.
  */
 import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { prometheus } from '../../integrations/prometheus/prometheus-tools.ts';
+import { nextPort } from '../../ports.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
@@ -21,14 +20,6 @@ beforeEach(() => {
 });
 afterEach(() => sandbox.clear());
 
-const freePort = async (): Promise<number> => {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const address = server.address();
-  server.close();
-  return typeof address === 'object' && address ? address.port : 0;
-};
-
 /**
  * Starts Prometheus, which scrapes `target` every second and uses the documented alert rules
  * without their `for` delays.
@@ -40,7 +31,7 @@ const startPrometheus = async (target: string): Promise<URL> => {
     rule_files: [sandbox.file('alerts.yml', rules.replace(/^ +for: .*\n/gm, ''))],
     scrape_configs: [{ job_name: 'greenwave', static_configs: [{ targets: [target] }] }],
   };
-  const port = await freePort();
+  const port = nextPort();
   const server = spawn(
     prometheus ?? '',
     [
@@ -90,5 +81,4 @@ test.skipIf(!prometheus)(
       .poll(() => firing(server, 'GreenwaveNodeDown'), { timeout: 30_000 })
       .toEqual(['n4']);
   },
-  90_000,
 );

@@ -116,7 +116,6 @@ test.runIf(hasOpenssl('RSMP TLS tests'))(
     gateway('--ca', own.cert, '--allow', 'all', '--codes', codes);
     await waitForOutput(secured, /M0007 status False/);
   },
-  120_000,
 );
 
 /** Starts a fake supervisor with custom behaviour, and returns its port. */

@@ -3,12 +3,13 @@
  *
  * @module-tag posix
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { ControllerProcess } from '../../../integrations/external-controller/controller-process.ts';
 import type { ControllerLayout } from '../../../integrations/external-controller/controller-protocol.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const LAYOUT: ControllerLayout = {
   type: 'layout',
@@ -47,9 +48,7 @@ test.each([
   await vi.waitFor(async () => expect(await ask()).toBe('answered'), { timeout: LONG_MS });
 });
 
-test('a controller that is silent for many steps is not awaited, and resumes', {
-  timeout: 60_000,
-}, async () => {
+test('a controller that is silent for many steps is not awaited, and resumes', async () => {
   const { ask } = start(eachStep(`if [ $n = 1 ] || [ $n -gt 100 ]; then ${ANSWER}; fi`), 300);
   expect(await ask()).toBe('answered');
   const startMs = performance.now();
@@ -78,7 +77,7 @@ const isRunning = (pid: string): boolean => {
 /** Returns a command that ignores signals and its input, and starts a child. */
 const createStubbornCommand = () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-controller-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  onTestFinished(() => removeFolder(folder));
   const file = join(folder, 'pids');
   return {
     command: `trap '' TERM HUP; sleep 60 & echo $$ $! > '${file}'; wait`,

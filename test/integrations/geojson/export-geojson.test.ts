@@ -1,10 +1,11 @@
 /** The GeoJSON export contains a district's intersections and links at the correct coordinates. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { exportGeojson } from '../../../integrations/geojson/export-geojson.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const district = readDistrict(shippedDistrict);
 
@@ -35,7 +36,7 @@ test('intersections are points with their groups and plans, and links are lines,
 
 describe('with a status file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-status-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => removeFolder(folder));
   const writeStatus = (text: string) => {
     const file = join(folder, 'now.json');
     writeFileSync(file, text);

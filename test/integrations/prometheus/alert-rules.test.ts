@@ -3,12 +3,13 @@
  * alarm in `docs/reference/alarms.md` that requires a site visit has an alert, and each alert fires
  * as expected under `promtool`.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { metricTable } from '../../../integrations/prometheus/metric-table.ts';
 import { alarmTable } from '../../../protocol/alarms.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 import { promtool, runPromtool } from './prometheus-tools.ts';
 
@@ -99,7 +100,7 @@ test('every alert has a test case', () => {
 
 test.skipIf(!promtool)('each alert is inactive at first, and fires when the fault persists', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-rules-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   const file = join(ROOT, 'docs/metrics/alerts.yml');
   const firing = (name: string, minute: number, count: number) => ({
     eval_time: `${minute}m`,

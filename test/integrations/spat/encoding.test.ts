@@ -1,7 +1,7 @@
 /** The bytes of SPaT and MAP, checked against a reference message and `tshark`. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -10,6 +10,7 @@ import { readMapFile } from '../../../integrations/spat/map-file.ts';
 import { encodeSpat, PHASE_STATE, type Spat } from '../../../integrations/spat/spat-encoding.ts';
 import { decodeWithTshark } from '../../../tools/bench/spat/tshark.ts';
 import { externalData } from '../../external-data.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { ETSI_MAP, J2735_MAP } from './sample-map.ts';
 
 const V2X = externalData('field/v2x');
@@ -109,7 +110,7 @@ it.skipIf(spawnSync('tshark', ['-v']).error)(
 
 describe('a MAP file', () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-test-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
+  afterAll(() => removeFolder(folder));
   const read = (content: string | Buffer, format: Format) => {
     writeFileSync(join(folder, 'map'), content);
     return readMapFile(join(folder, 'map'), format);

@@ -1,10 +1,11 @@
 /** Generates a scenario with sidewalks, crossings and bicycle lanes, using SUMO's netgenerate. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import { findSumo } from '../../../integrations/sumo/executables.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 /**
  * Generates a scenario with one intersection, `A0`, and returns its configuration file. `routes`
@@ -12,7 +13,7 @@ import { findSumo } from '../../../integrations/sumo/executables.ts';
  */
 export const makeCrossing = (routes: readonly string[], endS: number): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-crossing-'));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => removeFolder(folder));
   const lengths = ['--grid.length', '200', '--grid.attach-length', '200'];
   const ways = ['--sidewalks.guess', '--crossings.guess', '--bikelanes.guess'];
   const made = ['--grid', '--grid.number', '1', ...lengths, '-j', 'traffic_light', ...ways];

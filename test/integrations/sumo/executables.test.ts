@@ -1,5 +1,5 @@
 /** A network that requires a newer SUMO than the installed one is reported with both versions. */
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -7,12 +7,13 @@ import {
   explainNewerNetwork,
   explainUnknownOption,
 } from '../../../integrations/sumo/executables.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 test('versions are compared numerically, and an unknown option is reported with the installed version', {
   tags: 'posix',
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-program-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   writeFileSync(join(folder, 'sumo'), '#!/bin/sh\necho "Eclipse SUMO sumo Version 1.15.0"\n');
   chmodSync(join(folder, 'sumo'), 0o755);
   const environment = { PATH: folder };

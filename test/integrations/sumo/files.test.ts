@@ -1,5 +1,5 @@
 /** Tests the path and size restrictions on the files of an untrusted scenario. */
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,6 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { SumoError } from '../../../integrations/sumo/error.ts';
 import { CONFIG_BYTES_MAX, streamNetworkText } from '../../../integrations/sumo/files.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const network = fileURLToPath(new URL('./two-lights.net.xml', import.meta.url));
 let parent: string;
@@ -19,7 +20,7 @@ beforeEach(() => {
   mkdirSync(folder);
   cpSync(network, join(folder, 'town.net.xml'));
 });
-afterEach(() => rmSync(parent, { recursive: true }));
+afterEach(() => removeFolder(parent));
 
 const scenario = (...options: string[]): string => {
   const file = join(folder, 'town.sumocfg');

@@ -1,10 +1,11 @@
 /** The figures count every trip that they should, wherever current versions of SUMO write it. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Results, type ResultsOptions } from '../../../integrations/sumo/results.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { buildNetwork } from './import/network-sketch.ts';
 
 const OUTPUTS = {
@@ -19,7 +20,7 @@ const OUTPUTS = {
 
 const run = async (values: Record<string, string>, options?: ResultsOptions) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-outputs-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   const [own, routes] = [join(folder, 'own'), join(folder, 'town.rou.xml')];
   mkdirSync(own);
   writeFileSync(routes, '<routes><flow id="f"><route edges="W-in-C E-out-0"/></flow></routes>');

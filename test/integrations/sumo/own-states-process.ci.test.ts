@@ -3,15 +3,16 @@
  * program type that SUMO's tools generate and for real networks.
  */
 
-import { rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { removeFolder } from '../../remove-folder.ts';
 import { warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { compareStates } from './import/state-comparison.ts';
 import { canRun, folder, generate, same, walks } from './state-comparison.ts';
 
 warnIfSumoMissing('the comparison of generated signal programs with SUMO');
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 describe.skipIf(!canRun)('signal states match SUMO’s in generated networks', () => {
   test.each([

@@ -1,8 +1,9 @@
 /** Compares signal states with SUMO’s in many generated and real networks. */
 
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { externalData } from '../../external-data.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { compareStates } from './import/state-comparison.ts';
 import { hasScenarios, SCENARIOS, scenarioFile, warnIfScenariosMissing } from './read-fixture.ts';
@@ -10,7 +11,7 @@ import { canRun, folder, generate, same, walks } from './state-comparison.ts';
 
 warnIfSumoMissing('the comparison of generated signal programs with SUMO');
 warnIfScenariosMissing('the comparison of real signal programs with SUMO');
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 describe.skipIf(!canRun)('signal states match SUMO’s in generated networks', () => {
   test.each([

@@ -2,12 +2,13 @@
  * The results of a run are read regardless of the scenario's output options, and the scenario's own
  * output files are still written.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
 import { Results } from '../../../integrations/sumo/results.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const DONE = '    <tripinfo id="a" depart="0.00" arrival="33.00" duration="33.00" timeLoss="4.00"';
 const EMISSIONS = '        <emissions CO2_abs="1000000"/>';
@@ -22,7 +23,7 @@ const STATISTICS = '<statistics>\n    <teleports total="3"/>\n</statistics>\n';
  */
 const run = async (options: Record<string, string>, prefix = '', times = 1) => {
   const around = mkdtempSync(join(tmpdir(), 'greenwave-results-'));
-  onTestFinished(() => rmSync(around, { recursive: true }));
+  onTestFinished(() => removeFolder(around));
   const own = join(around, 'own');
   mkdirSync(own);
   const scenario = {

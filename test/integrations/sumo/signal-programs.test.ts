@@ -1,10 +1,11 @@
 /** If a traffic light has several signal programs, the importer selects the one that SUMO runs. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { importText, twoLights } from './read-fixture.ts';
 
 const EAST = 'phase duration="25" state="GGGrr"';
@@ -20,7 +21,7 @@ const withAdditional = async (content: string, beginS = 0) =>
 
 const importScenario = async (content: string, beginS: number) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-programs-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   writeFileSync(join(folder, 'net.xml'), twoLights);
   writeFileSync(join(folder, 'tls.xml'), `<additional>${content}</additional>`);
   const input = '<net-file value="net.xml"/><additional-files value="tls.xml"/>';

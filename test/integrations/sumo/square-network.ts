@@ -1,10 +1,11 @@
 /** Generates a small grid scenario for the drive tests, using SUMO's netgenerate. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import { findSumo } from '../../../integrations/sumo/executables.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 /**
  * Generates a 2 × 2 grid of traffic lights, 250 m apart, with six traffic flows. Returns the
@@ -12,7 +13,7 @@ import { findSumo } from '../../../integrations/sumo/executables.ts';
  */
 export const makeSquare = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-square-'));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => removeFolder(folder));
   const lengths = ['--grid.length', '250', '--grid.attach-length', '250'];
   const options = ['-j', 'traffic_light', '--default.lanenumber', '1', '--no-turnarounds'];
   const network = join(folder, 'square.net.xml');

@@ -4,7 +4,7 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
@@ -13,6 +13,7 @@ import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
 import { type SumoOptions, startSumo } from '../../../integrations/sumo/sumo.ts';
 import { get } from '../../../integrations/sumo/traci/commands.ts';
 import { simulation, trafficLight, vehicle } from '../../../integrations/sumo/traci/variables.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import {
   isInstalled,
   isProcessAlive,
@@ -164,7 +165,7 @@ describe.skipIf(!isInstalled)('SUMO', () => {
     'exits when its client process receives %s',
     async (signal) => {
       const program = here(`../../../node_modules/.cache/greenwave-sumo-${process.pid}`);
-      onTestFinished(() => rmSync(program, { recursive: true, force: true }));
+      onTestFinished(() => removeFolder(program));
       await build({
         configFile: false,
         logLevel: 'error',

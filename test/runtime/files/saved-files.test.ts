@@ -2,7 +2,7 @@
  * Tests that district and key files are read identically in the encodings and styles that editors
  * produce, or are rejected with the cause.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -11,9 +11,10 @@ import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { createKeys } from '../../../runtime/keys/key-creation.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { crossing } from '../../cabinet/crossing.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-saved-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const utf16 = (text: string) => Buffer.from(text, 'utf16le');
 const SAVED: readonly (readonly [string, (text: string) => Buffer])[] = [

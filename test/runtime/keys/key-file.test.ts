@@ -8,7 +8,6 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
-  rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
@@ -20,10 +19,11 @@ import { createKeys } from '../../../runtime/keys/key-creation.ts';
 import { type KeyFile, readKeyFile, toKeySet } from '../../../runtime/keys/key-file.ts';
 import { repairKeys, rotateKeys } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, loadKeyring, watchKeyFile } from '../../../runtime/keys/keyring.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-keys-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 let made = 0;
 const newFile = () => {
   made += 1;

@@ -1,5 +1,5 @@
 /** Tests that a restricted operator key authorises only the commands in its list of permissions. */
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -9,10 +9,11 @@ import { type KeyFile, readKeyFile, toKeySet } from '../../../runtime/keys/key-f
 import { repairKeys, rotateKeys } from '../../../runtime/keys/key-rotation.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-limits-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 let made = 0;
 const files = (intersections = ['a3']) => {
   made += 1;

@@ -18,6 +18,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Batch, Store } from '../../../actors/storage.ts';
 import { LOG_END, logKey } from '../../../machines/consensus/log.ts';
 import { openLevelStore } from '../../../runtime/store/level-store.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 type Files = ReadonlyMap<string, Buffer>;
 
@@ -27,7 +28,7 @@ beforeAll(() => {
   const parent = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
   folder = mkdtempSync(join(parent, 'greenwave-damage-'));
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 const entry = (term: number) => ({ term, command: { kind: 'term.open', leader: `n${term}` } });
 const BATCHES: readonly Batch[] = [

@@ -1,14 +1,15 @@
 /** Tests that a node remembers the hosts of its peers across restarts. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { openKnownPeers } from '../../../runtime/store/known-peers.ts';
 import { SEEDS_MAX } from '../../../transport/seed-peers/seed-peers.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const createFolder = () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-peers-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   return folder;
 };
 const open = (folder: string) => openKnownPeers(folder, ['127.0.0.1'], expect.unreachable);

@@ -20,6 +20,7 @@ import { LOG_END, logKey } from '../../../machines/consensus/log.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { decodeRecord, encodeRecord } from '../../../runtime/store/checksummed-record.ts';
 import { openLevelStore } from '../../../runtime/store/level-store.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 let folder: string;
 let reports: string[];
@@ -30,7 +31,7 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-store-'));
   reports = [];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => removeFolder(folder));
 
 const entry = (term: number) => ({ term, command: { kind: 'term.open', leader: `n${term}` } });
 const put = (...records: readonly (readonly [string, unknown])[]): Batch => ({

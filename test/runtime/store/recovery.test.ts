@@ -1,6 +1,6 @@
 /** Tests `greenwave recover` on a real store: its summary, its changes and its errors. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -12,6 +12,7 @@ import { openLevelStore } from '../../../runtime/store/level-store.ts';
 import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
 import { recoverStore } from '../../../runtime/store/recovery.ts';
 import { voter } from '../../machines/consensus/replica-fixtures.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 let folder: string;
 const data = () => join(folder, 'store');
@@ -20,7 +21,7 @@ const open = () => openLevelStore(data(), (message) => expect.fail(message));
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-recover-'));
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
+afterEach(() => removeFolder(folder));
 
 const voters = ['a', 'b', 'c'].map((node) => voter(node));
 const member = (node: string) => ({ node, store: `s${node}`, links: [] });

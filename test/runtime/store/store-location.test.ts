@@ -1,9 +1,10 @@
 /** Tests the warning for stores that a power cut erases or rolls back. */
-import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { checkStoreLocation, selectMount } from '../../../runtime/store/store-location.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 const MOUNTINFO = String.raw`21 1 0:20 / / rw,relatime shared:1 - overlay overlayroot rw,lowerdir=/ro
 22 21 179:3 / /data rw,relatime shared:2 - ext4 /dev/mmcblk0p3 rw
@@ -33,7 +34,7 @@ test('a store that does not exist yet is found to be in memory through a symboli
   tags: 'linux',
 }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-location-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   symlinkSync('/dev/shm', join(folder, 'link'));
   expect(checkStoreLocation(join(folder, 'link/new/store'))).toContain('in memory');
 });

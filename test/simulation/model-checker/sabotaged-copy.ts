@@ -5,10 +5,11 @@
  *
  * The copy is JavaScript that Node.js loads itself, because Vite would take seconds for each copy.
  */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { transformSync } from 'rolldown/utils';
 import { onTestFinished } from 'vitest';
+import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 
 /** A code fragment in a source file, and its replacement. */
@@ -81,7 +82,7 @@ export const copyOf = (sabotage: Sabotage): Copy => {
   const changed = [...change(sabotage)].map(([file, text]) => [file, compile(file, text)] as const);
   mkdirSync(COPIES_DIRECTORY, { recursive: true });
   const folder = mkdtempSync(join(COPIES_DIRECTORY, 'copy-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   for (const [file, code] of [...compiledFiles, ...changed]) {
     mkdirSync(join(folder, dirname(file)), { recursive: true });
     writeFileSync(join(folder, toJavaScriptPath(file)), code);

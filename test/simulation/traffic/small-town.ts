@@ -3,11 +3,12 @@
  * hour of traffic.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
 import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
+import { removeFolder } from '../../remove-folder.ts';
 
 export const isInstalled = hasSumo('sumo', process.env) && hasSumo('netconvert', process.env);
 
@@ -55,7 +56,7 @@ export interface SmallTown {
  */
 export const makeSmallTown = (): SmallTown => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-town-'));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  afterAll(() => removeFolder(folder));
   const write = (name: string, text: string) => {
     const path = join(folder, name);
     writeFileSync(path, text);

@@ -5,12 +5,13 @@
  * The runs are deterministic, but any change of behaviour moves a single run by several percent, as
  * another seed would. Before recording a higher delay, compare more seeds with `bench-traffic`.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { hasSumo, readInstalledVersion } from '../../../integrations/sumo/executables.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 import { TOWNS, writeTown } from './delay-towns.ts';
 
@@ -34,7 +35,7 @@ const readRecord = (): RecordedDelays => JSON.parse(readFileSync(RECORD_FILE, 'u
 
 const measureDelaysS = async (): Promise<RecordedDelays['delaysS']> => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-delay-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  onTestFinished(() => removeFolder(folder));
   const delaysS: RecordedDelays['delaysS'] = {};
   for (const [town, sensing] of RUNS) {
     const file = writeTown(folder, town, TOWNS[town]);

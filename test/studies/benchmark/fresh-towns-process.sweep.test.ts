@@ -2,7 +2,7 @@
  * The scenarios that `bench-traffic --held-out` generates are reproducible from their seed, and
  * congested.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -12,13 +12,14 @@ import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts'
 import { generateScenario } from '../../../studies/benchmark/random-scenario.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
 import { Process } from '../../e2e/processes.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 
 const canRun = isInstalled && hasSumo('netgenerate', process.env);
 warnIfSumoMissing('the generation of random scenarios');
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-towns-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 let crossings: Promise<string> | undefined;
 /** Generates a scenario with crossings, once for all tests. */

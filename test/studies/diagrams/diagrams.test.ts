@@ -2,7 +2,7 @@
  * Tests the SVG diagrams: corridor selection, vehicle trajectories, cycle boundaries and the
  * validity of the files.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { parser } from 'sax';
@@ -15,6 +15,7 @@ import {
   selectCorridor,
 } from '../../../studies/diagrams/diagrams.ts';
 import { splitIntoCycles } from '../../../studies/diagrams/purdue-diagram.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { street } from '../../simulation/traffic/driven-districts.ts';
 
 /**
@@ -103,7 +104,7 @@ const elementsOf = (file: string): string[] => {
 
 const drawFiles = async (of: typeof corridor | undefined) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-drawn-'));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  onTestFinished(() => removeFolder(folder));
   const captions = { title: 'a & b <c>', subtitle: '"quoted"', beginS: 57_600 };
   const files = await drawDiagrams(createRecording(), district, {
     folder,

@@ -7,10 +7,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
 import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import { SimulatedCity } from '../../../tools/bench/city/simulated-city.ts';
-import { findFreePorts } from '../../../tools/bench/processes/scratch.ts';
 import { hasNats } from '../../e2e/city/nats.ts';
 import { Sandbox } from '../../e2e/processes.ts';
 import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
+import { nextPort } from '../../ports.ts';
 import { BrowserFixture, open } from './chromium.ts';
 
 const DISTRICTS = 7;
@@ -26,7 +26,7 @@ let url: string;
 
 beforeAll(async () => {
   if (!isNatsInstalled) return;
-  const [port = 0] = await findFreePorts(1);
+  const port = nextPort();
   server = new NatsServer(port, sandbox.folder);
   await server.start();
   connection = await connect({ servers: server.url });
@@ -66,7 +66,6 @@ test.skipIf(!isNatsInstalled)(
     await rows.first().waitFor();
     expect(errors).toEqual([]);
   },
-  120_000,
 );
 
 test.skipIf(!isNatsInstalled)(
@@ -90,24 +89,19 @@ test.skipIf(!isNatsInstalled)(
     expect(await panel.locator('img, i, b').count()).toBe(0);
     expect(errors).toEqual([]);
   },
-  120_000,
 );
 
-test.skipIf(!isNatsInstalled)(
-  'clicking the map opens the district under the pointer',
-  async () => {
-    const { page, errors } = await open(fixture.browser, url);
-    await page
-      .locator('[data-district]')
-      .nth(DISTRICTS - 1)
-      .waitFor();
-    // Seven districts of equal size are laid out in three rows, with the fifth in the centre.
-    await page.locator('canvas').click();
-    await page.locator('[data-shown=district-5]').waitFor();
-    expect(errors).toEqual([]);
-  },
-  120_000,
-);
+test.skipIf(!isNatsInstalled)('clicking the map opens the district under the pointer', async () => {
+  const { page, errors } = await open(fixture.browser, url);
+  await page
+    .locator('[data-district]')
+    .nth(DISTRICTS - 1)
+    .waitFor();
+  // Seven districts of equal size are laid out in three rows, with the fifth in the centre.
+  await page.locator('canvas').click();
+  await page.locator('[data-shown=district-5]').waitFor();
+  expect(errors).toEqual([]);
+});
 
 test.skipIf(!isNatsInstalled)(
   'the map is redrawn when only the plan of a district changes',
@@ -135,5 +129,4 @@ test.skipIf(!isNatsInstalled)(
     expect((await pictureWith('ferry')) === (await pictureWith('market'))).toBe(false);
     expect(errors).toEqual([]);
   },
-  120_000,
 );

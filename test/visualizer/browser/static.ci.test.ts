@@ -109,9 +109,7 @@ test('the web UI shows an error if the simulation worker cannot be loaded', asyn
   expect(await page.getByRole('alert').innerText()).toContain('the worker could not be loaded');
 });
 
-test('a shared link opens the same point in time, and replays all earlier actions', {
-  timeout: 120_000,
-}, async () => {
+test('a shared link opens the same point in time, and replays all earlier actions', async () => {
   const { page } = await open(fixture.browser, `${fixture.url}?seed=5`);
   const former = await waitForLeader(page);
   await page.keyboard.press('2');
@@ -134,9 +132,7 @@ test('a shared link opens the same point in time, and replays all earlier action
   expect(await other.page.locator('.node-table tbody').innerText()).toBe(shown);
 });
 
-test('a saved journal can be opened, and shows the same leader', {
-  timeout: 120_000,
-}, async () => {
+test('a saved journal can be opened, and shows the same leader', async () => {
   const { page, errors } = await open(fixture.browser, fixture.url);
   const leader = await waitForLeader(page);
   const saving = page.waitForEvent('download');
@@ -155,9 +151,7 @@ test('a saved journal can be opened, and shows the same leader', {
   expect([...errors, ...other.errors]).toEqual([]);
 });
 
-test('the web UI can be operated by keyboard, and every control has an accessible name', {
-  timeout: 60_000,
-}, async () => {
+test('the web UI can be operated by keyboard, and every control has an accessible name', async () => {
   const { page } = await open(fixture.browser, `${fixture.url}?district=town9`);
   await waitForLeader(page);
   const nameless = await page.evaluate(() =>
@@ -183,9 +177,7 @@ test('the web UI can be operated by keyboard, and every control has an accessibl
   await page.waitForFunction((at) => document.querySelector('.clock')?.textContent !== at, was);
 });
 
-test('the simulation shows traffic, the slider raises demand, and the time-space diagram shows trajectories', {
-  timeout: 120_000,
-}, async () => {
+test('the simulation shows traffic, the slider raises demand, and the time-space diagram shows trajectories', async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=60000`;
   const { page, errors } = await openPaused(fixture.browser, url);
   const traffic = page.getByRole('region', { name: 'Traffic' });
@@ -207,9 +199,7 @@ test('the simulation shows traffic, the slider raises demand, and the time-space
   expect(errors).toEqual([]);
 });
 
-test('the time-space diagram of the arterial shows a strip for each intersection, and the green band', {
-  timeout: 120_000,
-}, async () => {
+test('the time-space diagram of the arterial shows a strip for each intersection, and the green band', async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=300000#view=time-space`;
   const { page, errors } = await openPaused(fixture.browser, url);
   const up = page.locator('.band-words [data-way=eastbound]');
@@ -233,9 +223,7 @@ test('the time-space diagram of the arterial shows a strip for each intersection
   expect(errors).toEqual([]);
 });
 
-test('the measures view of an intersection shows arrivals on green, green durations and delay', {
-  timeout: 120_000,
-}, async () => {
+test('the measures view of an intersection shows arrivals on green, green durations and delay', async () => {
   const url = `${fixture.url}?district=arterial&seed=5&t=200000#view=measures`;
   const { page, errors } = await openPaused(fixture.browser, url);
   const east = page.locator('[data-approach="from the east (a2)"]');
@@ -249,9 +237,7 @@ test('the measures view of an intersection shows arrivals on green, green durati
   expect(errors).toEqual([]);
 });
 
-test('a controller event log is shown together with the detector table that is opened with it', {
-  timeout: 60_000,
-}, async () => {
+test('a controller event log is shown together with the detector table that is opened with it', async () => {
   const { page, errors } = await open(fixture.browser, fixture.url);
   const files = ['main-street', 'detectors'].map((name) => `examples/event-log/${name}.csv`);
   await page.locator('input[type=file]').setInputFiles(files);

@@ -1,7 +1,7 @@
 /**
  * The log files of a cabinet's processes are merged into one event log, even after a power failure.
  */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -11,6 +11,7 @@ import {
 } from '../../../../integrations/event-log/files/cabinet-files.ts';
 import { mergeRecords } from '../../../../integrations/event-log/recording/merge-records.ts';
 import { formatRecord, parseRecord } from '../../../../integrations/event-log/recording/records.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 
 const MAY = Date.UTC(2026, 4, 12, 8);
 
@@ -22,7 +23,7 @@ const line = (counter: number, ...events: ReturnType<typeof event>[]) =>
 /** Writes one log file per writer, and reads the merged events back as `seconds code`. */
 const readBack = async (files: Readonly<Record<string, string>>, sinceMs = 0) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-log-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   for (const [writer, text] of Object.entries(files)) {
     const [name = '', old = ''] = writer.split('.');
     const file = cabinetFile(folder, 'Main St', name) + (old && `.${old}`);

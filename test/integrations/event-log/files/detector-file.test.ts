@@ -1,12 +1,13 @@
 /** The detector file can be CSV or JSON, and can use the common column names. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { readDetectors } from '../../../../integrations/event-log/files/detector-file.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-detectors-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const read = async (text: string) => {
   const file = join(folder, 'detectors');

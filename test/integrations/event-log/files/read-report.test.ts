@@ -1,12 +1,13 @@
 /** `computeMeasures` reports how it read each file, and which detectors yield no results. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { computeMeasures } from '../../../../integrations/event-log/index.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-report-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const LOG = `DeviceId,SignalId,Timestamp,EventCode,Parameter
 900,12,2026-05-12 08:00:00.5,1,2

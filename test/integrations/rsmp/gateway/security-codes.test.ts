@@ -1,9 +1,10 @@
 /** Tests the security code file and the lockout after repeated wrong codes. */
-import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { SecurityCodes } from '../../../../integrations/rsmp/gateway/security-codes.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 
 let folder: string;
 let file: string;
@@ -12,7 +13,7 @@ beforeEach(() => {
   file = join(folder, 'codes.json');
   writeFileSync(file, '{"1": "one", "2": "two"}', { mode: 0o600 });
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => removeFolder(folder));
 
 test('a file that other users can read, or that lacks one of the two codes, is rejected', {
   tags: 'posix',

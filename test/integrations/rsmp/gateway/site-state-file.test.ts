@@ -2,16 +2,17 @@
  * Tests the file in which an RSMP site persists its alarms and the messages that the supervisor has
  * missed.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { SiteStateFile } from '../../../../integrations/rsmp/gateway/site-state-file.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 import { names } from '../sample-equipment.ts';
 import { alarmRequest, connected } from '../site-harness.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-rsmp-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 
 test('the file is written after a change, at most every five seconds, and on shutdown', {
   tags: 'posix',

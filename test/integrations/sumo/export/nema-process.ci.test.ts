@@ -4,7 +4,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,12 +14,13 @@ import { exportSumo } from '../../../../integrations/sumo/export/export-sumo.ts'
 import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { externalData } from '../../../external-data.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { compareRings } from './nema-comparison.ts';
 
 warnIfSumoMissing('actuated programs in SUMO');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-nema-'));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+afterAll(() => removeFolder(folder));
 const path = (name: string) => fileURLToPath(new URL(name, import.meta.url));
 
 /**
@@ -114,5 +115,4 @@ test.runIf(isInstalled && hasTempe)(
     expect(fixed).toHaveLength(243 - count);
     expect(run(network, [], 120)).not.toContain('Warning');
   },
-  120_000,
 );

@@ -1,9 +1,10 @@
 /** Networks that SUMO loads are imported, in every notation that SUMO accepts. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { importSumo } from '../../../../integrations/sumo/index.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 
 const NETWORK = readFileSync(new URL('../two-lights.net.xml', import.meta.url), 'utf8');
 const PROGRAM = /<tlLogic[\s\S]*?<\/tlLogic>/;
@@ -11,7 +12,7 @@ const FIRST_DURATION = /duration="(\d+)"/;
 
 const importText = (text: string, included = '') => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-networks-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   writeFileSync(join(folder, 'town.net.xml'), text);
   writeFileSync(join(folder, 'part.xml'), `<part>${included}</part>`);
   return importSumo(join(folder, 'town.net.xml'));

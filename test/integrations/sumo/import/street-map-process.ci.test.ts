@@ -1,7 +1,7 @@
 /**
  * `greenwave import` finds the traffic signals in an OpenStreetMap file, using SUMO’s netconvert.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,9 +9,10 @@ import { afterAll, expect, test } from 'vitest';
 import { runImport } from '../../../../cli/commands/import.ts';
 import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import { readDistrict } from '../../../../runtime/files/district-file.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-osm-'));
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => removeFolder(folder));
 
 const isInstalled = hasSumo('netconvert', process.env);
 if (!isInstalled) console.log('skipped the OpenStreetMap import: netconvert is not installed');

@@ -1,10 +1,11 @@
 /** Writes small SUMO scenarios on a generated crossroads with one traffic light, `A0`. */
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { findSumo, hasSumo } from '../../../../integrations/sumo/executables.ts';
+import { removeFolder } from '../../../remove-folder.ts';
 import { isInstalled } from '../../../simulation/traffic/small-town.ts';
 
 export const canRun = isInstalled && hasSumo('netgenerate', process.env);
@@ -34,7 +35,7 @@ export const formatConfiguration = (options: Crossroads['options']): string => {
 /** Returns the configuration file, in a directory that is removed after the test. */
 export const makeCrossroads = ({ routes, additional = '', options }: Crossroads): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-crossroads-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  onTestFinished(() => removeFolder(folder));
   const grid = '--grid --grid.number 1 --grid.attach-length 150 --tls.set A0 --no-turnarounds';
   execFileSync(findSumo('netgenerate', process.env), [...grid.split(' '), '-o', 'town.net.xml'], {
     cwd: folder,
