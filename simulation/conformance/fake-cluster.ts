@@ -42,6 +42,11 @@ export class FakeCluster {
   longestHeartbeatGapMs = 0;
   #isLeaderSilent = false;
   #pausedAtMs: number | undefined;
+  /**
+   * Heartbeats resume if a response is late, and may then overtake the request on another socket.
+   * They must not announce its entries, or a correct node would request them.
+   */
+  #indexAtPause = Number.POSITIVE_INFINITY;
   #lastHeartbeatMs: number | undefined;
   #lastAnnouncementMs = Number.NEGATIVE_INFINITY;
   #timer: unknown;
@@ -94,6 +99,7 @@ export class FakeCluster {
    */
   setHeartbeatsPaused(isPaused: boolean): void {
     this.#pausedAtMs = isPaused ? this.#options.clock.now() : undefined;
+    this.#indexAtPause = isPaused ? this.sentIndex : Number.POSITIVE_INFINITY;
     if (!isPaused) this.#tick();
   }
 
@@ -113,13 +119,14 @@ export class FakeCluster {
 
   createHeartbeat({ store }: FakePeer): Message {
     const hasLeader = this.leader !== null && !this.#isLeaderSilent;
+    const index = Math.min(this.sentIndex, this.#indexAtPause);
     return {
       type: 'detector.beat',
       term: this.term,
       ...(hasLeader && { leader: this.leader?.id ?? '' }),
       store,
-      index: this.sentIndex,
-      commit: Math.min(this.sentIndex, this.log.commit),
+      index,
+      commit: Math.min(index, this.log.commit),
     };
   }
 
