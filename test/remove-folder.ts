@@ -1,3 +1,4 @@
+/** Clean-up of temporary folders. */
 import { rm } from 'node:fs/promises';
 
 /**

@@ -1,3 +1,4 @@
+/** Waiting in real time, for tests of sockets and processes. */
 import { vi } from 'vitest';
 
 /** Vitest's default of one second is too short on a busy host. */

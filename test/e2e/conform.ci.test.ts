@@ -17,7 +17,7 @@ import {
 import type { RequirementId } from '../../simulation/conformance/requirements.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { nextPort } from '../ports.ts';
-import { crossroads } from './crossroads.ts';
+import { crossroads, relaxedTiming } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 
 const HOST = '127.0.0.1';
@@ -26,14 +26,6 @@ const sandbox = new Sandbox();
 const key = sandbox.path('town.key');
 const children: ChildProcess[] = [];
 
-/** Relaxed timing, so that scheduling delays on a busy host do not cause leader changes. */
-const relaxedTiming = {
-  acceptablePauseMs: 2_000,
-  leaderSilenceMs: 4_000,
-  heartbeatTimeoutMs: 8_000,
-  electionTimeoutMs: 8_000,
-  rightHorizonMs: 49_000,
-};
 /** A timeout that is long enough even on a heavily loaded test host. */
 const WAIT_MS = 100_000;
 

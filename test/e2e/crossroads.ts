@@ -49,3 +49,18 @@ export const crossroads = (count: number, port: number, name = 'crossroads'): Di
     discovery: { port },
   };
 };
+
+/** Relaxed timing, so that scheduling delays on a busy host do not cause leader changes. */
+export const relaxedTiming = {
+  acceptablePauseMs: 2_000,
+  leaderSilenceMs: 4_000,
+  heartbeatTimeoutMs: 8_000,
+  electionTimeoutMs: 8_000,
+  rightHorizonMs: 49_000,
+};
+
+/** The same district as `crossroads`, for a test that expects no node to be suspected. */
+export const relaxedCrossroads = (...args: Parameters<typeof crossroads>): DistrictFile => ({
+  ...crossroads(...args),
+  timing: relaxedTiming,
+});

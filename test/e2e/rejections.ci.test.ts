@@ -7,7 +7,7 @@ import { connect } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
-import { crossroad, crossroads } from './crossroads.ts';
+import { crossroad, crossroads, relaxedCrossroads } from './crossroads.ts';
 import { startDistrict, viewOf, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
@@ -69,8 +69,8 @@ test('a node with a different description of its intersection stays a member, an
 
 test('two districts on the same network do not interfere with each other', async () => {
   const port = discoveryPort(7);
-  const first = await startDistrict(sandbox, crossroads(2, port, 'first'));
-  const second = await startDistrict(sandbox, crossroads(2, port, 'second'));
+  const first = await startDistrict(sandbox, relaxedCrossroads(2, port, 'first'));
+  const second = await startDistrict(sandbox, relaxedCrossroads(2, port, 'second'));
   for (const { nodes } of [first, second]) {
     for (const [id, node] of nodes) {
       expect([...viewOf(node)]).toEqual(['n1', 'n2'].filter((other) => other !== id));
@@ -125,7 +125,7 @@ test('malformed messages on every port are rejected and logged, and no node stop
 });
 
 test('a second node with the id of a running node reports the conflict and exits, and the first node keeps running', async () => {
-  const run = await startDistrict(sandbox, crossroads(2, discoveryPort(9)));
+  const run = await startDistrict(sandbox, relaxedCrossroads(2, discoveryPort(9)));
   const first = run.nodes.get('n2') as Process;
   const duplicate = sandbox.start('node', run.file, 'n2', '--json');
   expect(await duplicate.ended()).toBe(3);

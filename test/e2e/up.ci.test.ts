@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { externalData } from '../external-data.ts';
-import { crossroad, crossroads } from './crossroads.ts';
+import { crossroad, crossroads, relaxedCrossroads } from './crossroads.ts';
 import { startDistrict, viewOf, waitForPeers } from './district.ts';
 import { discoveryPort, processesWith, Sandbox } from './processes.ts';
 import { waitUntilRunning } from './up-progress.ts';
@@ -65,7 +65,7 @@ test.skipIf(!hasScenarios).each([
 });
 
 test('greenwave status shows the view, the leader and the commit index without joining the cluster', async () => {
-  const run = await startDistrict(sandbox, crossroads(3, discoveryPort(11)));
+  const run = await startDistrict(sandbox, relaxedCrossroads(3, discoveryPort(11)));
   const status = sandbox.start('status', run.file, '--for', '1.5', '--json');
   expect(await status.ended()).toBe(0);
   const { groups, nodes } = JSON.parse(status.stdout);
