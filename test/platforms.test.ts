@@ -19,8 +19,8 @@ import {
 import { createHardware } from '../runtime/lamp-hardware.ts';
 import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
-import { ownDiscovery } from './ports.ts';
 import { ROOT } from './source-text.ts';
+import { ownDiscovery } from './transport/ports.ts';
 import { waitFor } from './wait-for.ts';
 
 const usePlatform = (name: NodeJS.Platform) =>

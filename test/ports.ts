@@ -8,7 +8,6 @@
  * no outgoing connection and no `listen(0)` takes a port between its allocation and its use.
  */
 import { createServer } from 'node:net';
-import type { Discovery } from '../protocol/district/timing.ts';
 
 const FIRST_PORT = 20_000;
 const BLOCK_COUNT = 42;
@@ -55,9 +54,3 @@ export const discoveryPort = (index: number): number => {
 /** Returns another port of this process at each call. Ports repeat after `NEXT_COUNT` calls. */
 export const nextPort = (): number =>
   lockPort + NEXT_OFFSET + (allocatedCount++ % NEXT_COUNT) * STRIDE;
-
-/** Returns discovery settings with ports that no other running test uses. */
-export const ownDiscovery = (): Discovery => {
-  const port = nextPort();
-  return { address: '239.255.255.250', port, tcpPort: port };
-};

@@ -23,7 +23,7 @@ import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { DriverKeyring } from '../../runtime/driver-keys.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
-import { ownDiscovery } from '../ports.ts';
+import { ownDiscovery } from '../transport/ports.ts';
 import { waitFor } from '../wait-for.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';
 

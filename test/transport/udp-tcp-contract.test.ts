@@ -3,9 +3,9 @@ import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe } from 'vitest';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Handlers, Port } from '../../transport/transport.ts';
-import { ownDiscovery } from '../ports.ts';
 import { transportContract } from './contract.ts';
 import { keyring } from './keys.ts';
+import { ownDiscovery } from './ports.ts';
 import { RecordingHandlers } from './recording-handlers.ts';
 
 transportContract('UDP and TCP', () => {

@@ -8,9 +8,9 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { afterEach, describe, expect, test } from 'vitest';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
-import { ownDiscovery } from '../ports.ts';
 import { transportContract } from './contract.ts';
 import { keyring } from './keys.ts';
+import { ownDiscovery } from './ports.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 
 transportContract('UDP and TCP with keys', () => {

@@ -9,8 +9,8 @@ import { test } from 'vitest';
 import { SampleKeys } from '../../tools/sample-keys.ts';
 import { decodeHello, encodeHello, isHello } from '../../transport/seed-peers/peer-hello.ts';
 import { type UdpTcpOptions, udpTcp } from '../../transport/sockets/udp-tcp.ts';
-import { ownDiscovery } from '../ports.ts';
 import { keyring } from './keys.ts';
+import { ownDiscovery } from './ports.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 
 const open = async (options: UdpTcpOptions) => {

@@ -6,7 +6,7 @@ import { Socket } from 'node:dgram';
 import { afterEach, expect, test, vi } from 'vitest';
 import { PENDING_DATAGRAMS_MAX, PENDING_DROPPABLE_DATAGRAMS_MAX } from '../../transport/limits.ts';
 import { Multicast } from '../../transport/sockets/multicast.ts';
-import { ownDiscovery } from '../ports.ts';
+import { ownDiscovery } from './ports.ts';
 
 type Sent = (error: Error | null) => void;
 

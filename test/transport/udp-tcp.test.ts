@@ -11,7 +11,7 @@ import { QUEUE_BYTES_MAX } from '../../transport/limits.ts';
 import { Multicast } from '../../transport/sockets/multicast.ts';
 import { type UdpTcpOptions, udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { type Address, FRAME_BYTES_MAX } from '../../transport/transport.ts';
-import { ownDiscovery } from '../ports.ts';
+import { ownDiscovery } from './ports.ts';
 import { bytesOf, RecordingHandlers } from './recording-handlers.ts';
 
 const closing: (() => unknown)[] = [];
