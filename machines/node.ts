@@ -16,6 +16,7 @@ import { electorateMachine } from './consensus/electorate.ts';
 import { leaseMachine } from './consensus/lease.ts';
 import { progressMachine } from './consensus/progress.ts';
 import { replicaMachine } from './consensus/replica.ts';
+import { replayLog } from './consensus/stored-log.ts';
 import { timekeeperMachine } from './consensus/timekeeper.ts';
 import { coordinationMachine } from './coordination/coordination.ts';
 import { recoverStoredPlan } from './coordination/stored-plan.ts';
@@ -157,9 +158,11 @@ const reasonOf = (event: { readonly type: string }): string => {
 };
 
 const baseInput = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contract.timing });
-/** True while the node must neither offer its file nor follow it. */
-const isWaiting = ({ waitForDistrict, description }: NodeInput) =>
-  waitForDistrict === true && description?.agreed.isUnverified === true;
+/** True while the node must neither offer its file nor follow it. Its log may be from a bench. */
+const isWaiting = ({ waitForDistrict, description, stored }: NodeInput) =>
+  waitForDistrict === true && (!stored.isSupplied || description?.agreed.isUnverified === true);
+const listStoredRoster = ({ stored }: NodeInput) =>
+  replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
 const intersectionInput = ({ id, intersection }: NodeInput) => ({ id, intersection });
 const linksInput = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
 
@@ -339,9 +342,9 @@ export const nodeMachine = setup({
             peers: context.peers ?? [],
             hasStoredLog: context.stored.log.base !== null || context.stored.log.entries.length > 0,
             countdowns: context.stored.orders ?? {},
-            isVerified: !context.description?.agreed.isUnverified,
-            mustWait:
-              context.waitForDistrict === true || context.description?.agreed.isReassigned === true,
+            storedRoster: listStoredRoster(context),
+            isVerified: !context.description?.agreed.isUnverified && !isWaiting(context),
+            mustWait: isWaiting(context) || context.description?.agreed.isReassigned === true,
             districtWaitMs: context.districtWaitMs ?? DISTRICT_WAIT_MS,
           }),
         },

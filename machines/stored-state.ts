@@ -28,4 +28,6 @@ export interface Stored {
   readonly carried?: Carried;
   /** True if another cluster of the district has retired this store. */
   readonly isRetired?: boolean;
+  /** True once a peer has supplied the node while it waited, or an operator has recovered it. */
+  readonly isSupplied?: boolean;
 }

@@ -91,7 +91,7 @@ export interface RunNodeOptions extends KeyOptions {
    */
   readonly data?: string;
   /**
-   * If true, a node with an empty store shows no green until it has compared its file with the
+   * If true, the node offers no file and shows no green until it has once compared its file with the
    * running district, and never bootstraps a cluster. Set it on a replacement board. By default, a
    * node that reaches nobody follows its file.
    */

@@ -373,6 +373,8 @@ class Wire {
         atMs: districtClock.read().wallMs,
       });
     }
+    if ((received.type === 'merge.part' || received.type === 'merge.offer') && districtClock)
+      received.receivedAtMs = districtClock.read().wallMs;
     this.#verifyCommands(received);
     this.#exchangeRecords(received, author);
     this.#options.deliver(received);

@@ -96,7 +96,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .addOption(
     new Option(
       '--wait-for-district',
-      'for a replacement board: with an empty store, show no green until the file has been ' +
+      'for a replacement board: show no green until the file has once been ' +
         'compared with the running district (default: follow the file if no node responds in 5 s)',
     ).env('GREENWAVE_WAIT_FOR_DISTRICT'),
   )

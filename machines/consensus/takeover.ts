@@ -98,11 +98,12 @@ export const takeOverPart = (replica: Replica, message: PartMessage): Step => {
 /** Takes over from a node of release 0.3.0, which sends its whole state and has no signatures. */
 export const takeOverState = (replica: Replica, offer: Offer): Step => {
   if (isUnwanted(replica, offer)) return { next: replica, emits: [] };
-  const { group, version, countdowns } = offer;
+  const { group, version, countdowns, receivedAtMs } = offer;
   const { registers: _, ...state } = offer.state;
   const parts = buildParts({ ...version, group, state }, { countdowns }).map((part) => ({
     ...part,
     group,
+    receivedAtMs,
     isInherited: true,
     ...(offer.unverified && {
       unverified: [...offer.unverified, ...part.records.map(({ id }) => id)],

@@ -10,11 +10,13 @@
  *   the log does not arrive, because there is no leader or the clusters cannot merge, it asks its
  *   peers for the description and the overrides, until every cluster that it has seen has answered.
  *   The answers bind it until its own log has overtaken them (`peer-answers.ts`).
- * - A node that must wait needs a peer that holds its intersection. A cluster that does not know the
- *   intersection is not its district, whoever leads it.
+ * - A node that must wait needs a peer that already holds its intersection. A cluster that does not
+ *   know the intersection is not its district, whoever leads it. Its own log proves nothing, because
+ *   it may come from a bench, and neither does a newcomer that has copied that log. Once the node is
+ *   supplied, and no other cluster has an answer outstanding, it stores that and never waits again.
  * - A node that reaches nobody follows its file, unless it must wait, and asks at first contact.
- * - A node at a shared intersection never waits, because it needs the log for every green. It
- *   asks at first contact too, in case its file only makes the intersection look shared.
+ * - Any other node at a shared intersection starts at once, because it needs the log for every
+ *   green. It asks at first contact too, in case its file only makes the intersection look shared.
  *
  * The machine reads announcements instead of `membership.sighted`, because a wrong file may also
  * have a cluster configuration for which membership rejects every peer.
@@ -27,6 +29,7 @@ import {
   type InboundMessageOf,
   VIEW_MAX,
 } from '../../protocol/cluster/event.ts';
+import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -62,11 +65,13 @@ export interface StartupInput {
   /** The other nodes of the district file. */
   readonly peers: readonly string[];
   readonly hasStoredLog: boolean;
+  /** The members in the stored log. */
+  readonly storedRoster: readonly Voter[];
   /** The stored remaining time of each override that has a duration, in milliseconds. */
   readonly countdowns: Readonly<Record<string, number>>;
   /** True if the description was verified when the node started. */
   readonly isVerified: boolean;
-  /** True if the node never follows an unverified description. */
+  /** True if the node sends no lamp command until a peer has supplied it. */
   readonly mustWait: boolean;
   readonly districtWaitMs: number;
 }
@@ -80,6 +85,8 @@ export interface Context extends StartupInput {
   /** Every cluster that was announced, until the log shows that it has merged. */
   readonly sighted: readonly string[];
   readonly answers: readonly Answer[];
+  /** True if this node is not the only source of its cluster's log. */
+  readonly hasSupplier: boolean;
   /** True if the applied log holds the node's intersection. */
   readonly isHeld: boolean;
   /** True once the applied log has verified the description. */
@@ -109,12 +116,13 @@ const hasAnswered = (context: Context, other: string): boolean =>
   (other === context.cluster && (context.isFounder || isCurrent(context)));
 
 /** True if a peer that holds the intersection has supplied its description and its overrides. */
-const isSupplied = (context: Context): boolean =>
-  context.answers.some(({ orders }) => orders !== undefined) ||
-  (context.isHeld && isCurrent(context) && context.sighted.includes(context.cluster));
+const isSupplied = (context: Context): boolean => {
+  const { answers, cluster, hasSupplier, isHeld } = context;
+  if (hasSupplier && isHeld && isCurrent(context)) return true;
+  return answers.some((one) => one.orders && (hasSupplier || one.cluster !== cluster));
+};
 
-const mayStart = (context: Context): boolean =>
-  !context.mustWait || context.isConfirmed || isSupplied(context);
+const mayStart = (context: Context): boolean => !context.mustWait || isSupplied(context);
 
 /** Returns the event that reports the answers, if they say something else than before. */
 const reportAnswers = (
@@ -137,11 +145,11 @@ export const startupMachine = setup({
   },
   guards: {
     hasNoIntersection: ({ context }) => context.intersection === null,
-    isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
+    reliesOnLeases: ({ context: { intersection, mustWait } }) =>
+      intersection !== null && isShared(intersection) && !mustWait,
     isVerified: ({ context }) => context.isVerified,
     mustWait: ({ context }) => context.mustWait,
     isSettledByLog: ({ context }) => context.isConfirmed && context.answers.length === 0,
-    needsNoPeer: ({ context }) => context.mustWait && context.isConfirmed,
     canBeVerified: ({ context }) => !context.isVerified && hasContact(context),
     isCurrent: ({ context }) => isCurrent(context),
     hasLastingOrder: ({ context }) => context.hasLastingOrder,
@@ -189,9 +197,13 @@ export const startupMachine = setup({
       const announced = [...new Set([...context.announced, event.from])].slice(-VIEW_MAX);
       if (event.group === '') return { announced };
       const sighted = [...new Set([...context.sighted, event.group])].slice(-VIEW_MAX);
+      const isFormerPeer = context.storedRoster.some(
+        ({ node, store }) => node === event.from && store === event.store,
+      );
       return {
         announced,
         sighted,
+        hasSupplier: context.hasSupplier || isFormerPeer,
         ...(!hasAnswered(context, event.group) && { silentRequests: 0 }),
       };
     }),
@@ -202,9 +214,10 @@ export const startupMachine = setup({
         isFounder: !context.hasStoredLog && event.voters !== undefined,
       };
     }),
-    recordTarget: assign(({ event }) => {
+    recordTarget: assign(({ context, event }) => {
       assertEvent(event, ['detector.beat', 'election.elected']);
       return {
+        hasSupplier: context.hasSupplier || event.leader !== context.id,
         target: { term: event.term, index: event.type === 'detector.beat' ? event.commit : 0 },
       };
     }),
@@ -245,6 +258,11 @@ export const startupMachine = setup({
       to: ALL,
       message: { type: 'startup.ask' as const, district, intersection: intersection?.id ?? '' },
     })),
+    recordSupply: enqueueActions(({ context, enqueue }) => {
+      if (!context.mustWait) return;
+      const puts = [{ key: 'supplied', value: true }];
+      enqueue.emit({ type: 'storage.write', owner: 'startup', ticket: 1, puts, removes: [] });
+    }),
     reportHeld: emit({ type: 'startup.held' as const }),
     reportChecked: emit(({ context }) => ({
       type: 'orders.checked' as const,
@@ -261,6 +279,7 @@ export const startupMachine = setup({
     announced: [],
     sighted: [],
     answers: [],
+    hasSupplier: !input.hasStoredLog,
     isHeld: false,
     isConfirmed: input.isVerified,
     applied: { index: 0, term: 0 },
@@ -323,7 +342,7 @@ export const startupMachine = setup({
             'membership.settled': [
               {
                 description: 'At a shared intersection, every green needs the log anyway.',
-                guard: 'isShared',
+                guard: 'reliesOnLeases',
                 target: '#startup.released',
               },
               {
@@ -342,11 +361,6 @@ export const startupMachine = setup({
               description: 'An existing cluster can verify the description.',
               guard: 'canBeVerified',
               target: 'contacted',
-            },
-            {
-              description: 'The node’s own log has verified the description.',
-              guard: 'needsNoPeer',
-              target: 'syncing',
             },
             {
               description: 'The district is new, so the file applies.',
@@ -498,7 +512,7 @@ export const startupMachine = setup({
             },
           },
         },
-        checked: { description: 'The start-up check is complete.' },
+        checked: { description: 'The start-up check is complete.', entry: 'recordSupply' },
       },
     },
     idle: { description: 'The node has no lamps.' },

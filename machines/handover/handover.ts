@@ -16,13 +16,7 @@ import { mergesOf } from '../replicated-state/merges.ts';
 import { identifyOrder, toOrder } from '../replicated-state/order-values.ts';
 import { isTimed, withSuspended } from '../replicated-state/orders.ts';
 import { operatorPlanOf } from '../replicated-state/plan-ids.ts';
-import {
-  hasEnded,
-  isFile,
-  toRecords,
-  toValues,
-  type Value,
-} from '../replicated-state/register-values.ts';
+import { hasEnded, toRecords, toValues, type Value } from '../replicated-state/register-values.ts';
 import type { Snapshot } from '../replicated-state/snapshot.ts';
 
 /** Usual size of a part. A single larger command makes a part of its own. */
@@ -37,6 +31,8 @@ export interface Part {
 /** The state at the end of a node's log, and the name of its cluster. */
 export interface Source extends Snapshot {
   readonly group: string;
+  /** True while the node waits for its district. Any file in its log may come from a bench. */
+  readonly isWaiting?: boolean | undefined;
 }
 
 /** Returns the commands of a state, including those that it holds back or has no record of. */
@@ -55,38 +51,43 @@ export const versionOf = (source: Source): HandoverVersion => {
   const content = values.map((value) => [value.id, value.target, hasEnded(value)]);
   // With the number of records, a node that takes over a handover invalidates its own.
   const digest = digestOf([content, state.history?.at(-1), mergesOf(state).records]);
-  return { digest, term, index };
+  return { digest, term, index, ...(source.isWaiting && { lacksFiles: true }) };
 };
 
-/** Earlier releases require `items`, which nothing reads any more. */
-export const buildReceipt = (group: string, { digest, term, index }: HandoverVersion): Receipt => ({
-  group,
+const copyVersion = ({ digest, term, index, lacksFiles }: HandoverVersion): HandoverVersion => ({
   digest,
   term,
   index,
+  ...(lacksFiles && { lacksFiles }),
+});
+
+/** Earlier releases require `items`, which nothing reads any more. */
+export const buildReceipt = (group: string, version: HandoverVersion): Receipt => ({
+  group,
+  ...copyVersion(version),
   items: [],
 });
 
 /**
  * True if the handover `taken` makes `own` unnecessary: it has the same content, or comes from a log
- * that is at least as up to date (Raft, section 5.4.1).
+ * that is at least as up to date (Raft, section 5.4.1). One without files never stands for one with.
  */
 export const covers = (taken: HandoverVersion, own: HandoverVersion): boolean =>
-  taken.digest === own.digest || (taken.term - own.term || taken.index - own.index) >= 0;
+  (!taken.lacksFiles || own.lacksFiles === true) &&
+  (taken.digest === own.digest || (taken.term - own.term || taken.index - own.index) >= 0);
 
-/** Returns the version of the latest handover that a cluster has taken over from `group`. */
-export const takenVersionOf = (
+/** Returns the version of a handover from `group` that was taken over, and that covers `own`. */
+export const findCoveringVersion = (
   { receipts }: Merges,
   group: string,
+  own: HandoverVersion,
 ): HandoverVersion | undefined => {
-  const receipt = receipts.find((one) => one.group === group);
-  return receipt && { digest: receipt.digest, term: receipt.term, index: receipt.index };
+  const receipt = receipts.find((one) => one.group === group && covers(one, own));
+  return receipt && copyVersion(receipt);
 };
 
-export const hasReceipt = (merges: Merges, group: string, version: HandoverVersion): boolean => {
-  const taken = takenVersionOf(merges, group);
-  return taken !== undefined && covers(taken, version);
-};
+export const hasReceipt = (merges: Merges, group: string, version: HandoverVersion): boolean =>
+  findCoveringVersion(merges, group, version) !== undefined;
 
 /** Gives each timed override what remains of its duration, so that it does not start again. */
 const withRemainders = (values: Value[], { orders = [] }: State, countdowns: StoredCountdowns) => {
@@ -109,15 +110,12 @@ const listRoster = ({ members }: State): MergedMember[] =>
 
 export interface HandoverOptions {
   readonly countdowns: StoredCountdowns;
-  /** An intersection whose description is not offered if it came only from a file. */
-  readonly withheld?: string | undefined;
 }
 
 /** Divides a handover. Overrides come first, so that no description arrives without them. */
-export const buildParts = (source: Source, { countdowns, withheld }: HandoverOptions): Part[] => {
+export const buildParts = (source: Source, { countdowns }: HandoverOptions): Part[] => {
   const { state } = source;
-  const values = [...listCommandValues(source), ...listFileValues(state)]
-    .filter((value) => !(isFile(value) && value.target[1] === withheld))
+  const values = [...listCommandValues(source), ...(source.isWaiting ? [] : listFileValues(state))]
     .map(({ keptBy: _, ...value }) => value)
     .sort(byKind);
   const parts: Part[] = [];
@@ -140,8 +138,8 @@ export const buildParts = (source: Source, { countdowns, withheld }: HandoverOpt
 };
 
 /** Returns the state that a leader of release 0.3.0 expects in `merge.offer`. */
-export const buildWholeHandover = ({ state }: Source): State => {
+export const buildWholeHandover = ({ state, isWaiting }: Source): State => {
   const { timescales: _, entered: __, rights: ___, plan: ____, registers: _____, ...rest } = state;
   const plan = operatorPlanOf(state);
-  return { ...rest, voters: [], ...(plan && { plan }) };
+  return { ...rest, voters: [], ...(isWaiting && { members: [] }), ...(plan && { plan }) };
 };

@@ -1,5 +1,6 @@
 /** Turns a part of another cluster's handover into the log entry that adds what is new in it. */
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { HandoverVersion } from '../../protocol/cluster/merge-record.ts';
 import { isVacant, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
 import {
   digestDescription,
@@ -24,6 +25,8 @@ export interface ReceivedPart extends Part {
   readonly group: string;
   /** True if the sender keeps no registers, so that its values say nothing about what they replaced. */
   readonly isInherited?: boolean;
+  readonly version?: HandoverVersion;
+  readonly receivedAtMs?: number | undefined;
   /** The commands, of the part and of this cluster, that lack a valid signature. */
   readonly unverified?: readonly string[];
 }
@@ -65,7 +68,7 @@ export const buildEntry = (state: State, part: ReceivedPart): MergeCommand | und
   );
   // A description that is held back still says what the other cluster's cabinet has shown.
   const files = held
-    .filter(({ target }) => target[0] === 'description')
+    .filter(({ target }) => target[0] === 'description' && !part.version?.lacksFiles)
     .flatMap((value) => toDescription(value) ?? [])
     .map((description) => toFileValue(description));
   const records = toRecords([...added.filter(isTrusted), ...listNewValues(own, files)]);
@@ -84,5 +87,6 @@ export const buildEntry = (state: State, part: ReceivedPart): MergeCommand | und
     roster,
     history,
     unverified: distrusted,
+    ...(part.receivedAtMs !== undefined && { atMs: part.receivedAtMs }),
   };
 };

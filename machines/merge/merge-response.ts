@@ -28,13 +28,24 @@ export interface MergeResponse {
   readonly command?: Command;
   /** `confirm` is a welcome that also confirms the handover. */
   readonly reply?: 'welcome' | 'confirm' | 'invite' | 'refuse';
+  readonly reason?: string;
   /** The commands that have retired the node. */
   readonly retirement?: CommandRecord[];
 }
 
+const RETIRED = 'this node was retired: stop it, or start it with an empty data directory';
+const NOT_HELD =
+  'the other cluster has no intersection for this node: if it is new, start it without --wait-for-district';
+const LEADER_WAITS =
+  'the leader of the other cluster still waits for its district: if this cluster is the district, ' +
+  'start its voters or recover it; otherwise start that leader without --wait-for-district';
+
+const findServed = (state: State, node: string) =>
+  intersectionsOf(state).find((one) => nodesOf(one).includes(node));
+
 /** A node of release 0.3.0 does not say what it follows, which is what its cluster has handed over. */
 const inferFollowed = ({ from, group }: Request, state: State, { held }: CommittedMerges) => {
-  const own = intersectionsOf(state).find((one) => nodesOf(one).includes(from));
+  const own = findServed(state, from);
   return toValues(held)
     .filter(({ target, version }) => target[1] === own?.id && version[0]?.cluster === group)
     .map(({ id }) => id)
@@ -61,25 +72,32 @@ export const decideResponse = (
   const { state } = own;
   // An observer hands nothing over, and must not influence the direction.
   if (weight === undefined || !version) return { reply: 'welcome' };
+  const isStoreRetired = isRetired(state, { node, store });
+  if (version.lacksFiles && !isStoreRetired && !findServed(state, node))
+    return { reply: 'refuse', reason: NOT_HELD };
   if (!isLeaderless && compareGenerations(wanted, group) === 0 && ranksAbove(wanted, group)) {
     const decided = committed.merges.directions.find((one) => one.group === group);
     if (decided?.yields) return {};
-    if (!decided) {
+    // No district yields to a waiting node, whose cluster may come from a bench.
+    if (!decided && !version.lacksFiles) {
       const isPending = state.merges?.directions.some((one) => one.group === group);
       if (isPending) return {};
       // Members of earlier releases would not follow the decision to yield.
-      const yields = weight > computeWeight(own) && listOutdatedMembers(state).length === 0;
+      const mayYield = listOutdatedMembers(state).length === 0;
+      const yields = mayYield && (own.isWaiting === true || weight > computeWeight(own));
       const command = buildMergeRecord(state, { direction: { group, yields } });
       return { command, ...(!yields && { reply: 'invite' }) };
     }
   }
+  // Taking in another cluster would put this node's file before that cluster.
+  if (own.isWaiting) return { reply: 'refuse', reason: LEADER_WAITS };
   if (!hasReceipt(committed.merges, group, version)) return { reply: 'invite' };
   // With the new store id that a move assigns, a retired node would join again.
-  if (isRetired(state, { node, store })) {
+  if (isStoreRetired) {
     const values = listCommandValues(own).filter(
       ({ target }) => target[0] === 'node' && target[1] === node && target[2] === store,
     );
-    return { reply: 'refuse', retirement: toRecords(values) };
+    return { reply: 'refuse', reason: RETIRED, retirement: toRecords(values) };
   }
   const follows = request.follows ?? inferFollowed(request, state, committed);
   if (!state.registers || !isUnlisted(node, follows, committed)) return { reply: 'confirm' };

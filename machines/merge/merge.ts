@@ -21,6 +21,10 @@
  * reset, it sends no more messages. A voter is identified by node *and* store, so the old cluster
  * sees a voter that has lost its disk, and the new cluster gains a learner that has made no promises.
  *
+ * *Waiting.* A node that waits for its district cannot tell whether its log comes from a bench. It
+ * hands over commands but no file, and only a cluster that already holds its intersection takes it
+ * in. As a leader, it takes in nobody, and its cluster yields.
+ *
  * *Retirement.* A node that the other cluster has retired stays where it is, and stores that fact.
  *
  * Rejected alternatives:
@@ -48,9 +52,9 @@ import {
   buildWholeHandover,
   computeWeight,
   covers,
+  findCoveringVersion,
   listCommandValues,
   type Source,
-  takenVersionOf,
   versionOf,
 } from '../handover/handover.ts';
 import type { StoredCountdowns } from '../orders/countdowns.ts';
@@ -66,13 +70,14 @@ export interface MergeInput {
   readonly store?: string;
   /** The id of the node's intersection. An observer has none, and hands nothing over. */
   readonly intersection?: string;
-  /** True if the node waits for its district, and therefore never offers its file. */
+  /** True until a peer has supplied a node that waits for its district (`startup.ts`). */
   readonly isWaiting?: boolean;
   readonly stored?: {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
     readonly carried?: Carried;
     readonly isRetired?: boolean;
+    readonly isSupplied?: boolean;
   };
   /** Maximum size of a handover to a leader of release 0.3.0. Defaults to one TCP frame. */
   readonly handoverBytesMax?: number;
@@ -98,6 +103,7 @@ export interface Context extends Omit<MergeInput, 'stored'> {
   readonly carried?: Carried;
   /** True once the store records that another cluster has retired this node. */
   readonly isRetired?: boolean;
+  readonly isSupplied?: boolean;
   readonly committed: CommittedMerges;
 }
 
@@ -114,8 +120,6 @@ const HANDOVER_BYTES_MAX = 250_000;
 const UNBLOCK_TIMER_ID = 'merge:unblock';
 /** A merge no longer counts as blocked if no attempt has failed for this many announcements. */
 const UNBLOCK_ANNOUNCEMENTS = 4;
-
-const RETIRED = 'this node was retired: stop it, or start it with an empty data directory';
 
 const describeObstacle = (event: Events): string => {
   switch (event.type) {
@@ -144,7 +148,11 @@ const isOtherLedCluster = (context: Context, { group, leader }: FactOf<'membersh
 const isFromTarget = (context: Context, { group, at }: { group: string; at: number }) =>
   group === context.targetCluster && canMergeInto(context, group, at);
 
-const readSource = ({ log, group }: Context): Source => ({ ...replayLog(log), group });
+const readSource = ({ log, group, isWaiting }: Context): Source => ({
+  ...replayLog(log),
+  group,
+  isWaiting,
+});
 
 const holdsCommands = (context: Context) =>
   context.intersection !== undefined && listCommandValues(readSource(context)).length > 0;
@@ -236,6 +244,8 @@ export const mergeMachine = setup({
     recordWrite: assign(({ context, event }) => {
       assertEvent(event, 'storage.write');
       if (event.owner === 'replica') return { log: applyLogWrite(context.log, event) };
+      if (event.puts.some(({ key }) => key === 'supplied'))
+        return { isSupplied: true, isWaiting: false };
       const saved = event.puts.find(({ key }) => key === 'orders');
       return saved ? { countdowns: saved.value as StoredCountdowns } : {};
     }),
@@ -270,7 +280,7 @@ export const mergeMachine = setup({
     }),
     sendHandover: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'merge.invite');
-      const { district, address: reply, countdowns, isWaiting, intersection } = context;
+      const { district, address: reply, countdowns } = context;
       if (!reply) return;
       const source = readSource(context);
       const { store, reply: leader, part } = event;
@@ -280,10 +290,7 @@ export const mergeMachine = setup({
         const state = buildWholeHandover(source);
         return send({ type: 'merge.offer', ...common, wanted: event.group, state, countdowns });
       }
-      // One member's handover stands for all, so it must not lack what the others would offer.
-      const isAlone = source.state.members.every(({ node }) => node === context.id);
-      const withheld = isWaiting && isAlone ? intersection : undefined;
-      const parts = buildParts(source, { countdowns, withheld });
+      const parts = buildParts(source, { countdowns });
       const content = parts[part];
       const flags = { isLast: part === parts.length - 1, isInherited: !source.state.registers };
       if (content) send({ type: 'merge.part', ...common, leader, part, ...flags, ...content });
@@ -295,15 +302,16 @@ export const mergeMachine = setup({
       const {
         command,
         reply,
+        reason = '',
         retirement = [],
       } = decideResponse(event, readSource(context), committed);
       if (command) enqueue.emit({ type: 'replica.request', owner: 'merge', ticket: 1, command });
       if (!reply || !address) return;
-      const version = takenVersionOf(merges, event.group);
+      const version = event.version && findCoveringVersion(merges, event.group, event.version);
       const confirmed = version && { confirmed: { version, index, term } };
       const messages = {
         invite: { type: 'merge.invite', district, store, reply: address, part: 0 },
-        refuse: { type: 'merge.refuse', district, reason: RETIRED, records: retirement },
+        refuse: { type: 'merge.refuse', district, reason, records: retirement },
         confirm: { type: 'merge.welcome', district, ...confirmed },
         welcome: { type: 'merge.welcome', district },
       } as const;
@@ -331,6 +339,7 @@ export const mergeMachine = setup({
     resetStore: emit(({ context, event }) => {
       assertEvent(event, 'merge.welcome');
       const puts: Write['puts'] = [{ key: 'group', value: { group: event.group, voters: [] } }];
+      if (context.isSupplied) puts.push({ key: 'supplied', value: true });
       if (event.confirmed) {
         const { index, term } = event.confirmed;
         const { id, intersection = '' } = context;
@@ -361,6 +370,7 @@ export const mergeMachine = setup({
     countdowns: stored?.orders ?? {},
     ...(stored?.carried && { carried: stored.carried }),
     ...(stored?.isRetired && { isRetired: true }),
+    ...(stored?.isSupplied && { isSupplied: true }),
     committed: { merges: mergesOf({}), held: [], index: 0, term: 0 },
   }),
   initial: 'alone',
@@ -379,7 +389,7 @@ export const mergeMachine = setup({
       actions: 'clearLeader',
     },
     'storage.write': {
-      description: 'Tracks the stored log and countdowns, for a later handover.',
+      description: 'Tracks the contents of the store, for a later handover.',
       actions: 'recordWrite',
     },
     'replica.committed': {

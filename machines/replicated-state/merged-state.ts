@@ -127,12 +127,21 @@ export const listNewHistory = ({ history = [] }: State, theirs: readonly History
   return theirs.filter((entry) => !known.has(canonicalJson(entry)));
 };
 
-const withHistory = (state: State, added: HistoryEntry[], conflicts: readonly string[]): State => {
+const withHistory = (
+  state: State,
+  { history, atMs }: MergeCommand,
+  conflicts: readonly string[],
+): State => {
+  const added = listNewHistory(state, history);
   if (added.length + conflicts.length === 0) return state;
   const timeOf = ({ by }: HistoryEntry) => readAudit(by).atMs ?? Number.MAX_SAFE_INTEGER;
   const both = [...(state.history ?? []), ...added];
   const ordered = added.length > 0 ? both.sort((a, b) => timeOf(a) - timeOf(b)) : both;
-  const reports = conflicts.map((text) => ({ kind: 'merge.conflict', text, by: {} }));
+  const reports = conflicts.map((text) => ({
+    kind: 'merge.conflict',
+    text,
+    by: readAudit({ atMs }),
+  }));
   return { ...state, history: [...ordered, ...reports].slice(-HISTORY_MAX) };
 };
 
@@ -226,7 +235,7 @@ export const mergeIntoState = (before: State, command: MergeCommand): State | Pr
   return {
     ...withHistory(
       state,
-      listNewHistory(state, command.history),
+      command,
       found.map(({ text }) => text),
     ),
     registers: {

@@ -8,6 +8,7 @@ import {
   MERGE_SUBJECT,
   type MergeRecord,
   type Merges,
+  type Receipt,
 } from '../../protocol/cluster/merge-record.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -48,6 +49,7 @@ const upsert = <T>(items: readonly T[], updates: readonly T[], keyOf: (item: T) 
   return [...items.filter((item) => !keys.has(keyOf(item))), ...updates];
 };
 
+const receiptKeyOf = ({ group, lacksFiles = false }: Receipt) => `${group} ${lacksFiles}`;
 const disputeKeyOf = ({ group, description }: Dispute) => `${group} ${digestOf(description)}`;
 
 export const applyMergeRecord = (state: State, record: MergeRecord): State => {
@@ -57,7 +59,7 @@ export const applyMergeRecord = (state: State, record: MergeRecord): State => {
   const merges = {
     records: before.records + 1,
     directions: [...before.directions, ...(isFirst ? [direction] : [])].slice(-CLUSTERS_MAX),
-    receipts: upsert(before.receipts, receipts, ({ group }) => group).slice(-CLUSTERS_MAX),
+    receipts: upsert(before.receipts, receipts, receiptKeyOf).slice(-CLUSTERS_MAX),
     disputes: upsert(before.disputes, disputes, disputeKeyOf),
     conflicts: [...before.conflicts, ...conflicts].slice(-HISTORY_MAX),
   };

@@ -58,6 +58,8 @@ const addressSchema = Type.Object(addressFields);
 export const contractSchema = Type.Object({ timing: timingSchema, discovery: discoverySchema });
 const command = Type.Unsafe<Command>(commandSchema);
 const unverified = Type.Optional(Type.Array(Type.String()));
+/** The time of day at which a handover arrived. The receiver sets it, for the history. */
+const receivedAtMs = Type.Optional(Type.Number({ minimum: 0 }));
 const logEnd = { lastTerm: count, lastIndex: count };
 
 /** Maximum number of peers in a node's membership list. */
@@ -472,6 +474,7 @@ export const messages = {
       roster: Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX }),
       history: Type.Array(historyEntrySchema, { maxItems: HISTORY_MAX }),
       unverified,
+      receivedAtMs,
     }),
   },
   /** The whole handover in one message, as release 0.3.0 sends and expects it. */
@@ -486,6 +489,7 @@ export const messages = {
       state: stateSchema,
       countdowns: recordOf(count),
       unverified,
+      receivedAtMs,
     }),
   },
   /** The leader cannot take over a handover, so the clusters stay apart. */

@@ -147,7 +147,7 @@ export const commandTable = {
    * `receipts` for whole handovers, or a `keeper`, whose cabinet keeps the disputed description or the
    * held override that it `follows`. `records` are merged into the registers, and `held` are held
    * back. `unverified` names this cluster's own overrides that lack a valid signature, and `timing`
-   * is the timing that is in effect in it.
+   * is the timing that is in effect in it. `atMs` is the time of day, for conflicts in the history.
    */
   'merge.record': Type.Object({
     direction: mergeRecordSchema.properties.direction,
@@ -158,6 +158,7 @@ export const commandTable = {
     history: mergeRecordSchema.properties.history,
     unverified: Type.Optional(Type.Array(Type.String())),
     timing: Type.Optional(timingSchema),
+    atMs: Type.Optional(Type.Number({ minimum: 0 })),
     keeper: Type.Optional(Type.Object({ node: idSchema, follows: followsSchema })),
   }),
   /**

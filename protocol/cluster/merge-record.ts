@@ -29,6 +29,11 @@ export const handoverVersionSchema = Type.Object({
   digest: handoverDigestSchema,
   term: count,
   index: count,
+  lacksFiles: Type.Optional(
+    Type.Boolean({
+      description: 'True for a node that waits for its district, and offers no file.',
+    }),
+  ),
 });
 export type HandoverVersion = Static<typeof handoverVersionSchema>;
 
@@ -36,7 +41,7 @@ const receiptSchema = Type.Object(
   { group, ...handoverVersionSchema.properties, items: Type.Array(handoverDigestSchema) },
   {
     description:
-      'The latest handover that was taken over from another cluster. Only release 0.3.0 uses `items`.',
+      'The latest handover, with or without files, that was taken over from another cluster. Only release 0.3.0 uses `items`.',
   },
 );
 export type Receipt = Static<typeof receiptSchema>;

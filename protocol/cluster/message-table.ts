@@ -353,6 +353,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       roster: 'Members of the sender’s cluster.',
       history: 'Entries of the sender’s history.',
       unverified,
+      receivedAtMs: 'Set by the receiver: the time of day, with which the history lists conflicts.',
     },
   },
   'merge.offer': {
@@ -370,6 +371,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'The state after the sender’s last log entry, without voters, leases and automatic plans.',
       countdowns: 'The remaining milliseconds of each timed override.',
       unverified,
+      receivedAtMs: 'Set by the receiver: the time of day, with which the history lists conflicts.',
     },
   },
   'merge.refuse': {

@@ -59,7 +59,10 @@ export const findRosterWarnings = (
     return announcement && !announcement.features?.includes('roster') ? node : [];
   });
   const outdated = new Set([...announced, ...groups.flatMap((group) => group.outdated ?? [])]);
-  const warnings = groups.flatMap(describeLowTolerance);
+  // A retired node stays in its former cluster, which must be neither restarted nor recovered.
+  const isInService = ({ group }: ClusterStatus) =>
+    nodes.some((node) => node.group === group && !node.isRetired);
+  const warnings = groups.filter(isInService).flatMap(describeLowTolerance);
   if (outdated.size === 0) return warnings;
   return [
     ...warnings,

@@ -181,6 +181,7 @@ interface StoredValues {
   orders?: Stored['orders'];
   carried?: Stored['carried'];
   retired?: boolean;
+  supplied?: boolean;
   base?: NonNullable<Stored['log']['base']>;
 }
 
@@ -218,10 +219,22 @@ const readStore = async (db: Level): Promise<StoreContents> => {
       entries.push(record.value as Entry);
     }
   }
-  const { meta, group, genesis, settled, contract, vote, orders, carried, retired, base, head } =
-    values as StoredValues & {
-      head?: number;
-    };
+  const {
+    meta,
+    group,
+    genesis,
+    settled,
+    contract,
+    vote,
+    orders,
+    carried,
+    retired,
+    supplied,
+    base,
+    head,
+  } = values as StoredValues & {
+    head?: number;
+  };
   const first = Number((keys[0] ?? logKey(1)).slice('log/'.length));
   if ((head ?? 0) !== lastWrite)
     throw new CorruptError(`the head record does not match the last write (${lastWrite})`);
@@ -244,6 +257,7 @@ const readStore = async (db: Level): Promise<StoreContents> => {
     ...(orders && { orders }),
     ...(carried && { carried }),
     ...(retired && { isRetired: true }),
+    ...(supplied && { isSupplied: true }),
   };
   return { meta, recovered, index, lastWrite, hasChecksum: sum !== undefined };
 };

@@ -69,6 +69,8 @@ export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = fals
     { key: 'group', value: { group, voters: [self] } },
     { key: 'vote', value: { term: Math.max(term, stored.vote.term), votedFor: null } },
     { key: 'base', value: base },
+    // The operator declares this store to be the district, so its node waits for no other.
+    { key: 'supplied', value: true },
     ...(retained.contract
       ? [{ key: 'contract', value: { group, contract: retained.contract } }]
       : []),

@@ -62,6 +62,7 @@ const recover = (values: ReadonlyMap<string, unknown>, initialGroup: Stored['gro
     ...(orders && { orders }),
     ...(carried && { carried }),
     ...(values.has('retired') && { isRetired: true }),
+    ...(values.has('supplied') && { isSupplied: true }),
     log: {
       base: read('base', log.base),
       first: Number((keys[0] ?? logKey(1)).slice('log/'.length)),

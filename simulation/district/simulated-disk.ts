@@ -273,6 +273,7 @@ export class Disk {
     const stored: Stored = {
       ...(carried && { carried }),
       ...(this.#content.has('retired') && { isRetired: true }),
+      ...(this.#content.has('supplied') && { isSupplied: true }),
       ...(orders && { orders }),
       group: (this.#content.get('group') as Stored['group']) ?? emptyStoredState.group,
       ballot: (this.#content.get('genesis') as Stored['ballot']) ?? emptyStoredState.ballot,

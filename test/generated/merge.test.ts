@@ -76,7 +76,8 @@ const usual = {
   'merge.ask': {
     type: 'merge.ask', from: 'a', group: '2.1.z.0', incarnation: 1, bytes: 100, district: 'd',
     wanted: '2.1.m.0', reply: { host: '127.0.0.1', port: 6000 }, store: 'sa', weight: 1,
-    version: { digest: '0123456789abcdef', term: 1, index: 1 }, isLeaderless: true, follows: ['x'],
+    version: { digest: '0123456789abcdef', term: 1, index: 1, lacksFiles: true },
+    isLeaderless: true, follows: ['x'],
   },
   'merge.invite': {
     type: 'merge.invite', from: 'a', group: '2.1.a.0', incarnation: 1, bytes: 100, district: 'd',
@@ -139,11 +140,17 @@ const events = {
   'merge.ask, no weight': {
     type: 'merge.ask', from: 'a', group: '2.1.z.0', incarnation: 1, bytes: 100, district: 'd',
     wanted: '2.1.m.0', reply: { host: '127.0.0.1', port: 6000 }, store: 'sa',
-    version: { digest: '0123456789abcdef', term: 1, index: 1 }, isLeaderless: true, follows: ['x'],
+    version: { digest: '0123456789abcdef', term: 1, index: 1, lacksFiles: true },
+    isLeaderless: true, follows: ['x'],
   },
   'merge.ask, store other': { ...usual['merge.ask'], store: 'other' },
-  'merge.ask, version 0123456789abcdef 1 0': {
-    ...usual['merge.ask'], version: { digest: '0123456789abcdef', term: 1, index: 0 },
+  'merge.ask, version 0123456789abcdef 1 1 false': {
+    ...usual['merge.ask'],
+    version: { digest: '0123456789abcdef', term: 1, index: 1, lacksFiles: false },
+  },
+  'merge.ask, version 0123456789abcdef 2 1 true': {
+    ...usual['merge.ask'],
+    version: { digest: '0123456789abcdef', term: 2, index: 1, lacksFiles: true },
   },
   'merge.ask, wanted 2.1.z.0': { ...usual['merge.ask'], wanted: '2.1.z.0' },
   'merge.ask, weight 0': { ...usual['merge.ask'], weight: 0 },
@@ -257,7 +264,7 @@ given('a node; genesis.formed', `
   merge.ask, wanted 2.1.z.0 → stays
   merge.ask, store other → stays
   merge.ask, weight 0 → stays
-  merge.ask, version 0123456789abcdef 1 0 → stays
+  merge.ask, version 0123456789abcdef 2 1 true → stays
   merge.ask, isLeaderless false → stays
   merge.ask, follows none → stays
   merge.invite → stays
@@ -306,10 +313,8 @@ given('a node; election.elected; genesis.formed', `
   merge.ask, district other → stays
   merge.ask, store other → stays
   merge.ask, weight 0 → stays
-  merge.ask, version 0123456789abcdef 1 0 → stays
+  merge.ask, version 0123456789abcdef 2 1 true → stays
   merge.ask, isLeaderless false → stays
-    says replica.request {owner: merge, ticket: 1, command: {kind: preempt.clear, id: "(merge)",
-      merge: {direction: {group: 2.1.z.0, yields: true}}}}
   merge.ask, follows none → stays
 `);
 
@@ -322,7 +327,7 @@ given('a node; genesis.formed; membership.sighted', `
   merge.ask, wanted 2.1.z.0 → stays
   merge.ask, store other → stays
   merge.ask, weight 0 → stays
-  merge.ask, version 0123456789abcdef 1 0 → stays
+  merge.ask, version 0123456789abcdef 2 1 true → stays
   merge.ask, isLeaderless false → stays
   merge.ask, follows none → stays
   merge.invite → offering; retry of offering in 600 ms; no retry of asking
@@ -415,10 +420,14 @@ given('a node with too much to hand over; genesis.formed; membership.sighted', `
 given('a node; wire.opened; election.elected; genesis.formed', `
   in watching
   merge.ask → stays
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.invite {district: d, store:
-      "", reply: {host: 127.0.0.1, port: 6000}, part: 0}}
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.refuse {district: d, reason:
+      "the other cluster has no intersection for this node: if it is new, start it without
+      --wait-for-district", records: []}}
   merge.ask, no weight → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.welcome {district: d}}
+  merge.ask, version 0123456789abcdef 1 1 false → stays
+    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.invite {district: d, store:
+      "", reply: {host: 127.0.0.1, port: 6000}, part: 0}}
 `);
 
 given('a node; wire.opened; genesis.formed; membership.sighted', `
@@ -441,10 +450,8 @@ given('a node; election.elected; genesis.formed; membership.sighted', `
   merge.ask, district other → stays
   merge.ask, store other → stays
   merge.ask, weight 0 → stays
-  merge.ask, version 0123456789abcdef 1 0 → stays
+  merge.ask, version 0123456789abcdef 2 1 true → stays
   merge.ask, isLeaderless false → stays
-    says replica.request {owner: merge, ticket: 1, command: {kind: preempt.clear, id: "(merge)",
-      merge: {direction: {group: 2.1.z.0, yields: true}}}}
   merge.ask, follows none → stays
 `);
 
@@ -501,15 +508,6 @@ given('a node; genesis.formed; membership.sighted; merge.welcome', `
   storage.written → yielded; says merge.yielded {group: 2.1.a.0}
   storage.written, ticket 0 → stays
   storage.written, owner other → stays
-`);
-
-given('a node with an order; wire.opened; election.elected; genesis.formed', `
-  in watching
-  merge.ask, isLeaderless false → stays
-    says replica.request {owner: merge, ticket: 1, command: {kind: preempt.clear, id: "(merge)",
-      merge: {direction: {group: 2.1.z.0, yields: false}}}}
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.invite {district: d, store:
-      sb, reply: {host: 127.0.0.1, port: 6000}, part: 0}}
 `);
 
 given('a node with an order; genesis.formed; membership.sighted; merge.invite', `

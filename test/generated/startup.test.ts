@@ -23,19 +23,19 @@ const intersection = {
 const starts = {
   'an empty board': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
-    countdowns: {}, isVerified: false, mustWait: false, districtWaitMs: 5000,
+    countdowns: {}, isVerified: false, storedRoster: [], mustWait: false, districtWaitMs: 5000,
   },
   'a board that must wait': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
-    countdowns: {}, isVerified: false, mustWait: true, districtWaitMs: 5000,
+    countdowns: {}, isVerified: false, storedRoster: [], mustWait: true, districtWaitMs: 5000,
   },
   'a restarted node': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: true,
-    countdowns: {}, isVerified: true, mustWait: false, districtWaitMs: 5000,
+    countdowns: {}, isVerified: true, storedRoster: [], mustWait: false, districtWaitMs: 5000,
   },
   'the only node of its district': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: [], hasStoredLog: true,
-    countdowns: {}, isVerified: false, mustWait: false, districtWaitMs: 5000,
+    countdowns: {}, isVerified: false, storedRoster: [], mustWait: false, districtWaitMs: 5000,
   },
   'a node at a shared intersection': {
     id: 'b', store: 'sb', district: 'd',
@@ -50,12 +50,12 @@ const starts = {
       stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
       nodes: { p: 'b', q: 'a', r: 'a' },
     },
-    peers: ['a'], hasStoredLog: false, countdowns: {}, isVerified: false, mustWait: false,
-    districtWaitMs: 5000,
+    peers: ['a'], hasStoredLog: false, countdowns: {}, isVerified: false, storedRoster: [],
+    mustWait: false, districtWaitMs: 5000,
   },
   'a node without lamps': {
     id: 'b', store: 'sb', district: 'd', intersection: null, peers: ['a'], hasStoredLog: false,
-    countdowns: {}, isVerified: false, mustWait: false, districtWaitMs: 5000,
+    countdowns: {}, isVerified: false, storedRoster: [], mustWait: false, districtWaitMs: 5000,
   },
 };
 
@@ -119,9 +119,9 @@ const given = (moves: string, table: string) =>
 
 given('an empty board', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
-      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
-      silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
+      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null;
+      hasLastingOrder = false; silentRequests = 0
   election.elected → stays
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
@@ -145,40 +145,41 @@ given('an empty board', `
 
 given('a board that must wait', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
-      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
-      silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
+      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null;
+      hasLastingOrder = false; silentRequests = 0
 `);
 
 given('a restarted node', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
-      isConfirmed = true; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
-      silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier =
+      false; isHeld = false; isConfirmed = true; applied = {index: 0, term: 0}; target = null;
+      hasLastingOrder = false; silentRequests = 0
   membership.settled → holding.syncing; logWait of holding.syncing in 10000 ms
+  detector.beat → stays; hasSupplier = true; target = {term: 1, index: 1}
   replica.restored → stays; isHeld = true
 `);
 
 given('the only node of its district', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
-      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
-      silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier =
+      false; isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null;
+      hasLastingOrder = false; silentRequests = 0
 `);
 
 given('a node at a shared intersection', `
   starts in holding.unsettled
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
-      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
-      silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
+      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null;
+      hasLastingOrder = false; silentRequests = 0
   membership.settled → released.unchecked.alone; says orders.checked {isCurrent: false}
 `);
 
 given('a node without lamps', `
   starts in idle
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; isHeld = false;
-      isConfirmed = false; applied = {index: 0, term: 0}; target = null; hasLastingOrder = false;
-      silentRequests = 0
+    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
+      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null;
+      hasLastingOrder = false; silentRequests = 0
 `);
 
 given('an empty board; election.elected, leader b', `
@@ -246,10 +247,6 @@ given('an empty board; replica.committed', `
 given('a board that must wait; membership.settled', `
   in holding.listening
   membership.announce, group → stays; announced = [a]
-  replica.restored → released.checked
-    says orders.checked {isCurrent: false}
-    isHeld = true; isConfirmed = true
-    no districtWait of holding.listening
   wait → stays; says startup.held; no districtWait of holding.listening
 `);
 
@@ -265,7 +262,7 @@ given('a restarted node; membership.settled', `
     answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
   startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
   startup.answer, no digest, node c, no orders → stays
-  detector.beat → stays; target = {term: 1, index: 1}
+  detector.beat → stays; hasSupplier = true; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
   replica.restored → stays; isHeld = true
@@ -355,22 +352,6 @@ given('a board that must wait; membership.settled; membership.announce, group', 
     logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
 `);
 
-given('a board that must wait; membership.settled; startup.answer', `
-  in holding.listening
-  replica.restored → released.unchecked.alone
-    says orders.checked {isCurrent: false}
-    isHeld = true; isConfirmed = true
-    no districtWait of holding.listening
-`);
-
-given('a board that must wait; membership.settled; replica.committed', `
-  in holding.listening
-  replica.restored → released.checked
-    says orders.checked {isCurrent: false}
-    isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
-    no districtWait of holding.listening
-`);
-
 given('a restarted node; election.elected, leader b; membership.settled', `
   in holding.syncing
   replica.committed → released.checked
@@ -398,7 +379,7 @@ given('a restarted node; membership.settled; replica.committed', `
     no logWait of holding.syncing
   detector.beat → released.checked
     says orders.checked {isCurrent: true}
-    target = {term: 1, index: 1}
+    hasSupplier = true; target = {term: 1, index: 1}
     no logWait of holding.syncing
 `);
 
@@ -455,12 +436,6 @@ given('an empty board; membership.settled; membership.announce; detector.beat', 
   replica.committed → stays; applied.index = 1; applied.term = 1
 `);
 
-given('a board that must wait; membership.settled; startup.answer; replica.restored', `
-  in released.unchecked.alone
-  replica.committed → stays; isHeld = false; applied.index = 1; applied.term = 1
-  replica.restored → stays
-`);
-
 given('a restarted node; membership.settled; startup.answer; orders.changed', `
   in released.unchecked.alone
   replica.restored → stays; isHeld = true
@@ -489,7 +464,7 @@ given('the only node of its district; membership.settled; replica.committed; wai
     no logWait of holding.syncing
   detector.beat → released.unchecked.alone
     says orders.checked {isCurrent: true}
-    target = {term: 1, index: 1}
+    hasSupplier = true; target = {term: 1, index: 1}
     no logWait of holding.syncing
 `);
 
@@ -524,22 +499,15 @@ given('an empty board; membership.settled; membership.announce; genesis.formed, 
     ask of holding.contacted.asking in 2000 ms; no logWait of holding.contacted.fetching
 `);
 
-given('a board that must wait; membership.settled; startup.answer; replica.restored; replica.committed', `
+given('a restarted node; membership.settled; startup.answer; orders.changed; replica.committed', `
   in released.unchecked.alone
   replica.restored → stays; isHeld = true; applied.index = 0; applied.term = 0
 `);
 
-given('a board that must wait; membership.settled; startup.answer; replica.restored; genesis.formed', `
+given('a restarted node; membership.settled; startup.answer; orders.changed; replica.restored', `
   in released.unchecked.alone
-  replica.committed → released.checked
-    says startup.supplied {orders: [], isContradicted: false}
-    answers = []; isHeld = false; applied.index = 1; applied.term = 1
-`);
-
-given('a board that must wait; membership.settled; startup.answer, no digest, no orders; replica.restored; genesis.formed', `
-  in released.unchecked.alone
-  replica.committed → released.checked
-    answers = []; isHeld = false; applied.index = 1; applied.term = 1
+  replica.committed → stays; isHeld = false; applied.index = 1; applied.term = 1
+  replica.restored → stays
 `);
 
 given('a restarted node; membership.settled; startup.answer; orders.changed; genesis.formed', `
@@ -547,6 +515,24 @@ given('a restarted node; membership.settled; startup.answer; orders.changed; gen
   replica.committed → released.checked
     says startup.supplied {orders: [], isContradicted: false}
     answers = []; applied.index = 1; applied.term = 1
+`);
+
+given('a board that must wait; membership.settled; membership.announce; startup.answer; wait × 2; replica.committed', `
+  in released.unchecked.alone
+  replica.restored → stays; isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+`);
+
+given('a board that must wait; membership.settled; membership.announce; startup.answer; wait × 2; genesis.formed', `
+  in released.unchecked.alone
+  replica.committed → stays
+    says startup.supplied {orders: [], isContradicted: false}
+    answers = []; applied.index = 1; applied.term = 1
+`);
+
+given('a board that must wait; membership.settled; membership.announce; startup.answer; wait × 2; replica.committed; genesis.formed', `
+  in released.unchecked.alone
+  startup.answer → stays; says startup.supplied {orders: [], isContradicted: false}; answers = []
+  replica.committed → stays; says startup.supplied {orders: [], isContradicted: false}; answers = []
 `);
 
 given('an empty board; membership.settled; membership.announce; wait × 14', `

@@ -24,6 +24,7 @@ const board = {
   hasStoredLog: false,
   countdowns: {},
   isVerified: false,
+  storedRoster: [],
   mustWait: false,
   districtWaitMs: 5_000,
 };

@@ -5,6 +5,7 @@ import { formatStatusLines } from '../../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import { computeStatus } from '../../../runtime/operator/district-status.ts';
 import { ReceivedStatuses } from '../../../runtime/operator/received-statuses.ts';
+import { findRosterWarnings } from '../../../runtime/operator/status-warnings.ts';
 import { darkOrder, FaultyDistrict } from '../../actors/faulty-district.ts';
 
 const town = new FaultyDistrict(3);
@@ -30,6 +31,15 @@ test('status marks a retired node, and keeps its role in JSON', () => {
   expect(status.nodes.map(({ isRetired }) => isRetired)).toEqual([undefined, undefined, true]);
   expect(status.nodes[2]?.role).toBe('backup');
   expect(format(status)).toMatch(/│ n3 +│ x3 +│ backup \(retired\)/);
+});
+
+test('status gives no advice to restore a cluster in which only retired nodes run', () => {
+  const voters = ['n1', 'n2', 'n3'].map((node) => ({ node, isLive: node === 'n3' }));
+  const groups = status.groups.map((group) => ({ ...group, voters, failuresTolerated: -1 }));
+  const listWarnings = (nodes: typeof status.nodes) =>
+    findRosterWarnings(received, { groups, nodes });
+  expect(listWarnings(status.nodes.slice(2))).toEqual([]);
+  expect(listWarnings(status.nodes)).toEqual([expect.stringContaining('greenwave recover')]);
 });
 
 test.each([2, 12, 64])('status fits 100 columns with names of %i characters', (chars) => {

@@ -1,5 +1,5 @@
 /** Builds replicated states of one district, for tests of what clusters believe after a merge. */
-import { buildParts } from '../../../machines/handover/handover.ts';
+import { buildParts, versionOf } from '../../../machines/handover/handover.ts';
 import { buildEntry } from '../../../machines/handover/part-entry.ts';
 import { recoverState } from '../../../machines/handover/recovered-state.ts';
 import type { StoredCountdowns } from '../../../machines/orders/countdowns.ts';
@@ -50,16 +50,17 @@ interface MergeOptions {
   readonly countdowns?: StoredCountdowns;
   /** With keys, tells which commands have a valid signature. */
   readonly isSigned?: (command: Command) => boolean;
-  readonly withheld?: string;
+  readonly isWaiting?: boolean;
 }
 
 export const merge = (ours: State, theirs: State, options: MergeOptions = {}): State => {
-  const { countdowns = {}, isSigned = () => true, withheld } = options;
-  return buildParts(toSource(theirs), { countdowns, withheld }).reduce((state, part) => {
+  const { countdowns = {}, isSigned = () => true, isWaiting } = options;
+  const source = { ...toSource(theirs), isWaiting };
+  return buildParts(source, { countdowns }).reduce((state, part) => {
     const unverified = [...part.records, ...(state.registers?.records ?? [])]
       .filter(({ command }) => !isSigned(command))
       .map(({ id }) => id);
-    const entry = buildEntry(state, { ...part, group: '', unverified });
+    const entry = buildEntry(state, { ...part, group: '', version: versionOf(source), unverified });
     return entry ? apply(state, { ...entry, timing: district.timing }) : state;
   }, ours);
 };

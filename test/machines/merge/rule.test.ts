@@ -2,7 +2,12 @@
 import { describe, expect, test } from 'vitest';
 import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
 import { coversDistrict } from '../../../machines/coordination/plan-selection.ts';
-import { buildParts, buildReceipt, versionOf } from '../../../machines/handover/handover.ts';
+import {
+  buildParts,
+  buildReceipt,
+  hasReceipt,
+  versionOf,
+} from '../../../machines/handover/handover.ts';
 import { buildEntry, findUpgradeObstacle } from '../../../machines/handover/part-entry.ts';
 import { listFollowed } from '../../../machines/merge/carried.ts';
 import { decideResponse } from '../../../machines/merge/merge-response.ts';
@@ -12,12 +17,18 @@ import {
   validateCommand,
 } from '../../../machines/replicated-state/apply-command.ts';
 import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
-import { isDisputed, isUndecided, mergesOf } from '../../../machines/replicated-state/merges.ts';
+import {
+  buildMergeRecord,
+  isDisputed,
+  isUndecided,
+  mergesOf,
+} from '../../../machines/replicated-state/merges.ts';
 import { withSuspended } from '../../../machines/replicated-state/orders.ts';
 import { operatorPlanOf } from '../../../machines/replicated-state/plan-ids.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/acknowledgement-record.ts';
 import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
 import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
+import type { HandoverVersion } from '../../../protocol/cluster/merge-record.ts';
 import { buildRetireCommand, isRetired } from '../../../protocol/cluster/roster.ts';
 import { shiftMaximumGreens } from '../../../simulation/scenarios/maintenance.ts';
 import { receivedFrom } from '../machine-runner.ts';
@@ -152,7 +163,22 @@ describe('a file', () => {
   });
 
   test('of a board that waits for its district is not offered', () => {
-    expect(isDisputed(merge(town, board, { withheld: 'x1' }), 'x1')).toBe(false);
+    expect(isDisputed(merge(town, board, { isWaiting: true }), 'x1')).toBe(false);
+    const unsigned = run(board, change(board, x1, 3));
+    const merged = merge(town, unsigned, { isWaiting: true, isSigned: () => false });
+    expect(isDisputed(merged, 'x1')).toBe(false);
+  });
+
+  test('is still offered by the other members after the handover of a waiting board', () => {
+    const whole = versionOf(toSource(board));
+    const partial = versionOf({ ...toSource(board), isWaiting: true });
+    const listCovered = (...versions: HandoverVersion[]) => {
+      const receipts = versions.map((one) => [buildReceipt('bench', one)]);
+      const state = run(town, ...receipts.map((one) => buildMergeRecord(town, { receipts: one })));
+      return [whole, partial].map((one) => hasReceipt(mergesOf(state), 'bench', one));
+    };
+    expect(listCovered(partial)).toEqual([false, true]);
+    expect(listCovered(whole, partial)).toEqual([true, true]);
   });
 
   test('that claims the node of another intersection keeps the clusters apart', () => {

@@ -82,6 +82,7 @@ test('with --yes, the node keeps its state and becomes the only voter of a next-
   expect(after.recovered).toEqual({
     group: { group: recovered?.group, voters: [self] },
     ballot: null,
+    isSupplied: true,
     settled: null,
     contract: null,
     vote: { term: 5, votedFor: null },

@@ -136,7 +136,10 @@ test('of two orders that exclude each other, one is reported until an operator a
   await give(city, 'n2', { ...dark('x1'), order: 'stage', of: 'ns' });
   const { orders, history } = await expectMerged(city);
   expect(orders).toMatchObject([{ order: 'dark' }]);
-  expect(history?.at(-1)?.kind).toBe('merge.conflict');
+  expect(history?.at(-1)).toMatchObject({
+    kind: 'merge.conflict',
+    by: { atMs: expect.any(Number) },
+  });
   expect(alarmsOf(city, 'n2')).toContain('mergeConflict');
   await give(city, 'n2', buildAcknowledgementRecord('merge', {}));
   expect(city.ids.flatMap((id) => alarmsOf(city, id))).toEqual([]);
