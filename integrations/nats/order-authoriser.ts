@@ -4,9 +4,10 @@
  * gateway therefore issues a nonce for each command (`number` on the wire), and the operator signs
  * the nonce together with the command, the district name and a lifetime. A nonce is valid only
  * once. The lifetime starts when the nonce is issued and is measured on the gateway's monotonic
- * clock, so wall-clock time is irrelevant.
+ * clock, so wall-clock time matters only for a person's key that expires.
  */
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
+import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import {
   type Command,
   commandSchema,
@@ -21,6 +22,7 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
+import { certifiedKeyOf } from '../../runtime/keys/holders/holder-keys.ts';
 import { tokenSchema } from './queries.ts';
 
 /** Maximum lifetime of a signed operator command. */
@@ -47,10 +49,7 @@ export const signedOrderSchema = Type.Object({
   lifetimeMs: Type.Integer({ minimum: 1, maximum: LIFETIME_MS_MAX }),
   command: Type.Unsafe<RemoteCommand>(Type.Union([commandSchema, acknowledgementSchema])),
   proof: Type.Optional(Type.String({ maxLength: 100 })),
-  /**
-   * The signed certificate that lists the permissions of the signing key. Set only if those
-   * permissions are limited.
-   */
+  /** The certificate of the signing key. The shared keys' operator key has none. */
   grant: Type.Optional(Type.String({ maxLength: 10_000 })),
 });
 export type SignedOrder = Static<typeof signedOrderSchema>;
@@ -74,6 +73,7 @@ export interface GatewayKeys {
   readonly isOperator: boolean;
   /** The permissions of the gateway's own key, if they are limited. */
   readonly limits?: OperatorLimits | undefined;
+  readonly registry: { find(key: string): Holder | undefined };
   /**
    * Verifies a signature and returns the signer's permissions. Returns undefined if no operator
    * signed the text.
@@ -92,6 +92,13 @@ interface OrderAuthoriserOptions {
   readonly acceptsUnsignedOrders: boolean;
   /** Generates an unpredictable random string. */
   readonly nonce: () => string;
+}
+
+interface OrderCircumstances {
+  /** The time on the monotonic clock, and the Unix time. */
+  readonly nowMs: number;
+  readonly wallMs: number;
+  readonly state: State;
 }
 
 interface IssuedNonce {
@@ -118,13 +125,13 @@ export class OrderAuthoriser {
       if (acceptsUnsignedOrders) return undefined;
       return (
         `${district} has no operator key, so its gateway is read-only. Create keys for the district ` +
-        '(greenwave key), or start greenwave city with --unsigned-orders to accept commands from anyone'
+        '(greenwave key init), or start greenwave city with --unsigned-orders to accept commands from anyone'
       );
     }
-    if (!keys.isOperator) {
+    if (!keys.isOperator || keys.limits?.commands.length === 0) {
       return (
-        `the gateway of ${district} is read-only because it has no key to sign commands: create one ` +
-        'with greenwave key limit, and pass it to greenwave city with --key-file'
+        `the gateway of ${district} is read-only because its key permits no commands: create one ` +
+        'with greenwave key add (with shared keys, greenwave key limit), and pass it to greenwave city with --key-file'
       );
     }
     if (isSigned) return undefined;
@@ -149,7 +156,7 @@ export class OrderAuthoriser {
    * Returns the reason for rejecting an operator command, or undefined if it is authorised. A
    * command with a valid signature consumes its nonce.
    */
-  checkOrder(order: SignedOrder, { nowMs, state }: { nowMs: number; state: State }) {
+  checkOrder(order: SignedOrder, { nowMs, wallMs, state }: OrderCircumstances) {
     const { district, keys } = this.#options;
     const { number: nonce, lifetimeMs, command, proof, grant } = order;
     const objection = this.findObjection(proof !== undefined);
@@ -159,6 +166,9 @@ export class OrderAuthoriser {
     const signer = keys?.hasOperators
       ? keys.verifySigner(buildSignedText(order), proof ?? '', grant)
       : { limits: undefined };
+    const holder = keys?.registry.find(certifiedKeyOf(grant ?? '') ?? '');
+    const keyProblem = holder && findKeyProblem(holder, wallMs);
+    if (keyProblem !== undefined) return keyProblem;
     if (!signer) return `the command has no valid signature from an operator of ${district}`;
     const issued = this.#nonces.get(nonce);
     if (!issued) {

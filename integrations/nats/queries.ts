@@ -7,6 +7,7 @@
  * commands work locally and over NATS.
  */
 import { facts, type Message, messages } from '../../protocol/cluster/event.ts';
+import { hashSchema, RECORDS_MAX } from '../../protocol/cluster/key-records.ts';
 import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { orderSchema } from '../../protocol/cluster/orders.ts';
 import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
@@ -43,6 +44,8 @@ export const querySchema = Type.Object({
     'nodes',
     /** Requests a nonce for one operator command. */
     'number',
+    /** Fetches the revocations of keys, and the grants of the administrators who signed them. */
+    'revocations',
   ]),
   after: Type.Optional(count),
   /** True if the client accepts overrides with audit data in the nodes' reports. */
@@ -106,6 +109,8 @@ export const responseChecks = {
       objection: Type.Optional(Type.String({ maxLength: 1000 })),
       /** True if the gateway sets `isUnknown` in its error responses, and records audit data. */
       reportsOutcomes: Type.Optional(Type.Boolean()),
+      /** The ids of the revocations that the gateway knows, if it has a key of its own. */
+      revocations: Type.Optional(Type.Array(hashSchema, { maxItems: RECORDS_MAX })),
     }),
   ),
   state: schemaCheck(
@@ -127,6 +132,9 @@ export const responseChecks = {
     Type.Object({ messages: Type.Array(messageSchema, { maxItems: EVENTS_MAX }) }),
   ),
   number: schemaCheck(Type.Object({ number: tokenSchema })),
+  revocations: schemaCheck(
+    Type.Object({ records: Type.Array(Type.String(), { maxItems: 2 * RECORDS_MAX }) }),
+  ),
   order: schemaCheck(Type.Object({ index: Type.Optional(count), term: Type.Optional(count) })),
 };
 export type GatewayResponses = {

@@ -80,7 +80,8 @@ export class GatewayClient {
     const orders: GatewayQuery['orders'] = keyring?.isOperator ? 'signed' : 'unsigned';
     const query = { about: 'gateway' as const, ...(isForOrders && { orders }) };
     try {
-      const { gateway, objection, reportsOutcomes = false } = await this.#query(query);
+      const { gateway, objection, reportsOutcomes = false, revocations } = await this.#query(query);
+      await this.#learnRevocations(gateway, revocations ?? []);
       if (objection !== undefined) throw new OperatorError(objection);
       this.#gateway = gateway;
       this.#reportsOutcomes = reportsOutcomes;
@@ -135,6 +136,17 @@ export class GatewayClient {
     void this.#connection.close();
   }
 
+  /**
+   * A remote client takes no part in the district's exchange of records, so it learns from each
+   * gateway which other gateways are revoked.
+   */
+  async #learnRevocations(gateway: string, ids: readonly string[]): Promise<void> {
+    const registry = this.#target.keyring?.registry;
+    const known = new Set(registry?.records.map(({ id }) => id));
+    if (registry?.root === undefined || ids.every((id) => known.has(id))) return;
+    registry.add((await this.#query({ about: 'revocations', gateway })).records);
+  }
+
   #query<K extends GatewayQuery['about']>(query: Omit<GatewayQuery, 'id'> & { about: K }) {
     return this.#send(query.about, query) as Promise<GatewayResponses[K]>;
   }
@@ -148,6 +160,8 @@ export class GatewayClient {
       subject: isOrder ? this.#subjects.order : this.#subjects.ask,
       limitMs: isOrder ? ORDER_TIMEOUT_MS : QUERY_TIMEOUT_MS,
       keys: this.#target.keyring,
+      // A revoked administrator can still sign revocations, so they count only from a valid sender.
+      requiresSignature: kind === 'revocations',
     };
     const response = await sendRequest(
       this.#connection,

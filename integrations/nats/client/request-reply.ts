@@ -1,17 +1,20 @@
 /**
  * NATS request-reply with responses that may exceed the server's maximum payload. A response is
- * compressed and sent in chunks.
- *
- * If the district has keys, the response carries an authenticator that binds it to the district and
- * to the request. Without the authenticator, an intermediate server could falsify the status, for
- * example by reporting working lamps as dark.
+ * compressed and sent in chunks. If the district has keys, the last chunk carries the proofs of
+ * `response-proof.ts`.
  */
-import { createHash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { errors, headers, type Msg, type NatsConnection } from '@nats-io/transport-node';
+import {
+  errors,
+  headers,
+  type Msg,
+  type MsgHdrs,
+  type NatsConnection,
+} from '@nats-io/transport-node';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
+import { proveResponse, verifyResponse } from './response-proof.ts';
 
 /** Maximum chunk size: half of the NATS server's default maximum payload. */
 const CHUNK_BYTES = 500_000;
@@ -19,18 +22,12 @@ const CHUNK_BYTES = 500_000;
 const RESPONSE_BYTES_MAX = 64_000_000;
 /** Header that indicates that another chunk follows. */
 const MORE_HEADER = 'Greenwave-More';
-const PROOF_HEADER = 'Greenwave-Proof';
-
-export type ResponseKeys = Pick<Keyring, 'computeTextMac' | 'verifyTextMac'> | undefined;
-
-const buildAuthenticatedText = (id: string, bytes: Uint8Array): string =>
-  `city.answer ${id} ${createHash('sha256').update(bytes).digest('base64url')}`;
 
 /** Sends the response to the request with the given id. */
 export const sendResponse = async (
   message: Msg,
   content: object,
-  { id, keys }: { id: string; keys: ResponseKeys },
+  { id, keys }: { id: string; keys: Keyring | undefined },
 ): Promise<void> => {
   const bytes = await promisify(gzip)(JSON.stringify(content));
   let offset = 0;
@@ -40,7 +37,7 @@ export const sendResponse = async (
     message.respond(bytes.subarray(offset, offset + CHUNK_BYTES), { headers: head });
   }
   const head = headers();
-  if (keys) head.set(PROOF_HEADER, keys.computeTextMac(buildAuthenticatedText(id, bytes)));
+  for (const [name, proof] of keys ? proveResponse(keys, { id, bytes }) : []) head.set(name, proof);
   message.respond(bytes.subarray(offset), { headers: head });
 };
 
@@ -59,7 +56,9 @@ interface RequestOptions {
   readonly subject: string;
   readonly limitMs: number;
   /** If set, the response must be authenticated with these keys. */
-  readonly keys: ResponseKeys;
+  readonly keys: Keyring | undefined;
+  /** If true, the response must be signed by a gateway, and the shared MAC is not enough. */
+  readonly requiresSignature?: boolean;
 }
 
 /**
@@ -69,21 +68,20 @@ interface RequestOptions {
 export const sendRequest = async (
   connection: NatsConnection,
   request: { readonly id: string },
-  { subject, limitMs, keys }: RequestOptions,
+  { subject, limitMs, keys, requiresSignature }: RequestOptions,
 ): Promise<unknown> => {
-  const { bytes, proof } = await requestChunks(connection, JSON.stringify(request), {
+  const { bytes, head } = await requestChunks(connection, JSON.stringify(request), {
     subject,
     limitMs,
   }).catch((error: Error) => {
     if (error instanceof NoResponseError) throw error;
     throw new NoResponseError(error.message, error instanceof errors.NoRespondersError);
   });
-  if (keys && !keys.verifyTextMac(buildAuthenticatedText(request.id, bytes), proof)) {
-    throw new NoResponseError(
-      'the response failed authentication: either the district uses different keys, ' +
-        'or the response was forged in transit',
-    );
-  }
+  const verdict = keys && verifyResponse(keys, { id: request.id, bytes }, head);
+  if (verdict && 'problem' in verdict)
+    throw new NoResponseError(`the response failed authentication: ${verdict.problem}`);
+  if (requiresSignature && verdict?.by !== 'gateway')
+    throw new NoResponseError('the response is not signed by a gateway');
   return decodeResponse(bytes);
 };
 
@@ -91,7 +89,7 @@ const requestChunks = async (
   connection: NatsConnection,
   request: string,
   { subject, limitMs }: Omit<RequestOptions, 'keys'>,
-): Promise<{ bytes: Uint8Array; proof: string }> => {
+): Promise<{ bytes: Uint8Array; head: MsgHdrs | undefined }> => {
   const responses = await connection.requestMany(subject, request, {
     strategy: 'timer',
     maxWait: limitMs,
@@ -99,8 +97,7 @@ const requestChunks = async (
   const chunks: Uint8Array[] = [];
   for await (const { data, headers: head } of responses) {
     chunks.push(data);
-    if (!head?.has(MORE_HEADER))
-      return { bytes: Buffer.concat(chunks), proof: head?.get(PROOF_HEADER) ?? '' };
+    if (!head?.has(MORE_HEADER)) return { bytes: Buffer.concat(chunks), head };
   }
   throw new NoResponseError(`no response within ${limitMs / 1000} s`);
 };

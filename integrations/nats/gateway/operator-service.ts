@@ -13,6 +13,7 @@ import { type BusEvent, REPORTED_ORDERS_MAX } from '../../../protocol/cluster/ev
 import { Type } from '../../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../../protocol/schema-check.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
+import type { SignedRecord } from '../../../runtime/keys/holders/signed-record.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
 import { sendResponse } from '../client/request-reply.ts';
 import { EventBuffer, FRESH_REPORT_MS } from '../event-buffer.ts';
@@ -45,14 +46,14 @@ const SURVEY_DURATION_MS = 5_000;
 /** Time to wait for the nodes to report their status. */
 const NODE_STATUS_WAIT_MS = 500;
 /**
- * A read-only gateway delays its response by this time, so that a second gateway that accepts
- * operator commands can respond first.
+ * A read-only or revoked gateway delays its response by this time, so that a second gateway that
+ * accepts operator commands can respond first.
  */
 const OBJECTION_DELAY_MS = 500;
 
 /** Rate limit for all clients together. Clients retry requests that were dropped. */
 const REQUEST_RATE = { aSecond: 500, atOnce: 1_000 };
-/** Rate limit for queries with large responses (`state` and `nodes`). */
+/** Rate limit for queries with large responses (`state`, `nodes` and `revocations`). */
 const LARGE_QUERY_RATE = { aSecond: 10, atOnce: 30 };
 const ORDER_RATE = { aSecond: 100, atOnce: 500 };
 /** Rate limit for log lines about rejected operator commands. */
@@ -91,6 +92,7 @@ const INVALID_REQUEST: Reply = {
     'the gateway cannot parse the request: either it runs a different version, ' +
     'or the command is invalid',
 };
+const REVOKED: Reply = { refusal: 'the key of the gateway is revoked: give it a new key file' };
 const BUSY: Reply = { refusal: 'the gateway is overloaded', isBusy: true };
 
 export class OperatorService {
@@ -152,10 +154,10 @@ export class OperatorService {
       const envelope = decodeJson(message.data, envelopeCheck);
       if (!envelope || (envelope.gateway ?? gateway) !== gateway) return;
       const content = decodeJson(message.data, check);
-      await sendResponse(message, content ? await reply(content) : INVALID_REQUEST, {
-        id: envelope.id,
-        keys,
-      });
+      const response = keys?.holder?.isRevoked
+        ? await sleep(OBJECTION_DELAY_MS).then(() => REVOKED)
+        : content && (await reply(content));
+      await sendResponse(message, response ?? INVALID_REQUEST, { id: envelope.id, keys });
     };
     const callback = (error: Error | null, message: Msg) => {
       if (error) log(`cannot receive requests from the control centre: ${error.message}`);
@@ -172,7 +174,7 @@ export class OperatorService {
     { about, after = 0, orders }: GatewayQuery,
     observer: Observer,
   ): Promise<Reply> {
-    const isLarge = about === 'state' || about === 'nodes';
+    const isLarge = about === 'state' || about === 'nodes' || about === 'revocations';
     if (isLarge && !this.#largeQueryLimiter.take(realClock.now())) return BUSY;
     const leader = observer.leader();
     const leaderField = leader === null ? {} : { leader };
@@ -180,8 +182,19 @@ export class OperatorService {
       case 'gateway': {
         const objection = orders && this.#authoriser.findObjection(orders === 'signed');
         if (objection !== undefined) await sleep(OBJECTION_DELAY_MS);
-        const { gateway } = this.#options;
-        return { gateway, reportsOutcomes: true, ...(objection !== undefined && { objection }) };
+        const { gateway, keys } = this.#options;
+        const revocations = keys?.holder && keys.registry.records.filter(isRevocation);
+        return {
+          gateway,
+          reportsOutcomes: true,
+          ...(objection !== undefined && { objection }),
+          ...(revocations && { revocations: revocations.map(({ id }) => id) }),
+        };
+      }
+      case 'revocations': {
+        const records = this.#options.keys?.registry.records ?? [];
+        const needed = records.filter((record) => isRevocation(record) || isAppointment(record));
+        return { records: needed.map(({ text }) => text) };
       }
       case 'state': {
         this.#renewSurvey(observer);
@@ -243,7 +256,8 @@ export class OperatorService {
   async #handleOrder(order: SignedOrder, observer: Observer): Promise<Reply> {
     const { log } = this.#options;
     const nowMs = realClock.now();
-    const refusal = this.#authoriser.checkOrder(order, { nowMs, state: observer.state() });
+    const state = observer.state();
+    const refusal = this.#authoriser.checkOrder(order, { nowMs, wallMs: Date.now(), state });
     if (refusal !== undefined) {
       if (this.#logLimiter.take(nowMs))
         log(`rejected a command from the control centre: ${refusal}`);
@@ -290,6 +304,11 @@ const removeAuditData = (event: RelayedEvent): RelayedEvent =>
   event.type === 'node.alarms' && event.orders
     ? { ...event, orders: event.orders.map(({ by: _, requestId, ...order }) => order) }
     : event;
+
+const isRevocation = ({ content }: SignedRecord): boolean => content.kind === 'revocation';
+
+const isAppointment = ({ content }: SignedRecord): boolean =>
+  content.kind === 'grant' && content.role === 'administrator';
 
 const describeOrder = (command: RemoteCommand): string =>
   command.kind === 'alarm.acknowledge'

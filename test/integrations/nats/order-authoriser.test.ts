@@ -11,6 +11,7 @@ import {
   type RemoteCommand,
   type SignedOrder,
 } from '../../../integrations/nats/order-authoriser.ts';
+import { SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
@@ -21,6 +22,7 @@ import {
   newDistrictKey,
   toKeySet,
 } from '../../../runtime/keys/key-file.ts';
+import { SampleKeys } from '../../../tools/sample-keys.ts';
 
 const operators: KeyFile = { district: [newDistrictKey('seal')], operator: newKeyPair() };
 const ring = (file: KeyFile, district = 'town') => new Keyring(district, toKeySet(file));
@@ -35,6 +37,8 @@ const nodes = ring({
 const flash: Command = { kind: 'order.give', intersection: 'a3', order: 'flash' };
 const call = { id: 'a1/W', intersection: 'a1', group: 'W', forS: 60 };
 const state: State = { voters: [], members: [], preemptions: [call] };
+
+const wallMs = Date.UTC(2030, 0, 1);
 
 const createValidator = (keys: Keyring | undefined, isOpen = false) => {
   let issued = 0;
@@ -68,15 +72,15 @@ const signed = (
 const rejectionOf = (order: (number: string) => SignedOrder, afterMs = 100) => {
   const validator = createValidator(gateway);
   const number = validator.issueNonce(1_000) ?? '';
-  return validator.checkOrder(order(number), { nowMs: 1_000 + afterMs, state });
+  return validator.checkOrder(order(number), { nowMs: 1_000 + afterMs, wallMs, state });
 };
 
 describe('an order from the control centre', () => {
   test('is accepted only once', () => {
     const validator = createValidator(gateway);
     const order = signed(operator, validator.issueNonce(0) ?? '');
-    expect(validator.checkOrder(order, { nowMs: 10, state })).toBeUndefined();
-    expect(validator.checkOrder(order, { nowMs: 20, state })).toContain('replayed command');
+    expect(validator.checkOrder(order, { nowMs: 10, wallMs, state })).toBeUndefined();
+    expect(validator.checkOrder(order, { nowMs: 20, wallMs, state })).toContain('replayed command');
   });
 
   const rejections: [string, ReturnType<typeof rejectionOf>, string][] = [
@@ -142,10 +146,10 @@ describe('an order from the control centre', () => {
     const validator = createValidator(gateway);
     const number = validator.issueNonce(0) ?? '';
     const order = signed(operator, number);
-    expect(validator.checkOrder({ ...order, lifetimeMs: 1 }, { nowMs: 1, state })).toContain(
-      'no valid signature from an operator',
-    );
-    expect(validator.checkOrder(order, { nowMs: 2, state })).toBeUndefined();
+    expect(
+      validator.checkOrder({ ...order, lifetimeMs: 1 }, { nowMs: 1, wallMs, state }),
+    ).toContain('no valid signature from an operator');
+    expect(validator.checkOrder(order, { nowMs: 2, wallMs, state })).toBeUndefined();
   });
 
   test.each<[RemoteCommand, string | undefined]>([
@@ -188,11 +192,11 @@ describe('a gateway', () => {
   test('without keys accepts unsigned orders only if they are enabled, and each only once', () => {
     const validator = createValidator(undefined, true);
     const order = signed(undefined, validator.issueNonce(0) ?? '');
-    expect(validator.checkOrder(order, { nowMs: 1, state })).toBeUndefined();
-    expect(validator.checkOrder(order, { nowMs: 2, state })).toContain('replayed command');
+    expect(validator.checkOrder(order, { nowMs: 1, wallMs, state })).toBeUndefined();
+    expect(validator.checkOrder(order, { nowMs: 2, wallMs, state })).toContain('replayed command');
     const closed = createValidator(undefined);
     const other = signed(undefined, closed.issueNonce(0) ?? '');
-    expect(closed.checkOrder(other, { nowMs: 1, state })).toContain(
+    expect(closed.checkOrder(other, { nowMs: 1, wallMs, state })).toContain(
       'has no operator key, so its gateway is read-only',
     );
   });
@@ -204,7 +208,7 @@ describe('a gateway', () => {
     expect(validator.issueNonce(LIFETIME_MS_MAX)).toBeUndefined();
     expect(validator.issueNonce(LIFETIME_MS_MAX + 1)).toBeDefined();
     const old = signed(operator, issued[0] ?? '');
-    expect(validator.checkOrder(old, { nowMs: LIFETIME_MS_MAX + 2, state })).toContain(
+    expect(validator.checkOrder(old, { nowMs: LIFETIME_MS_MAX + 2, wallMs, state })).toContain(
       'unknown nonce',
     );
   });
@@ -236,3 +240,44 @@ test.each([
     expect(rejectionOf((number) => signed(key, number, { command })) === undefined).toBe(isAllowed);
   },
 );
+
+describe("with holders' keys", () => {
+  const town = new SampleKeys('town');
+  const person = (fields = {}) =>
+    town.keyring('ann', { role: 'person', commands: ['order'], ...fields });
+  const createGateway = () =>
+    town.migrate(town.sharedKeyring(), 'city', { role: 'gateway', commands: ['order'] });
+
+  test.each([
+    ['an administrator', town.keyring('admin'), [], undefined],
+    ['a person whom the gateway has never seen', person(), [], undefined],
+    ['a person whose key is about to expire', person({ expiresMs: wallMs + 1 }), [], undefined],
+    ['the shared operator key', town.sharedKeyring('operator'), [], undefined],
+    ['the disabled operator key', town.sharedKeyring('operator'), [SHARED_KEY], 'no valid sig'],
+    ['an expired key', person({ expiresMs: wallMs }), [], 'the key of ann expired at 2030-01-01'],
+    ['a revoked key', person(), ['ann'], 'the key of ann is revoked'],
+    ['a key without the permission', person({ commands: ['plan'] }), [], 'may not issue order'],
+    ['a key for another intersection', person({ intersections: ['a1'] }), [], 'only for a1'],
+    ['a board', town.keyring('n1'), [], 'no valid signature'],
+    ['the root', town.keyring('root'), [], 'allowed: nothing'],
+    ['another root', new SampleKeys('town', 'other').keyring('admin'), [], 'no valid signature'],
+  ])('a command of %s is judged by its key', (_, by, revoked, reason) => {
+    const keys = createGateway();
+    keys.registry.add(revoked.map((name) => town.revocation(name)));
+    const validator = createValidator(keys);
+    const order = signed(by, validator.issueNonce(0) ?? '');
+    expect(validator.checkOrder(order, { nowMs: 0, wallMs, state })).toEqual(
+      reason && expect.stringContaining(reason),
+    );
+  });
+
+  test("the audit data names the signer's key", () => {
+    const author = createValidator(createGateway()).identifyAuthor(signed(person(), 'n1'));
+    expect(author).toEqual({ via: 'nats', signer: 'ann' });
+  });
+
+  test('a gateway without permissions is read-only', () => {
+    const keys = town.keyring('city', { role: 'gateway' });
+    expect(createValidator(keys).findObjection(true)).toContain('read-only');
+  });
+});
