@@ -15,6 +15,7 @@ import { type Command, requestIdOf, type State } from '../../../protocol/cluster
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { persistRegistry } from '../../../runtime/keys/holders/registry-file.ts';
 import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
 import type {
   ClientOptions,
@@ -85,6 +86,7 @@ const open = async (district: District, options: RemoteOptions) => {
   const { onlyWatches, nats } = options;
   const keyring = loadOptionalKeyring(district.name, options);
   if (!onlyWatches) assertOperator(keyring, options);
+  const flushRecords = keyring && persistRegistry(keyring, { report: warn });
   const connection = await connectToNats(options, { name: `greenwave for ${district.name}` });
   const client = new GatewayClient(connection, { district: district.name, nats, keyring });
   try {
@@ -93,6 +95,8 @@ const open = async (district: District, options: RemoteOptions) => {
   } catch (error) {
     client.close();
     throw error;
+  } finally {
+    await flushRecords?.();
   }
 };
 

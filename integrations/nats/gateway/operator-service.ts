@@ -62,6 +62,13 @@ const LOG_LINE_RATE = { aSecond: 1, atOnce: 10 };
 const UNSIGNED_ORDERS_WARNING =
   'WARNING: anyone who can reach the NATS server can send unsigned commands (--unsigned-orders)';
 
+const WRONG_ROLE_WARNING =
+  "WARNING: this is not the key of a gateway, so remote commands refuse the gateway's responses " +
+  'and nodes its forecasts: create one with greenwave key add --gateway';
+
+const canSignResponses = (keys: Keyring | undefined): boolean =>
+  (keys?.holder?.role ?? 'gateway') === 'gateway';
+
 /**
  * Validates only the fields that all queries and operator commands share, so that requests from
  * future versions also pass this check.
@@ -127,7 +134,8 @@ export class OperatorService {
 
   /** Starts serving requests. Called once the district has been discovered. */
   open(observer: Observer): void {
-    const { district, acceptsUnsignedOrders, log } = this.#options;
+    const { district, acceptsUnsignedOrders, keys, log } = this.#options;
+    if (!canSignResponses(keys)) log(WRONG_ROLE_WARNING);
     const { ask, order } = subjectsOf(toSubjectToken(district));
     this.#serve(ask, checks.question, async (query) => {
       const reply = await this.#handleQuery(query, observer);
@@ -181,8 +189,8 @@ export class OperatorService {
     switch (about) {
       case 'gateway': {
         const objection = orders && this.#authoriser.findObjection(orders === 'signed');
-        if (objection !== undefined) await sleep(OBJECTION_DELAY_MS);
         const { gateway, keys } = this.#options;
+        if (objection !== undefined || !canSignResponses(keys)) await sleep(OBJECTION_DELAY_MS);
         const revocations = keys?.holder && keys.registry.records.filter(isRevocation);
         return {
           gateway,

@@ -8,6 +8,7 @@ import { randomUUID } from 'node:crypto';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
 import { type JoinOptions, withObserver } from '../../../runtime/operator/observer.ts';
 import { connectPersistently, type NatsOptions } from '../client/connection.ts';
 import { Gateway } from '../gateway.ts';
@@ -54,6 +55,7 @@ export const runGateway = async (
   district: District,
   { retainedBytesMax, acceptsUnsignedOrders, logs, report, stopped, ...options }: GatewayRunOptions,
 ): Promise<void> => {
+  persistGatewayKeys(options.keyring, { kind: 'city', address: options.interface, report });
   report(`connecting to ${options.nats}`);
   const connection = await connectPersistently(options, {
     name: `greenwave city ${district.name}`,

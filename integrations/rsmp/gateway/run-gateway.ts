@@ -8,6 +8,7 @@ import { type Emitted, type InboundMessage, messages } from '../../../protocol/c
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
 import type { TimedAlarmChange } from '../../../runtime/operator/alarm-watch.ts';
 import { type JoinOptions, withObserver } from '../../../runtime/operator/observer.ts';
 import { ActiveAlarms, affectedNodeOf } from './active-alarms.ts';
@@ -34,7 +35,7 @@ export interface RsmpGatewayOptions
   extends Omit<JoinOptions, 'onEvent' | 'onlyWatches' | 'onJoinError'> {
   readonly intersections: readonly Intersection[];
   readonly settings: SiteSettings;
-  /** Called with the reason if no leader is found at first. The gateway keeps running. */
+  /** Called if no leader is found at first, or if there is a problem with the keys. The gateway keeps running. */
   readonly onWarning: (text: string) => void;
   /** When this promise resolves, all RSMP sites disconnect from the supervisors. */
   readonly stopped: Promise<void>;
@@ -48,6 +49,8 @@ export const runRsmpGateway = async (
   district: District,
   { intersections, settings, stopped, onWarning, ...options }: RsmpGatewayOptions,
 ): Promise<void> => {
+  const kind = `rsmp-${intersections[0]?.id}`;
+  persistGatewayKeys(options.keyring, { kind, address: options.interface, report: onWarning });
   const alarms = new ActiveAlarms(realClock.now);
   let onMessage: (message: InboundMessage) => void = () => {};
   let runners: readonly SiteRunner[] = [];

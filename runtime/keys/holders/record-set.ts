@@ -35,7 +35,7 @@ export class LocalRecords implements RecordSet {
   get status(): KeyStatus {
     const { digest, root } = this.#registry;
     const key = this.#own.keyPair?.public;
-    const name = this.storage?.name ?? (key && this.#registry.find(key)?.name);
+    const name = (key && this.#registry.find(key)?.name) ?? this.storage?.name;
     const stored = this.storage ? this.storage.digest || NOTHING_STORED : digest;
     return { digest, stored, ...(root && { root }), ...(key && { key }), ...(name && { name }) };
   }

@@ -53,6 +53,8 @@ export const loadStoredRecords = (keyring: Keyring): void => {
 export interface PersistOptions {
   /** The name of a node or gateway, under which it announces a key for the migration. */
   readonly name?: string;
+  /** The name under which that key is stored, if `name` can change. */
+  readonly keyName?: string;
   /** Called with the reason why something cannot be stored. */
   readonly report?: (message: string) => void;
   /** Called when everything is stored again after that. */
@@ -121,7 +123,8 @@ class RecordFolder implements RecordStorage {
   /** Undefined for a process that has a key pair, or needs none. */
   get #keyFile(): string | undefined {
     if (this.name === undefined || this.#keyring.keyPair) return undefined;
-    return join(recordFolder(this.#keyring), `${encodeURIComponent(this.name)}.key`);
+    const { keyName = this.name } = this.#options;
+    return join(recordFolder(this.#keyring), `${encodeURIComponent(keyName)}.key`);
   }
 
   #loadKey(): void {
