@@ -168,7 +168,7 @@ export const parseKeyFileSnapshot = (file: string, found: FileReadResult): AnyKe
   return parseKeyFile(file, Buffer.from(found.base64, 'base64'));
 };
 
-const parseKeyFile = (file: string, bytes: Uint8Array): AnyKeyFile => {
+export const parseKeyFile = (file: string, bytes: Uint8Array): AnyKeyFile => {
   const { value, list } = parseBytes(file, bytes, 'key');
   const problems = isHolderFile(value) ? validateHolderFile(value) : validateKeyFile(value);
   if (problems.length > 0) throw problemsError(file, list(problems), 'no keys were loaded');

@@ -1,8 +1,4 @@
-/**
- * Fuzz targets for every parser of untrusted bytes or text. A target accepts arbitrary bytes. It
- * throws only if the parser has a bug, that is, if the parser throws an unexpected error or returns
- * an invalid result.
- */
+/** Fuzz targets for every parser of untrusted bytes or text. */
 
 import { readSumoConfig } from '../../integrations/sumo/config.ts';
 import { SumoError } from '../../integrations/sumo/error.ts';
@@ -27,13 +23,8 @@ import { decodeRecord } from '../../runtime/store/checksummed-record.ts';
 import { FrameReader } from '../../transport/frames.ts';
 import { FRAME_BYTES_MAX } from '../../transport/transport.ts';
 import { parseJournal } from '../../visualizer/sources/file-source.ts';
-
-export interface FuzzTarget {
-  readonly name: string;
-  /** Seed corpus of valid inputs. */
-  readonly corpus: readonly Uint8Array[];
-  readonly run: (bytes: Uint8Array) => void;
-}
+import type { FuzzTarget } from './fuzz-target.ts';
+import { keyTargets } from './key-targets.ts';
 
 const utf8 = new TextEncoder();
 const lenient = new TextDecoder();
@@ -271,4 +262,5 @@ export const fuzzTargets: readonly FuzzTarget[] = [
   journal,
   traci,
   sumo,
+  ...keyTargets,
 ];

@@ -9,7 +9,8 @@ import { Command } from 'commander';
 import { parseSeconds } from '../../cli/options/options.ts';
 import { createRandom, mutateInput } from './byte-mutator.ts';
 import { Coverage } from './coverage.ts';
-import { type FuzzTarget, fuzzTargets } from './fuzz-targets.ts';
+import type { FuzzTarget } from './fuzz-target.ts';
+import { fuzzTargets } from './fuzz-targets.ts';
 
 /** Number of inputs between coverage checks. */
 const BATCH_SIZE = 500;

@@ -24,6 +24,14 @@ const RUNS: Record<string, number> = {
   journal: 90,
   traci: 100,
   sumo: 20,
+  record: 20,
+  'record-content': 20,
+  'key-file': 10,
+  introduction: 40,
+  certificate: 20,
+  'signed-message': 40,
+  hello: 40,
+  'response-proof': 20,
 };
 
 const folder = fileURLToPath(new URL('./corpus/', import.meta.url));
