@@ -14,6 +14,7 @@ import { createNode } from '../../runtime/create-node.ts';
 import { InspectorStream } from '../../runtime/inspector-client.ts';
 import { newIncarnation, newStoreId, openLevelStore } from '../../runtime/store/level-store.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
+import { SampleKeys } from '../sample-keys.ts';
 
 export interface BenchNodeOptions {
   readonly id: string;
@@ -22,6 +23,8 @@ export interface BenchNodeOptions {
   readonly data?: string;
   /** URL of the inspector that the node streams to. */
   readonly inspect?: string;
+  /** How the nodes authenticate. If omitted, they do not. */
+  readonly keys?: 'shared' | 'holders';
 }
 
 /** IPC request from the benchmark to a node. */
@@ -96,11 +99,18 @@ const inspector =
     ? undefined
     : createInspectorFeed({ url: inspect, district: district.name, node: id });
 
+const createKeyring = () => {
+  const sample = new SampleKeys(district.name);
+  return options.keys === 'shared' ? sample.sharedKeyring() : sample.keyring(id);
+};
+const keys = options.keys && createKeyring();
+
 const node = createNode({
   id: options.id,
   district,
   store,
-  transport: udpTcp({ discovery: district.discovery }),
+  transport: udpTcp({ discovery: district.discovery, keys }),
+  seal: keys,
   lamps: () => ({ show: () => {}, leave: () => {}, close: () => {} }),
   failed: (reason) => {
     process.stderr.write(`${reason}\n`);

@@ -28,6 +28,7 @@ export interface ClusterOptions {
   readonly isDurable: boolean;
   /** URL of the inspector that all nodes stream to. */
   readonly inspect?: string;
+  readonly keys?: BenchNodeOptions['keys'];
   readonly revision: Revision;
 }
 
@@ -43,6 +44,7 @@ export interface NodeCost {
 export class Cluster implements MeasuredCluster, IdleCluster {
   readonly #program: string;
   readonly #inspect: string | undefined;
+  readonly #keys: BenchNodeOptions['keys'];
   readonly #district: DistrictFile;
   readonly #folder: string | undefined;
   readonly #children = new Map<string, ChildProcess>();
@@ -50,9 +52,10 @@ export class Cluster implements MeasuredCluster, IdleCluster {
   leader = '';
   term = 0;
 
-  constructor(count: number, { port, isDurable, inspect, revision }: ClusterOptions) {
+  constructor(count: number, { port, isDurable, inspect, keys, revision }: ClusterOptions) {
     this.#program = revision.benchNode;
     this.#inspect = inspect;
+    this.#keys = keys;
     this.#district = createBenchDistrict(count, port);
     this.#folder = isDurable ? createTempFolder(true) : undefined;
     this.#reports.setMaxListeners(0);
@@ -62,7 +65,14 @@ export class Cluster implements MeasuredCluster, IdleCluster {
   start(id: string): void {
     const data = this.#folder === undefined ? {} : { data: join(this.#folder, id) };
     const inspect = this.#inspect === undefined ? {} : { inspect: this.#inspect };
-    const options: BenchNodeOptions = { id, district: this.#district, ...data, ...inspect };
+    const keys = this.#keys === undefined ? {} : { keys: this.#keys };
+    const options: BenchNodeOptions = {
+      id,
+      district: this.#district,
+      ...data,
+      ...inspect,
+      ...keys,
+    };
     const child = fork(this.#program, [JSON.stringify(options)]);
     this.#children.set(id, child);
     child.on('message', (report: BenchReport) => {

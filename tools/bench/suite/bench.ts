@@ -13,6 +13,7 @@ import { benchCommits, benchFailover } from './consensus.ts';
 import { benchGuards } from './guards.ts';
 import { benchIdle } from './idle.ts';
 import { benchInspection } from './inspection.ts';
+import { benchKeys } from './keys.ts';
 import { benchAdmission, benchSteps } from './microbenchmarks.ts';
 import { benchLamps, benchPreemption } from './response-times.ts';
 import { type BenchOptions, type BenchRun, log } from './run.ts';
@@ -24,6 +25,7 @@ const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> =
   commits: benchCommits,
   failover: benchFailover,
   idle: benchIdle,
+  keys: benchKeys,
   startup: benchStartup,
   admission: benchAdmission,
   steps: benchSteps,
