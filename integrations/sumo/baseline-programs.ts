@@ -5,7 +5,7 @@
  * written to an additional file, because SUMO runs the program that it loads last.
  */
 import { withCrossingMinimums } from './crossing-minimums.ts';
-import { flattenRings } from './nema.ts';
+import { flattenRings, unrollRings } from './nema.ts';
 import { listRuns, measureRunS } from './phase-runs.ts';
 import { formatProgramFile } from './program-file.ts';
 import {
@@ -16,6 +16,7 @@ import {
   type SumoProgram,
 } from './signal-programs.ts';
 import type { SumoNetwork } from './sumo-network.ts';
+import { withoutUncalledCrossings } from './uncalled-crossings.ts';
 
 export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated', 'filed'] as const;
 export type BaselineControl = (typeof BASELINE_CONTROLS)[number];
@@ -45,14 +46,15 @@ export const formatBaselinePrograms = (
   { programs }: Pick<SumoNetwork, 'programs'>,
   { control, amberS, redClearanceS = 0 }: BaselineTiming,
 ): string => {
-  if (control === 'filed' && amberS === undefined && redClearanceS === 0) {
-    return formatProgramFile([]);
-  }
+  const keepsTimes = amberS === undefined && redClearanceS === 0;
+  if (control === 'filed' && keepsTimes) return formatProgramFile([]);
+  // Actuation and new change intervals need one green phase and one yellow phase for each stage.
+  const toSequence = control === 'sumo-fixed' && keepsTimes ? unrollRings : flattenRings;
   const lights = new Map<string, SumoProgram>();
   // If a traffic light has several programs, SUMO runs the last one.
-  for (const program of programs) {
+  for (const program of programs.map(withoutUncalledCrossings)) {
     if (!program.type.startsWith('rail_'))
-      lights.set(program.light, flattenRings(orderPhases(withCrossingMinimums(program))));
+      lights.set(program.light, toSequence(orderPhases(withCrossingMinimums(program))));
   }
   const type = control === 'sumo-actuated' ? 'actuated' : 'static';
   const baselinePrograms = [...lights.values()].map((program): SumoProgram => {

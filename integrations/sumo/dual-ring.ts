@@ -2,6 +2,7 @@
  * The rings and barriers of a SUMO program of type NEMA, and the signals that it shows when every
  * phase uses its whole split (https://sumo.dlr.de/docs/Simulation/NEMA.html).
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import { isEnabled } from './config.ts';
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
 
@@ -54,6 +55,54 @@ export const readDualRing = (program: SumoProgram): DualRing | undefined => {
 
 /** The yellow and the red clearance of a phase together. */
 export const changeOf = ({ nema }: SumoPhase): number => (nema?.yellowS ?? 0) + (nema?.redS ?? 0);
+
+/** Returns the phases that time a link: those that protect it, or else those that permit it. */
+export const findTimingPhases = (phases: readonly SumoPhase[], link: number): SumoPhase[] =>
+  ['G', 'g']
+    .map((signal) => phases.filter(({ state }) => state[link] === signal))
+    .find(({ length }) => length > 0) ?? [];
+
+export const sumRing = (ring: readonly number[], splitsS: readonly number[]): number =>
+  roundToMs(ring.reduce((sum, k) => sum + (splitsS[k] ?? 0), 0));
+
+/** Returns the split of each phase. The last phase of the shorter ring lasts until the barrier. */
+export const listSplitsS = ({ program, barriers }: DualRing): number[] => {
+  const splitsS = program.phases.map((phase) => (phase.maxS ?? phase.durationS) + changeOf(phase));
+  for (const rings of barriers) {
+    const lengthS = Math.max(...rings.map((ring) => sumRing(ring, splitsS)));
+    for (const ring of rings)
+      splitsS[ring.at(-1) ?? 0] = roundToMs(lengthS - sumRing(ring.slice(0, -1), splitsS));
+  }
+  return splitsS;
+};
+
+/** Returns the time from the start of the first barrier group to the reference of the offset. */
+export const findReferenceS = (
+  { barriers, reference }: DualRing,
+  splitsS: readonly number[],
+): number =>
+  Math.min(
+    ...(barriers[0] ?? []).map((ring) =>
+      sumRing(reference === 'green' ? ring.slice(0, -1) : ring, splitsS),
+    ),
+  );
+
+/** Divides the cycle wherever a split of either ring ends. */
+export const listConcurrentPhases = (rings: DualRing) => {
+  const splitsS = listSplitsS(rings);
+  const lines = [0, 1].map((k) => rings.barriers.flatMap((group) => group[k] ?? group[0] ?? []));
+  const timelines = lines.map((line) =>
+    line.map((k, n) => ({ k, untilS: sumRing(line.slice(0, n + 1), splitsS) })),
+  );
+  const endsS = [...new Set(timelines.flat().map(({ untilS }) => untilS))].sort((a, b) => a - b);
+  return endsS.map((endS, n) => {
+    const startS = endsS[n - 1] ?? 0;
+    const phases = timelines.flatMap(
+      (line) => rings.program.phases[line.find(({ untilS }) => untilS >= endS)?.k ?? -1] ?? [],
+    );
+    return { phases, startS, splitS: roundToMs(endS - startS) };
+  });
+};
 
 /**
  * The signals in their order of precedence, if two rings differ. `Y` and `R` stand for the change

@@ -3,7 +3,47 @@
  * are listed by ring: one phase of each ring runs at a time, and all rings cross a barrier together
  * (https://sumo.dlr.de/docs/Simulation/NEMA.html).
  */
+import { mod, roundToMs } from '../../protocol/arithmetic.ts';
+import {
+  findReferenceS,
+  findTimingPhases,
+  listRingIntervals,
+  listSplitsS,
+  readDualRing,
+} from './dual-ring.ts';
+import { findShortestGreenS, measureRunS } from './phase-runs.ts';
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
+
+/**
+ * Returns the signals of one cycle in which every phase uses its whole split, so that the cycle and
+ * the offset are the controller's. Each link's `minDur` becomes a stated minimum green. A program
+ * that does not state its barriers is flattened instead.
+ */
+export const unrollRings = (program: SumoProgram): SumoProgram => {
+  const rings = readDualRing(program);
+  if (!rings) return flattenRings(program);
+  const splitsS = listSplitsS(rings);
+  const phases = listRingIntervals(rings, splitsS);
+  const minGreensS = [...(phases[0]?.state ?? '')].map((_, link) => {
+    const minimumsS = findTimingPhases(program.phases, link).map(({ minS = 0 }) => minS);
+    const ownS = minimumsS.length > 0 ? Math.min(...minimumsS) : 0;
+    // The change interval of the other ring may cut a permissive green.
+    return Math.min(
+      Math.max(ownS, program.stated?.minGreensS?.[link] ?? 0),
+      findShortestGreenS(phases, link),
+    );
+  });
+  const startS = program.offsetS - findReferenceS(rings, splitsS);
+  return {
+    ...program,
+    ...(rings.isCoordinated && {
+      offsetS: roundToMs(mod(startS, measureRunS(phases, [...phases.keys()]))),
+    }),
+    phases,
+    ringPhases: program.phases,
+    stated: { ...program.stated, minGreensS },
+  };
+};
 
 /**
  * Flattens the rings into one green phase per ring position, each followed by its yellow and red

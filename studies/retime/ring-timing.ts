@@ -12,7 +12,9 @@ import {
   changeOf,
   combineStates,
   type DualRing,
+  findReferenceS,
   listRingIntervals,
+  sumRing,
 } from '../../integrations/sumo/dual-ring.ts';
 import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { findShortestGreenS } from '../../integrations/sumo/phase-runs.ts';
@@ -31,9 +33,6 @@ export interface RingTiming extends PhaseLimits {
 
 export const greenOf = ({ maxS, durationS }: SumoPhase): number => maxS ?? durationS;
 export const splitOf = (phase: SumoPhase): number => roundToMs(greenOf(phase) + changeOf(phase));
-
-const sumRing = (ring: readonly number[], splitsS: readonly number[]): number =>
-  roundToMs(sumOf(ring.map((k) => splitsS[k] ?? 0)));
 
 export const createRingTiming = (
   rings: DualRing,
@@ -67,14 +66,8 @@ export const createRingTiming = (
         s + sumOf(durationsS.slice(fixed.length).filter((_, n) => pairs[n]?.phases.includes(k))),
       ),
     );
-  const findReferenceS = (splitsS: readonly number[]) =>
-    Math.min(
-      ...(barriers[0] ?? []).map((ring) =>
-        sumRing(rings.reference === 'green' ? ring.slice(0, -1) : ring, splitsS),
-      ),
-    );
   const durationsS = [...fixedS, ...pairs.map(({ durationS }) => durationS)];
-  const offsetS = mod(source.offsetS - findReferenceS(existingS), cycleOf({ durationsS }));
+  const offsetS = mod(source.offsetS - findReferenceS(rings, existingS), cycleOf({ durationsS }));
   const filed = { durationsS, offsetS };
   const fractionS = mod(-sumOf(fixedS), 1);
   const added = pairs.map(({ durationS, phases: pair }) => ({
@@ -114,7 +107,9 @@ export const createRingTiming = (
       const [splitsS, cycleS] = [toSplitsS(timing), cycleOf(timing)];
       return {
         ...source,
-        ...(isCoordinated && { offsetS: mod(timing.offsetS + findReferenceS(splitsS), cycleS) }),
+        ...(isCoordinated && {
+          offsetS: mod(timing.offsetS + findReferenceS(rings, splitsS), cycleS),
+        }),
         params: new Map(source.params).set('total-cycle-length', `${cycleS}`),
         phases: phases.map((phase, k) => {
           const maxS = roundToMs((splitsS[k] ?? 0) - changeOf(phase));

@@ -15,6 +15,7 @@ import { type ImportOptions, importNetwork } from '../import/import-network.ts';
 import type { TimingOverrides } from '../import/signal-times.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { NetworkError } from '../sumo-network.ts';
+import { warnAboutUncalledCrossings, withoutUncalledCrossings } from '../uncalled-crossings.ts';
 import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
 import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';
 import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
@@ -55,11 +56,13 @@ type WarningListener = (warnings: readonly Warning[]) => void;
  * user specified, whereas `settings` includes the defaults. Throws `OperatorError`.
  */
 export const importScenarioDistrict = (
-  scenario: Scenario,
+  filed: Scenario,
   settings: SignalSettings,
   onWarnings?: WarningListener,
   options: GivenOptions = {},
 ): DistrictFile => {
+  const programs = filed.roads.programs.map(withoutUncalledCrossings);
+  const scenario = { ...filed, roads: { ...filed.roads, programs } };
   const { districtFile, lights } = options;
   const signals = indexSignals(scenario.roads);
   const { district: whole, warnings } =
@@ -74,7 +77,10 @@ export const importScenarioDistrict = (
       kept.has(one.id) ? [] : [one.id, findLight(one, signals)],
     ),
   );
-  onWarnings?.(warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])));
+  onWarnings?.([
+    ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
+    ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
+  ]);
   const intersections = district.intersections.map((intersection) => ({
     ...intersection,
     control: intersection.control ?? settings.control,

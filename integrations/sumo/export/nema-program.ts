@@ -20,7 +20,7 @@ import {
 import { computePhaseStates } from './phase-states.ts';
 
 /** Values of the UTDF `Recall` field; 0 means no recall. */
-const RECALL = { minimum: 1, pedestrian: 2, maximum: 3 };
+const RECALL = { minimum: 1, pedestrian: 2, maximum: 3, restInWalk: 4 };
 
 export interface NemaProgram {
   readonly program: Omit<SumoProgram, 'id'>;
@@ -57,6 +57,13 @@ export const buildNemaProgram = (
     return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
   const { states, unseen } = computePhaseStates(fitted, phases, lamps, network.connections);
   const crossings = phases.flatMap(describeCrossing);
+  // SUMO's controller has no pedestrian intervals, so a crossing on recall is a minimum green.
+  const recalledS = ({ number, walkS, flashingDontWalkS }: ActuatedPhase) =>
+    lamps.some(
+      ({ group }) => group.kind === 'pedestrian' && group.number === number && !group.onCall,
+    )
+      ? roundToMs(walkS + flashingDontWalkS)
+      : 0;
   const program = {
     light: fitted.light.id,
     type: 'NEMA',
@@ -75,7 +82,7 @@ export const buildNemaProgram = (
         state,
         maxS,
         // Give a phase without detectors a fixed duration, because SUMO otherwise prints a warning.
-        minS: state.includes('G') ? minGreenS : maxS,
+        minS: state.includes('G') ? Math.max(minGreenS, Math.min(recalledS(phase), maxS)) : maxS,
         nema: { name: `${number}`, yellowS, redS: redS.get(number) ?? 0, gapS },
       };
     }),
@@ -157,7 +164,10 @@ const buildRecallParams = (
 ): Params => {
   const phasesWithRecall = (...recalls: readonly number[]) =>
     phases.filter(({ recall }) => recalls.includes(recall)).map(({ number }) => number);
-  const minRecall = new Set([...phasesWithRecall(RECALL.minimum, RECALL.pedestrian), ...unseen]);
+  const minRecall = new Set([
+    ...phasesWithRecall(RECALL.minimum, RECALL.pedestrian, RECALL.restInWalk),
+    ...unseen,
+  ]);
   const others = phases.filter(({ number }) => !referencePhases.includes(number));
   return [
     ['minRecall', formatList([...minRecall].sort((a, b) => a - b))],

@@ -21,6 +21,13 @@ import type { Light } from './lights.ts';
 import { isMetering } from './metering.ts';
 import { filterStagePhases, selectSafePhases } from './phases.ts';
 import { extractGreens, type ProgramGreens } from './program-greens.ts';
+import {
+  type Coordination,
+  findCoordination,
+  findRings,
+  withActuation,
+  withPhaseAmbers,
+} from './ring-controller.ts';
 import { computeGroupRelations, groupSignals, type SignalGroup } from './signal-groups.ts';
 import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
 import { buildStages } from './stages.ts';
@@ -32,6 +39,8 @@ export interface ConvertedLight {
   readonly description: Omit<Intersection, 'id' | 'node' | 'nodes'>;
   readonly groups: readonly SignalGroup[];
   readonly isMeter: boolean;
+  /** Present if the program runs actuated coordination. */
+  readonly coordination: Coordination | undefined;
   /** Why the program has no timetable, if it breaks a rule. */
   readonly timetableProblem: string | undefined;
   /** The faults of the program, and what the import changed. */
@@ -78,7 +87,8 @@ export const convertLight = (
   const uncovered = programs.flatMap(({ stated }) => stated?.uncovered ?? []);
   const keepsProgram = isMeter || (stepped !== undefined && uncovered.length > 0);
   const overrides = keepsProgram ? { asFiled: true } : options;
-  const timedGroups = signalGroups.map(
+  const rings = keepsProgram ? undefined : findRings(programs[0]);
+  const filedGroups = signalGroups.map(
     (group): Group => ({
       id: group.id,
       kind: group.kind,
@@ -86,6 +96,10 @@ export const convertLight = (
       movements: listMovements(group, programs),
     }),
   );
+  const timedGroups =
+    rings && options.amberS === undefined
+      ? filedGroups.map((group) => withPhaseAmbers(group, rings))
+      : filedGroups;
   const { conflicts, yields, merges } = pairs;
   const rules = {
     conflicts,
@@ -107,7 +121,7 @@ export const convertLight = (
     stepped ? stepped.offsetS - (programs[0]?.offsetS ?? 0) : 0,
   );
   const allRules = {
-    groups,
+    groups: rings ? groups.map((group) => withActuation(group, rings)) : groups,
     conflicts: staged.pairs.conflicts,
     yields: staged.pairs.yields,
     intergreensS,
@@ -163,6 +177,7 @@ export const convertLight = (
     course,
     groups: signalGroups,
     isMeter,
+    coordination: rings && findCoordination(groups, rings),
     timetableProblem: (schedule.problem ?? problem)?.message,
     crossingWarnings: uncovered.map((crossing) => ({
       place: light.id,

@@ -3,7 +3,8 @@
  * conflicts, stages and programs, plus the links between intersections. The conversion is a pure
  * function, so commands, tests and the web UI get the same district from the same network.
  *
- * The district has no plans, because coordination starts from the programs.
+ * Coordination starts from the programs, so the district has a plan only for actuated coordination,
+ * which a program of a district cannot state.
  */
 import {
   type Group,
@@ -20,11 +21,13 @@ import {
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
 import { convertLight, indexLanes } from './convert-light.ts';
+import { buildFiledPlan } from './filed-plan.ts';
 import { toUniqueIds } from './ids.ts';
 import { indexPredecessors } from './internal-links.ts';
 import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
 import { extractLights } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
+import type { Coordination } from './ring-controller.ts';
 import { assignSignalNumbers } from './signal-numbers.ts';
 import type { TimingOverrides } from './signal-times.ts';
 import { recallUndetectedLanes } from './undetected-lanes.ts';
@@ -62,6 +65,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   const ids = toUniqueIds(lights.map(({ id }) => id));
   const skipped: Warning[] = [];
   const importedLights: ImportedLight[] = [];
+  const coordinations = new Map<string, Coordination>();
   const roads = {
     edges: network.edges,
     lanes: indexLanes(network),
@@ -88,6 +92,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
       return [];
     }
     importedLights.push({ id, light: light.id, groups: converted.groups });
+    if (converted.coordination) coordinations.set(id, converted.coordination);
     // A run prints only the first warnings.
     warnings.unshift(...converted.crossingWarnings);
     warnings.push(...converted.warnings);
@@ -102,7 +107,11 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     ? { intersections, warnings: [] }
     : recallUndetectedLanes(intersections, network);
   const district = buildImportedDistrict(options, { intersections: recalled.intersections, links });
-  return { district, warnings: [...warnings, ...recalled.warnings] };
+  const { plan, warnings: unplanned } = buildFiledPlan(intersections, coordinations);
+  return {
+    district: { ...district, ...(plan && { plans: [plan] }) },
+    warnings: [...warnings, ...unplanned, ...recalled.warnings],
+  };
 };
 
 /** SUMO has no limits, such as on the length of a cycle, whereas a district file does. */

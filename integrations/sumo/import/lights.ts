@@ -12,7 +12,7 @@ import type { Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { computeApproach } from '../approach-names.ts';
 import { withCrossingMinimums } from '../crossing-minimums.ts';
-import { flattenRings } from '../nema.ts';
+import { unrollRings } from '../nema.ts';
 import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
 import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
 import { describeUnknownRules, withPhaseMinimums } from './phase-minimums.ts';
@@ -74,7 +74,7 @@ export const extractLights = (network: SumoNetwork): { lights: Light[]; warnings
   for (const program of mergePrograms(network.programs)) {
     if (!program.type.startsWith('rail_')) {
       getOrCreateDraft(drafts, program.light).programs.push(
-        flattenRings(withPhaseMinimums(withCrossingMinimums(program))),
+        unrollRings(withPhaseMinimums(withCrossingMinimums(program))),
       );
       const message = describeUnknownRules(program);
       const place = `${program.light} program ${program.id}`;

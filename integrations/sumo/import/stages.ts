@@ -10,6 +10,7 @@ import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { Light } from './lights.ts';
 import { type CheckedPhase, type CheckedProgram, filterStagePhases } from './phases.ts';
+import { listRingSteps } from './ring-controller.ts';
 import type { GroupRelations, SignalGroup } from './signal-groups.ts';
 
 /** The longest green that a district file allows. */
@@ -33,7 +34,7 @@ export const buildStages = (
   { phases, isWhole }: Pick<CheckedProgram, 'phases' | 'isWhole'>,
 ): Staging => {
   const stages: Stage[] = [];
-  const getOrAddStage = (phase: CheckedPhase): Stage => {
+  const getOrAddStage = (phase: Pick<CheckedPhase, 'lit'>): Stage => {
     const greens = toStageGreens(groupedLight.groups, phase);
     const existing = stages.find((stage) => stageKey(stage) === stageKey(greens));
     if (existing) return existing;
@@ -44,23 +45,28 @@ export const buildStages = (
   const pedestrianGroups = new Set(
     groupedLight.groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id),
   );
+  const ringSteps = listRingSteps(groupedLight, phases)
+    ?.map(({ lit, ...times }): Step => ({ stage: getOrAddStage({ lit }), ...times }))
+    .filter(({ stage }, k, all) => stage !== all[k - 1]?.stage);
   const stageByPhase = new Map(
-    filterStagePhases(phases).map((phase) => [phase, getOrAddStage(phase)]),
+    (ringSteps ? [] : filterStagePhases(phases)).map((phase) => [phase, getOrAddStage(phase)]),
   );
   const programs = [...new Set(phases.map(({ program }) => program))].flatMap((program) => {
     const programPhases = phases.filter((phase) => phase.program === program);
     const cycleS = programPhases.reduce((sum, { phase }) => sum + phase.durationS, 0);
     const { steps, leadS } = computeSplits(
       mergeWrappedStage(
-        removeBriefSteps(
-          buildSteps(programPhases, (phase) => stageByPhase.get(phase), pedestrianGroups),
-        ),
+        ringSteps ??
+          removeBriefSteps(
+            buildSteps(programPhases, (phase) => stageByPhase.get(phase), pedestrianGroups),
+          ),
         cycleS,
       ),
       cycleS,
     );
     const actuated =
-      program.type !== 'static' && program.phases.some(({ minS, maxS }) => minS !== maxS);
+      program.type !== 'static' &&
+      (program.ringPhases ?? program.phases).some(({ minS, maxS }) => minS !== maxS);
     return isWhole && steps.length > 0
       ? [{ id: program.id, offsetS: program.offsetS + leadS, steps, ...(actuated && { actuated }) }]
       : [];
@@ -79,7 +85,7 @@ export const buildStages = (
 
 const toStageGreens = (
   groups: readonly SignalGroup[],
-  { lit }: CheckedPhase,
+  { lit }: Pick<CheckedPhase, 'lit'>,
 ): Omit<Stage, 'id'> => {
   const selectGroups = (isPermissive: boolean) =>
     groups

@@ -58,10 +58,17 @@ export const compareRings = (utdf: string, programs: string) => {
       const written = (attribute: string) => Number(valueIn(row, attribute));
       compare(`gap of ${name}`, written('vehext'), utdfValue('VehExt', name));
       compare(`amber of ${name}`, written('yellow'), utdfValue('Yellow', name));
-      if (row.includes('G'))
-        compare(`minimum green of ${name}`, written('minDur'), utdfValue('MinGreen', name));
       const splitS =
         (utdfValue('End', name) - utdfValue('Start', name) + cycleS) % cycleS || cycleS;
+      const crossingS = utdfValue('Walk', name) + utdfValue('DontWalk', name);
+      const bufferS = Math.max(3, utdfValue('Yellow', name) + utdfValue('AllRed', name));
+      const walksWithPhase =
+        !phases.get('PedCalls')?.get(`D${name}`) && crossingS + bufferS <= splitS;
+      const recall = utdfValue('Recall', name);
+      const isRecalled = recall === 2 || recall === 4 || (recall === 3 && walksWithPhase);
+      const recalledS = (isRecalled && Math.min(crossingS, written('maxDur'))) || 0;
+      const minimumS = Math.max(utdfValue('MinGreen', name), recalledS);
+      if (row.includes('G')) compare(`minimum green of ${name}`, written('minDur'), minimumS);
       const lastsS = written('maxDur') + written('yellow') + written('red');
       compare(`split of ${name}`, lastsS.toFixed(2), splitS.toFixed(2));
       if (written('red') < utdfValue('AllRed', name))

@@ -1,0 +1,135 @@
+/**
+ * Imports what a dual-ring (NEMA) program states beyond the signals of one cycle: its stages, the
+ * actuation of each signal group, and its coordination. The signals alone hide a stage that begins
+ * during the amber of the other ring, so the stages come from the splits.
+ */
+import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
+import type { Group } from '../../../protocol/district/district.ts';
+import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
+import { isEnabled } from '../config.ts';
+import {
+  changeOf,
+  combineStates,
+  type DualRing,
+  findTimingPhases,
+  listConcurrentPhases,
+  readDualRing,
+} from '../dual-ring.ts';
+import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
+import type { CheckedPhase } from './phases.ts';
+import { roundToMs } from './program-greens.ts';
+import type { GroupedLight } from './stages.ts';
+
+export type Coordination = Pick<IntersectionPlan, 'coordinated' | 'fixedForceOffs'>;
+
+const PASSAGE_S_MAX = 30;
+
+/** Returns the rings from which `unrollRings` has made a program. */
+export const findRings = (program: SumoProgram | undefined): DualRing | undefined =>
+  program?.type === 'NEMA' && program.ringPhases
+    ? readDualRing({ ...program, phases: [...program.ringPhases] })
+    : undefined;
+
+export interface RingStep extends Pick<CheckedPhase, 'lit'> {
+  readonly startS: number;
+  readonly greenS: number;
+}
+
+/**
+ * Returns a step for each combination of phases in the cycle. Returns undefined if the program has no
+ * rings, or if a combination needed a repair or has a crossing that the network lacks.
+ */
+export const listRingSteps = (
+  { groups, pairs }: GroupedLight,
+  checked: readonly CheckedPhase[],
+): RingStep[] | undefined => {
+  const rings = findRings(checked[0]?.program);
+  if (!rings || checked.some(({ phase }) => phase.crossings)) return undefined;
+  const table = conflictsOf(pairs);
+  const mustYield = (link: number) =>
+    checked.some(({ phase, lit }) => phase.state[link] === 'G' && lit.get(link));
+  const steps = listConcurrentPhases(rings).map(({ phases, startS, splitS }) => {
+    const state = combineStates(phases.map((phase) => phase.state));
+    const greens = groups.flatMap(({ id, signals: [{ link = 0 } = {}] }) =>
+      /g/i.test(state[link] ?? '')
+        ? [{ id, link, isPermissive: state[link] === 'g' || mustYield(link) }]
+        : [],
+    );
+    return {
+      lit: new Map(greens.map(({ link, isPermissive }) => [link, isPermissive])),
+      startS,
+      greenS: Math.max(1, roundToMs(splitS - Math.max(...phases.map(changeOf)))),
+      isSafe: greens.every((a) =>
+        greens.every((b) => a === b || table.allows(a.id, a.isPermissive, b.id, b.isPermissive)),
+      ),
+    };
+  });
+  return steps.every(({ isSafe }) => isSafe) ? steps.filter(({ lit }) => lit.size > 0) : undefined;
+};
+
+const linkOf = ({ movements }: Group): number => movements?.[0]?.link ?? -1;
+
+/** Gives a protected-permissive turn the amber of its arrow, and that of its permissive green. */
+export const withPhaseAmbers = (group: Group, { program: { phases } }: DualRing): Group => {
+  const [amberS = 0, permissiveAmberS = 0] = ['G', 'g'].map((signal) =>
+    Math.max(
+      0,
+      ...phases.map(({ state, nema }) => (state[linkOf(group)] === signal && nema?.yellowS) || 0),
+    ),
+  );
+  return group.kind !== 'pedestrian' && amberS > 0 && permissiveAmberS > amberS
+    ? { ...group, amberS, permissiveAmberS }
+    : group;
+};
+
+/** Adds the passage time and the recall of a group's phases, and the maximum of a free-running phase. */
+export const withActuation = (group: Group, { program, isCoordinated }: DualRing): Group => {
+  const link = linkOf(group);
+  const own = findTimingPhases(program.phases, link);
+  if (group.kind === 'pedestrian' || own.length === 0) return group;
+  const isListed = (key: string) => (phase: SumoPhase) =>
+    phase.state[link] === 'G' &&
+    (program.params?.get(key) ?? '').split(/[\s,]+/).includes(phase.nema?.name ?? '-');
+  const isRecalled = own.some(isListed('minRecall')) || own.some(isListed('maxRecall'));
+  const passagesS = own.flatMap(({ nema }) => nema?.gapS ?? []);
+  const [only, ...others] = program.phases.filter(({ state }) => /g/i.test(state[link] ?? ''));
+  const statedS = isCoordinated || others.length > 0 ? undefined : only?.maxS;
+  const { assumedMaxGreenS, movements, ...times } = group;
+  return {
+    ...times,
+    ...(statedS === undefined
+      ? assumedMaxGreenS && { assumedMaxGreenS }
+      : { maxGreenS: Math.max(statedS, group.minGreenS) }),
+    ...(passagesS.length > 0 && { passageS: Math.min(Math.max(...passagesS), PASSAGE_S_MAX) }),
+    // An overlap on maximum recall would extend its actuated phases too.
+    ...(isRecalled && { recall: own.every(isListed('maxRecall')) ? 'maximum' : 'minimum' }),
+    ...(movements && { movements }),
+  };
+};
+
+/**
+ * Returns the coordinated groups and the force-off mode. An overlap is coordinated only if its phase
+ * has no other group, because it would also hold its other phases.
+ */
+export const findCoordination = (
+  groups: readonly Group[],
+  { program: { phases, params }, barriers, isCoordinated }: DualRing,
+): Coordination | undefined => {
+  if (!isCoordinated) return undefined;
+  const reference = (barriers[0] ?? []).flatMap((ring) => phases[ring.at(-1) ?? -1] ?? []);
+  const vehicles = groups.filter(({ kind }) => kind !== 'pedestrian');
+  const protectedIn = (group: Group) => phases.filter(({ state }) => state[linkOf(group)] === 'G');
+  const found = reference.flatMap((phase) => {
+    const served = vehicles.filter((group) => protectedIn(group).includes(phase));
+    const exact = served.filter((group) => protectedIn(group).every((p) => reference.includes(p)));
+    return exact.length > 0 ? exact : served;
+  });
+  const others = vehicles.filter((one) => !found.includes(one) && protectedIn(one).length > 0);
+  const hasFixed = isEnabled(params?.get('fixForceOff')) && others.length > 0;
+  return found.length > 0
+    ? {
+        coordinated: [...new Set(found.map(({ id }) => id))],
+        ...(hasFixed && { fixedForceOffs: others.map(({ id }) => id) }),
+      }
+    : undefined;
+};
