@@ -7,7 +7,7 @@
  * clock, so wall-clock time matters only for a person's key that expires.
  */
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
-import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
+import { certifiedKeyOf, findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import {
   type Command,
   commandSchema,
@@ -22,7 +22,6 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
-import { certifiedKeyOf } from '../../runtime/keys/holders/holder-keys.ts';
 import { tokenSchema } from './queries.ts';
 
 /** Maximum lifetime of a signed operator command. */

@@ -7,8 +7,8 @@
  * and accepted until the shared keys are disabled.
  */
 import { createHash } from 'node:crypto';
+import { certifiedKeyOf } from '../../../protocol/cluster/key-records.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import { certifiedKeyOf } from '../../../runtime/keys/holders/holder-keys.ts';
 
 /** The NATS headers that carry the proofs. */
 const MAC_HEADER = 'Greenwave-Proof';
