@@ -2,6 +2,8 @@
  * Finds the links between controllers. A link follows the through movement across bend nodes and
  * unsignalised intersections.
  */
+
+import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import type { Link } from '../../protocol/district/district.ts';
 import { ALL_HEADINGS } from './movements.ts';
 import type { PhasedGroup } from './signal-groups.ts';
@@ -109,5 +111,3 @@ export const findUpstreamApproach = (
     (approaches.length === 1 ? approaches[0] : undefined);
   return through && { node, heading: through };
 };
-
-const roundToHundredths = (value: number): number => Math.round(value * 100) / 100;

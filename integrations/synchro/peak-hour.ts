@@ -3,6 +3,8 @@
  * Coordinated signals run one plan, so all nodes get the same hour. A gap in the counts is never
  * read as zero: an hour with a gap does not count for that node.
  */
+
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Warn } from './cells.ts';
 import { readLaneColumns } from './lanes.ts';
 import { type Records, SynchroError, type Tables } from './tables.ts';
@@ -29,8 +31,6 @@ interface CountedHour extends Omit<CountRow, 'line'> {
   /** Undefined if the intervals do not add up to quarters of an hour. */
   readonly peakHourFactor: number | undefined;
 }
-
-const sumOf = (values: Iterable<number>) => [...values].reduce((sum, value) => sum + value, 0);
 
 export const formatMinute = (minute: number): string =>
   [Math.floor(minute / 60), minute % 60].map((part) => `${part}`.padStart(2, '0')).join(':');

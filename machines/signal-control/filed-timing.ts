@@ -6,6 +6,8 @@
  * an intersection exactly as it was. Rejected alternative: a flag in the entry, which a node of an
  * earlier release would drop, and an operator's edit would have to clear.
  */
+
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Timetable } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
@@ -37,8 +39,6 @@ export const assemblePlan = (id: string, timings: readonly SignalTiming[]): Plan
 /** Returns an offset within the cycle, to the millisecond. */
 export const wrapOffsetS = (offsetS: number, cycleS: number): number =>
   roundToMs(mod(offsetS, cycleS)) % cycleS;
-
-const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;
 
 const cache = new WeakMap<Intersection, SignalTiming | null>();
 
