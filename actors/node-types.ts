@@ -280,6 +280,8 @@ export interface GreenwaveNode {
    * @param alarm The kind of alarm to acknowledge. Defaults to all kinds.
    */
   acknowledge(about: string, by: string, alarm?: string): void;
+  /** Asks every node and gateway which key records it has. They respond with `keys.report`. */
+  askForKeyReports(): void;
   /**
    * Multicasts a traffic forecast to all nodes. The forecast describes vehicles that are
    * approaching from another district.

@@ -5,7 +5,7 @@ import type { NodeWiring } from './node-wiring.ts';
 export const createStatusClient = (
   wiring: NodeWiring,
   district: string,
-): Pick<GreenwaveNode, 'survey' | 'acknowledge'> => {
+): Pick<GreenwaveNode, 'survey' | 'acknowledge' | 'askForKeyReports'> => {
   /**
    * The address to which other nodes send their replies. It is unknown until the transport is open,
    * so earlier requests are dropped.
@@ -35,6 +35,9 @@ export const createStatusClient = (
       if (!reply) return;
       const kind = alarm !== undefined && { alarm };
       wiring.sendMessage({ type: 'node.acknowledge', district, about, ...kind, by, reply });
+    },
+    askForKeyReports: () => {
+      if (reply) wiring.sendMessage({ type: 'keys.ask', district });
     },
   };
 };

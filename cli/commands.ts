@@ -181,7 +181,7 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
     },
     {
       name: 'key',
-      description: 'Create the keys of a district (key FILE) or rotate them (key rotate FILE...)',
+      description: 'Create, list and revoke the keys of boards, people and gateways',
       import: async () => (await import('./commands/key.ts')).keyCommand,
     },
     {

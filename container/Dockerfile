@@ -7,5 +7,7 @@ RUN npm install -g /tmp/greenwave-*.tgz && rm /tmp/greenwave-*.tgz \
   && chown node: /run/greenwave /var/lib/greenwave \
   && chmod 700 /run/greenwave
 ENV TMPDIR=/run/greenwave
+# Revocations, and the key that a board generates when it migrates, must be stored in a volume.
+ENV STATE_DIRECTORY=/var/lib/greenwave
 USER node
 ENTRYPOINT ["greenwave"]

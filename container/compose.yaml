@@ -1,5 +1,5 @@
 # Runs the lamp driver and the node of intersection x1. /etc/greenwave must contain town.json and
-# town.key. The key file must be owned by user 1000, which the containers run as.
+# town.key, the key of board n1. It must be owned by user 1000, which the containers run as.
 #
 # This file cannot drive pins: the containers get no writable /sys/class/gpio and no real-time
 # priority, so the bulbs are plain files in a volume. Use the systemd units for real signals.
@@ -35,5 +35,5 @@ services:
 volumes:
   # Holds the Unix sockets that connect the node to the lamp driver.
   run:
-  # Holds the bulb files, latch files, crash reports and the node's store.
+  # Holds the bulb files, latch files, crash reports, the node's store and the revocations.
   state:

@@ -28,7 +28,7 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
     '[district]',
     'district file with the new description (default: districts/arterial.json)',
   )
-  .option('--dry-run', 'only show the differences; needs no operator key')
+  .option('--dry-run', 'only show the differences; needs no permission')
   .option('--confirm <code>', 'confirm a removed rule or a shortened time, with the printed code')
   .addOptions(networkOptions())
   .addOption(keyFileOption())

@@ -77,12 +77,12 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
         'it. If two gateways run on different hosts, their messages are deduplicated.',
       'Operator commands that are run with `--nats` reach the district through ' +
         'this gateway. The gateway forwards them only if its own key file ' +
-        'authorises them; create such a key with `greenwave key limit`.',
+        'authorises them; create such a key with `greenwave key add --gateway`.',
       'Neighbouring districts notify each other of vehicles that cross their ' +
         'border, if their district files list the connecting streets.',
       'With `--corridor`, the districts agree on a common cycle, so that green waves ' +
         'continue across their borders (see docs/operate/cities.md#corridors). This requires a ' +
-        'synchronised clock, and an operator key if the district uses keys.',
+        'synchronised clock, and a key that permits `plan` if the district uses keys.',
       'The signals keep running if the NATS server, the control centre or this ' +
         'gateway fails. `greenwave city-config` writes the configuration of the servers.',
     ],
@@ -113,7 +113,7 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
     const acceptsUnsignedOrders = options.unsignedOrders === true;
     if (acceptsUnsignedOrders && keys?.hasOperators) {
       throw new OperatorError(
-        '--unsigned-orders cannot be used in a district with operator keys; remove the option',
+        '--unsigned-orders cannot be used in a district with keys; remove the option',
       );
     }
     const stopped = waitForStopSignal();

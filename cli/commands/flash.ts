@@ -31,7 +31,7 @@ export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
       'Run this command on the cabinet’s host. It needs no node, network or key, so it also ends a ' +
         'fallback cycle. The lamp driver completes every minimum green and clearance, and then ' +
         'latches to flashing. Neither a returning node nor a restart ends the flash: only ' +
-        '`greenwave clear` does, which needs the operator key if the driver has a key file.',
+        '`greenwave clear` does, which needs a key that permits `clear` if the driver has a key file.',
       'At a shared intersection, only the signals of this cabinet are switched. From elsewhere in ' +
         'the district, use `greenwave order INTERSECTION flash`.',
     ],

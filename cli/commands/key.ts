@@ -1,6 +1,6 @@
 /**
- * `greenwave key`: creates the keys of a district, and rotates them in three steps without
- * downtime.
+ * `greenwave key`: administers the keys of a district. The forms for shared keys (`key FILE`,
+ * `rotate`, `repair` and `limit`) remain for districts that have not migrated.
  */
 
 import { createKeys } from '../../runtime/keys/key-creation.ts';
@@ -8,58 +8,52 @@ import { repairKeys, rotateKeys } from '../../runtime/keys/key-rotation.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { formatCreatedKeys, formatRotationResult } from '../output/key-text.ts';
 import { printResult } from '../output/result.ts';
-import { limitCommand } from './limited-key.ts';
+import { addCommand } from './key/add.ts';
+import { initCommand } from './key/init.ts';
+import { limitCommand } from './key/limit.ts';
+import { listCommand } from './key/list.ts';
+import { disableSharedCommand, migrateCommand } from './key/migrate.ts';
+import { revokeCommand } from './key/revoke.ts';
+
+const SHARED_KEYS_GROUP = 'Commands for shared keys, until a district has migrated:';
 
 export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
   .enablePositionalOptions()
-  .argument('<file>', 'key file to create')
+  .argument('<file>', 'without a command: shared key file to create, as in earlier releases')
   .option(
     '--no-operator',
-    'do not create an operator key; anyone who has the key file can then issue commands',
+    'with FILE: do not create an operator key; anyone who has the file can then issue commands',
   )
   .option('--json', 'print the result as JSON')
   .document({
     notes: [
-      'FILE is for nodes and read-only users. It contains the district’s shared secret and ' +
-        'the public key that verifies operator commands. A second file, with .operator before ' +
-        'the extension, is for operators and also contains their signing key. Copy FILE to ' +
-        'each host over a secure channel such as scp. Never copy the operator key to a node. ' +
-        'Both files are created with mode 600, and are rejected if other users can read them.',
-      '`greenwave key rotate` replaces the secret of a running district in three steps. ' +
-        'After each step, distribute all files to their hosts and wait until every node ' +
-        'reports that it has reloaded them, which takes a few seconds. Step 1 adds a new ' +
-        'key that is accepted alongside the old one. Step 2 signs with the new key and ' +
-        'still accepts the old one. Step 3 removes the old key.',
-      '`greenwave key limit` creates a restricted key for a gateway or user ' +
-        'that may issue only certain commands. Nodes accept the key immediately ' +
-        'and reject all commands outside its scope. To revoke a restricted key, ' +
-        'rotate the keys without including its file.',
-      'If a key file was left out of a rotation step, the nodes reject anyone who uses it. ' +
-        '`greenwave key repair` updates such a file from the key file that the nodes use. ' +
-        'A restricted key that was left out of all three steps stays revoked.',
+      'Each board, person and gateway has a key of its own, with a name and permissions. An ' +
+        'offline root appoints administrators, who add and revoke the other keys. Key files are ' +
+        'created with mode 600, and are rejected if other users can read them. See ' +
+        'docs/operate/security.md, and the help of each command.',
+      'Shared keys work until a district has migrated. `greenwave key FILE` creates FILE for all ' +
+        'nodes, and a second file with .operator before the extension. `greenwave key rotate` ' +
+        'replaces their secret in three steps: pass all files, and after each step copy them to ' +
+        'their hosts and wait until every node has reloaded them. A restricted key of ' +
+        '`greenwave key limit` is revoked by leaving it out of all three steps. Nothing revokes ' +
+        'the shared operator key except `greenwave key migrate` and `greenwave key disable-shared`.',
     ],
     examples: [
       {
-        does: 'Create town.key and town.operator.key',
-        run: 'greenwave key town.key',
-        prints: `Created key 1f0c2a9b.
-  town.key  for nodes (--key-file)
-  town.operator.key  for operators: plan, order, contract, preempt, priority, clear, recover`,
+        does: 'Create the root and the first administrator of the bundled district',
+        run: 'greenwave key init',
+        prints: `Created root.key: the root, which appoints and revokes administrators; move it to offline storage
+Created admin.key: administrator admin@…`,
       },
       {
-        does: 'Perform the next rotation step',
-        run: 'greenwave key rotate town.key town.operator.key',
+        does: 'Create a key for each of its boards',
+        run: 'greenwave key add --all-boards --offline --key-file admin.key',
+        prints: `Created n1.key: board n1@…
+…`,
       },
       {
-        does: 'Create a key that is restricted to plans and overrides at a3',
-        run: 'greenwave key limit town.operator.key rsmp.key --commands order,plan --intersection a3',
-        prints:
-          'Created rsmp.key, restricted to order, plan at a3. Include it when you rotate keys.',
-      },
-      {
-        does: 'Repair an operator key file that missed a rotation step',
-        run: 'greenwave key repair town.key town.operator.key',
-        prints: 'Updated town.operator.key with the keys from town.key.',
+        does: 'Show the keys that this computer knows',
+        run: 'greenwave key list --offline --key-file admin.key',
       },
     ],
     exits: { 0: 'the keys were created or updated' },
@@ -68,9 +62,22 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
     printResult(createKeys(file, options.operator), options, formatCreatedKeys);
   });
 
+for (const command of [
+  initCommand,
+  addCommand,
+  listCommand,
+  revokeCommand,
+  migrateCommand,
+  disableSharedCommand,
+])
+  keyCommand.addCommand(command);
+
 keyCommand
   .command('rotate')
-  .description('Perform the next rotation step on all given key files')
+  .helpGroup(SHARED_KEYS_GROUP)
+  .description(
+    'Perform the next of three steps that replace the shared secret, but not the operator key',
+  )
   .argument('<files...>', 'node and operator key files of one district')
   .option('--json', 'print the result as JSON')
   .action((files: string[], options: { json?: true }) => {
@@ -79,6 +86,7 @@ keyCommand
 
 keyCommand
   .command('repair')
+  .helpGroup(SHARED_KEYS_GROUP)
   .description('Copy the current keys into key files that missed a rotation step')
   .argument('<newest>', 'key file that the nodes use')
   .argument('<files...>', 'outdated key files of the same district')
@@ -88,4 +96,4 @@ keyCommand
       process.stdout.write(`Updated ${file} with the keys from ${newest}.\n`);
   });
 
-keyCommand.addCommand(limitCommand);
+keyCommand.addCommand(limitCommand.helpGroup(SHARED_KEYS_GROUP));

@@ -103,7 +103,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       'The driver reads the output feedback after each change and four times per second. ' +
         'If the feedback differs from the commanded state, or an output cannot be switched, ' +
         'the intersection is latched to flashing until `greenwave clear` is run. With ' +
-        '`--key-file`, clearing the latch requires the operator key.',
+        '`--key-file`, clearing the latch requires a key that permits `clear`.',
       'If DIR/INTERSECTION/watchdog exists, the driver toggles its `value` every 25 ms to feed a ' +
         'hardware watchdog. The pulse stops, and the intersection is latched, after a failed ' +
         'write, a gap of more than 200 ms, or a green or amber that stays lit.',

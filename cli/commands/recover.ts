@@ -34,7 +34,7 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
     'use the timing from the district file instead of the timing set with `greenwave contract`',
   )
   .addOption(keyFileOption())
-  .option('--insecure', 'recover without the operator key, if it is lost')
+  .option('--insecure', 'recover without a key, if all that permit it are lost')
   .option('--json', 'print the result as JSON')
   .document({
     notes: [

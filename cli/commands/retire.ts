@@ -1,16 +1,25 @@
 /** `greenwave retire`: removes nodes or intersections from the roster of a running district. */
 
 import { Option } from 'commander';
+import type { Emitted } from '../../protocol/cluster/event.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import type { JoinOptions } from '../../runtime/operator/observer.ts';
+import {
+  assertAdministrator,
+  revokeBoards,
+} from '../../runtime/keys/administration/administration.ts';
+import { KeyReports, KeySession } from '../../runtime/keys/administration/key-session.ts';
+import { loadKeyring } from '../../runtime/keys/keyring.ts';
+import { type JoinOptions, withObserver } from '../../runtime/operator/observer.ts';
 import { OrderReports } from '../../runtime/operator/order-reports.ts';
 import {
   commitRetirement,
   previewRetirement,
   resolveRetirement,
+  waitUntilInformed,
 } from '../../runtime/operator/retirement.ts';
-import { byOption, withDistrict } from '../options/district-connection.ts';
+import { byOption, findUserName } from '../options/district-connection.ts';
 import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
+import { KEY_WAIT_S } from '../options/key-options.ts';
 import {
   districtArgument,
   insecureOption,
@@ -18,10 +27,11 @@ import {
   networkOptions,
 } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
-import { formatRetirement } from '../output/retirement-text.ts';
+import { formatRetirement, type RetirementReport } from '../output/retirement-text.ts';
 
 interface Options extends JoinOptions {
   readonly kind?: 'node' | 'intersection';
+  readonly by?: string;
   readonly dryRun?: true;
   readonly json?: true;
 }
@@ -32,7 +42,7 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
   .addOption(
     new Option('--kind <kind>', 'needed if an id names both').choices(['node', 'intersection']),
   )
-  .option('--dry-run', 'only show what would be removed; needs no operator key')
+  .option('--dry-run', 'only show what would be removed; needs no permission')
   .addOption(byOption())
   .addOptions(networkOptions())
   .addOption(keyFileOption())
@@ -44,6 +54,8 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
         'plan. A node is removed with its vote, and its intersection stays for a replacement.',
       'The nodes may be running or not. A retired node that runs ends its greens and flashes. ' +
         'It joins again only with an empty data directory.',
+      'With keys, the command needs an administrator, and also revokes the keys of the retired ' +
+        'boards. It names the cabinets that have not confirmed that yet.',
     ],
     examples: [
       {
@@ -61,16 +73,34 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
   })
   .action(async (ids: string, file: string, options: Options) => {
     const { dryRun = false, kind } = options;
-    const reports = new OrderReports();
-    const joinOptions = { ...options, onEvent: reports.record, onlyWatches: dryRun };
-    const result = await withDistrict(readDistrict(file), joinOptions, async (client) => {
-      const retirement = resolveRetirement(client.state(), ids.split(','), kind);
-      const effect = previewRetirement(client.state(), retirement);
-      return {
-        ...effect,
-        ...(!dryRun && (await commitRetirement({ client, reports }, retirement))),
-      };
-    });
+    const district = readDistrict(file);
+    const keyring = loadKeyring(district.name, options.interface, options);
+    if (keyring?.holder && !dryRun) assertAdministrator(keyring, 'retire');
+    const [reports, keyReports] = [new OrderReports(), new KeyReports()];
+    const onEvent = (event: Emitted) => {
+      reports.record(event);
+      keyReports.record(event);
+    };
+    const user = options.by ?? findUserName();
+    const joinOptions = { ...options, user, keyring, onEvent, onlyWatches: dryRun };
+    const result = await withObserver(
+      district,
+      joinOptions,
+      async (client): Promise<RetirementReport> => {
+        const retirement = resolveRetirement(client.state(), ids.split(','), kind);
+        const effect = previewRetirement(client.state(), retirement);
+        if (dryRun) return effect;
+        const committed = await commitRetirement({ client, reports }, retirement);
+        if (keyring?.registry.root === undefined) return { ...effect, ...committed };
+        // A node whose vote is still needed keeps its key.
+        const nodes = effect.nodes.filter((node) => !committed.voting.includes(node));
+        await waitUntilInformed({ client, reports }, nodes);
+        const link = { observer: client, reports: keyReports };
+        const session = new KeySession(district, keyring, link, { ...options, wait: KEY_WAIT_S });
+        const keys = await revokeBoards(session, { nodes, retired: effect.nodes }, client.state());
+        return { ...effect, ...committed, keys };
+      },
+    );
     printResult(result, options, formatRetirement);
     process.exit(result.outcome === 'pending' ? 1 : 0);
   });

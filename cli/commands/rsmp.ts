@@ -136,8 +136,8 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
         'keep running if the gateway or the supervisor fails.',
       'Without TLS, the supervisor has read-only access. RSMP authenticates commands only ' +
         'by security codes inside the messages, so use `--allow` to permit only the ' +
-        'commands that you need, and give the gateway a restricted key (`greenwave key ' +
-        'limit`). See docs/connect/rsmp.md for all statuses, commands and alarms.',
+        'commands that you need, and give the gateway a key with only those (`greenwave key add ' +
+        '--gateway`). See docs/connect/rsmp.md for all statuses, commands and alarms.',
     ],
     examples: [
       {

@@ -78,7 +78,8 @@ voters …; tolerates 2 failures
   })
   .action(async (file: string | undefined, options: Options) => {
     const district = await selectDistrict(file, options);
-    const { received, warnings: surveyWarnings, rejections } = await survey(district, options);
+    const surveyed = await survey(district, options);
+    const { received, warnings: surveyWarnings, rejections, silenceAdvice } = surveyed;
     // If no district file was given, also show other districts that use the same multicast address.
     const isDefault = file === undefined || file === shippedDistrict;
     const status = computeStatus(received, isDefault ? undefined : district);
@@ -92,6 +93,7 @@ voters …; tolerates 2 failures
     const advice = needsAdvice
       ? [multicastAdvice(options.interface, district.discovery, options.peers)]
       : [];
+    if (silenceAdvice && status.nodes.length === 0) advice.push(silenceAdvice);
     printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () =>
       [
         ...[...warnings, ...rejections].map((warning) => pc.yellow(fitText(warning))),

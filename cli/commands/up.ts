@@ -34,6 +34,7 @@ import { collectSupervisor } from '../options/rsmp-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatTimingWarnings } from '../output/timing-warning-text.ts';
 import { runWithInspector } from '../up/inspector.ts';
+import { findBoardKeys } from '../up/node-keys.ts';
 import { QueueModelTraffic } from '../up/queue-model-traffic.ts';
 import { restartOptions } from '../up/restart-policy.ts';
 import { isStoredByAll, resumeDistrict } from '../up/stored-district.ts';
@@ -162,6 +163,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
         'lamps. Press Ctrl-C to shut down gracefully; the processes may keep running until the ' +
         'current greens and ambers have ended. Press Ctrl-C again to kill the nodes; the lamp ' +
         'driver still ends its greens. A run that ends with a green or an amber counts as unsafe.',
+      'With the key of a holder, such as `--key-file admin.key`, each node uses the file NODE.key ' +
+        'in the same directory, which `greenwave key add --all-boards` creates.',
       'With `--city`, every district has its own gateway and NATS server, and the web UI is ' +
         'that of the control centre. Everything listens on 127.0.0.1 only, and all files are ' +
         'temporary. This needs `nats-server` 2.9 or later. With `--json`, the command prints ' +
@@ -208,6 +211,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     // Validate the keys and the network interface once here. Otherwise every node process would
     // fail with the same error.
     loadKeyring(setup.district.name, options.interface, options);
+    const boardKeys = findBoardKeys(setup.district, options);
     const interfaceError = validateLocalAddress(options.interface);
     if (interfaceError !== undefined) throw new OperatorError(interfaceError);
     warnIfInsecure(options.interface, options);
@@ -219,8 +223,8 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     }
     const resumed = { ...setup, district: await resumeDistrict(setup.district, options.data) };
     process.exitCode = options.withInspector
-      ? await runWithInspector(resumed, options)
-      : await new Supervisor(resumed, options).run();
+      ? await runWithInspector(resumed, { ...options, boardKeys })
+      : await new Supervisor(resumed, { ...options, boardKeys }).run();
   });
 
 const readFile = (file: string, { data }: Options) =>

@@ -97,7 +97,7 @@ export class DocumentedCommand extends Command {
     const remedy =
       similar.length > 0
         ? `did you mean ${similar.join(' or ')}?`
-        : `see greenwave ${this.name()} --help`;
+        : `see greenwave ${this.parent?.parent ? `${this.parent.name()} ` : ''}${this.name()} --help`;
     this.error(`error: unknown option ${flag}; ${remedy}`, {
       code: 'commander.unknownOption',
     });

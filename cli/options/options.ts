@@ -190,7 +190,7 @@ export const quietOption = (): Option =>
 
 /** Creates `--key-file`, for commands that communicate with a district. */
 export const keyFileOption = (): Option =>
-  new Option('--key-file <file>', 'key file of the district, created by greenwave key');
+  new Option('--key-file <file>', 'key of this board, person or gateway, from greenwave key add');
 
 /** Returns the arguments that pass `--key-file` on to a child process. */
 export const keyFileArguments = ({ keyFile }: KeyOptions): string[] =>

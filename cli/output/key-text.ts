@@ -1,6 +1,9 @@
-/** Formats the results of `greenwave key`. */
+/** Formats the results of the forms of `greenwave key` for shared keys. */
 import type { CreatedKeys } from '../../runtime/keys/key-creation.ts';
 import type { RotationResult } from '../../runtime/keys/key-rotation.ts';
+
+export const MIGRATION_ADVICE =
+  'To be able to revoke any key with one command, run greenwave key migrate.';
 
 export const formatCreatedKeys = ({ files: [file = '', operator], key }: CreatedKeys): string =>
   [
@@ -9,6 +12,7 @@ export const formatCreatedKeys = ({ files: [file = '', operator], key }: Created
     operator === undefined
       ? '  No operator key was created: anyone who has this file can issue commands.'
       : `  ${operator}  for operators: plan, order, contract, preempt, priority, clear, recover`,
+    'These keys are shared, and the operator key cannot be revoked. For a new district, use greenwave key init.',
   ].join('\n');
 
 export const formatRotationResult = ({ step, files, seals, accepts }: RotationResult): string => {
@@ -25,6 +29,9 @@ export const formatRotationResult = ({ step, files, seals, accepts }: RotationRe
         `accepted. ${copyInstruction}, wait until all nodes have reloaded the keys, then rotate again.`
       );
     case 3:
-      return `Step 3 of 3: only ${seals} remains. ${copyInstruction}; anyone who has only the old key is locked out.`;
+      return (
+        `Step 3 of 3: only ${seals} remains. ${copyInstruction}. A rotation does not revoke the ` +
+        `operator key: an old copy of it still clears latches, and can be repaired. ${MIGRATION_ADVICE}`
+      );
   }
 };

@@ -1,10 +1,23 @@
 /** Formats the output of `greenwave retire`. */
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
+import type { RetiredKeys } from '../../runtime/keys/administration/administration.ts';
 import type { RetirementEffect, RetirementResult } from '../../runtime/operator/retirement.ts';
+import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
 
-export const formatRetirement = (
-  retirement: RetirementEffect & Partial<RetirementResult>,
-): string => {
+export type RetirementReport = RetirementEffect &
+  Partial<RetirementResult> & { readonly keys?: RetiredKeys };
+
+const formatKeys = (keys: RetiredKeys): string[] => [
+  ...keys.revoked.map((label) => `  revoked the key ${label}`),
+  ...keys.valid.map(
+    (label) =>
+      `  a key is still valid; once its node does not vote, run greenwave key revoke ${label}`,
+  ),
+  ...formatConfirmation(keys).map((line) => `  ${line}`),
+  ...(keys.acceptsSharedKeys ? [SHARED_KEYS_WARNING] : []),
+];
+
+export const formatRetirement = (retirement: RetirementReport): string => {
   const { intersections, nodes, endedOrders, vacated, index, voting = [] } = retirement;
   const removed = [
     ...intersections.map((id) => `intersection ${id}`),
@@ -14,6 +27,7 @@ export const formatRetirement = (
     index === undefined ? `would retire ${removed}` : `retired ${removed} as entry ${index}`,
     ...endedOrders.map((one) => `  ends the order at ${one.intersection}: ${formatOverride(one)}`),
     ...vacated.map((id) => `  ${id} stays on the roster: start a replacement, or retire ${id} too`),
+    ...(retirement.keys ? formatKeys(retirement.keys) : []),
   ];
   if (voting.length > 0) {
     lines.push(

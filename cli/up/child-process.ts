@@ -15,9 +15,12 @@ import type { NetworkOptions } from '../../runtime/network-options.ts';
 import { isWebUiEnabled } from '../../visualizer/server/page-server.ts';
 import { keyFileArguments, networkArguments } from '../options/options.ts';
 import { NO_TIMING_WARNINGS } from '../options/timing-warnings.ts';
+import { selectNodeKey } from './node-keys.ts';
 
 /** Options of `greenwave up` that are passed through to its nodes. */
 export interface NodeOptions extends KeyOptions, NetworkOptions {
+  /** The directory of the boards' key files. Undefined if all nodes share `keyFile`. */
+  readonly boardKeys?: string | undefined;
   readonly ttl: number;
   readonly inspect?: string;
   readonly contents?: true;
@@ -58,7 +61,7 @@ export const nodeArguments = (
     ...(inspect === undefined ? [] : ['--inspect', inspect]),
     // Record message payloads in the journal if the web UI is served, because it displays them.
     ...(contents === true || isWebUiEnabled(options) ? ['--contents'] : []),
-    ...keyFileArguments(options),
+    ...keyFileArguments(selectNodeKey(node, options)),
     ...(insecure ? ['--insecure'] : []),
     ...crashArguments(options),
     ...NO_TIMING_WARNINGS,

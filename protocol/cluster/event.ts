@@ -201,6 +201,7 @@ export const messages = {
       root: keyStatusSchema.properties.root,
       key: keyStatusSchema.properties.key,
       name: keyStatusSchema.properties.name,
+      claim: keyStatusSchema.properties.claim,
       driver: Type.Optional(hashSchema),
     }),
   },

@@ -119,8 +119,18 @@ export const keyStatusSchema = Type.Object({
   /** The process's own public key, which has no grant yet during a migration. */
   key: Type.Optional(keySchema),
   name: Type.Optional(Type.String({ maxLength: AUDIT_CHARS_MAX })),
+  /** Until `key` has a grant: the signature of `formatKeyClaim(key)` by a shared key that can sign. */
+  claim: Type.Optional(
+    Type.Object({
+      proof: Type.String({ maxLength: 128 }),
+      grant: Type.Optional(Type.String({ maxLength: 8192 })),
+    }),
+  ),
 });
 export type KeyStatus = Static<typeof keyStatusSchema>;
+
+/** Returns the text with which a gateway shows which restricted key its new key replaces. */
+export const formatKeyClaim = (key: string): string => `migrate to ${key}`;
 
 /** The verified records of a process, as the network actor exchanges them. */
 export interface RecordSet {

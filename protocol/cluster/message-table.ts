@@ -69,6 +69,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       root: 'Public key of the sender’s root.',
       key: 'Public key of the sender. If the message is signed, the receiver takes the key that signed it.',
       name: 'Name of the node, gateway or person.',
+      claim:
+        'During a migration: a signature of `migrate to KEY` by the gateway’s restricted key, with its certificate.',
       driver: 'Digest of the records that the node’s lamp driver has stored.',
     },
   },

@@ -7,6 +7,8 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../files/district-file.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import { isHolderFile } from '../keys/holders/holder-file.ts';
+import { readAnyKeyFile } from '../keys/key-file.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
@@ -44,19 +46,38 @@ const probe = async (district: District, options: SelectionOptions): Promise<Pro
   return probeDistrict(district, { ...options, forMs: LOCAL_PROBE_MS }, hasNodes);
 };
 
+/** Returns the district of a holder's key. A shared key names none. */
+const readDistrictName = ({ keyFile }: KeyOptions): string | undefined => {
+  const content = keyFile === undefined ? undefined : readAnyKeyFile(keyFile);
+  return isHolderFile(content) ? content.district : undefined;
+};
+
+const isAdHocName = (name: string | undefined) => name === createAdHocDistrict().name;
+
 /** Returns the district whose nodes respond, or undefined if both are silent. */
 const findDistrict = async (
   bundled: District,
   options: SelectionOptions,
 ): Promise<District | undefined> => {
-  const first = await probe(bundled, options);
-  if (hasNodes(first)) return bundled;
+  const name = readDistrictName(options);
+  const first = isAdHocName(name) ? undefined : await probe(bundled, options);
+  if (first && (hasNodes(first) || name !== undefined)) return bundled;
   const second = await probe(createAdHocDistrict(AD_HOC_IDS), options);
   if (hasNodes(second)) return createAdHocDistrict(second.nodes.map(({ node }) => node));
   // With a missing or wrong key, the command then explains what to do.
-  if (first.rejections.length > 0) return bundled;
-  return second.rejections.length > 0 ? createAdHocDistrict() : undefined;
+  if (first && first.rejections.length > 0) return bundled;
+  return !first || second.rejections.length > 0 ? createAdHocDistrict() : undefined;
 };
+
+/** Reads `file`, or selects the district by the key alone, without looking for nodes. */
+export const selectDistrictOfKey = (
+  file: string | undefined,
+  options: KeyOptions,
+  adHocNodes: readonly string[] = [],
+): District =>
+  file === undefined && isAdHocName(readDistrictName(options))
+    ? createAdHocDistrict(adHocNodes)
+    : readDistrict(file ?? shippedDistrict);
 
 /** Reads `file`, or looks for a running district if there is none. */
 export const selectDistrict = async (

@@ -82,11 +82,15 @@ export const bootstrapAlone = async ({
   await store.close();
 };
 
-/** Tries `ids` in order. Throws an `OperatorError` if all are taken or `folder` is unusable. */
+/**
+ * Tries `ids` in order, or only `ownId`, which a board's key names. Throws an `OperatorError` if all
+ * are taken or `folder` is unusable.
+ */
 export const claimId = async (
   folder: string,
   { clusters, running, reserved }: Surroundings,
   ids: readonly string[] = AD_HOC_IDS,
+  ownId?: string,
 ): Promise<IdClaim> => {
   const problem = checkWritableFolder(folder);
   if (problem !== undefined) {
@@ -103,7 +107,8 @@ export const claimId = async (
       }
     }
     const unreserved = ids.filter((id) => !reserved.includes(id));
-    for (const id of new Set([...listStoredIds(folder), ...unreserved])) {
+    const candidates = ownId === undefined ? [...listStoredIds(folder), ...unreserved] : [ownId];
+    for (const id of new Set(candidates)) {
       const lock = running.includes(id) ? undefined : await tryLock(lockOf(folder, id));
       const data = storeOf(folder, id);
       if (lock) return { ...lock, id, data, isResumed: hasStore(data) };
@@ -111,6 +116,8 @@ export const claimId = async (
   } finally {
     await turn.release();
   }
+  if (ownId !== undefined)
+    throw new OperatorError(`${ownId} is already running: give each node a key file of its own`);
   throw new OperatorError(
     `all ${AD_HOC_IDS.length} ids for ad hoc nodes are taken; stop a node, or use a district file`,
   );

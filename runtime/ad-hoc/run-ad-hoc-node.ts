@@ -13,7 +13,7 @@ import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
-import type { KeyOptions } from '../keys/keyring.ts';
+import { type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { probeDistrict } from '../operator/district-probe.ts';
 import { runLamps } from '../run-lamp-driver.ts';
@@ -60,7 +60,7 @@ const surveySurroundings = async ({ node }: AdHocOptions): Promise<Surroundings>
   const { nodes, groups, rejections } = await probeDistrict(district, { ...node, forMs });
   if (nodes.length === 0 && rejections.length > 0) {
     throw new OperatorError(
-      `the running ad hoc nodes cannot be joined; give all of them the same --key-file. ${rejections[0]}`,
+      `the running ad hoc nodes cannot be joined; give each a --key-file of the same district. ${rejections[0]}`,
     );
   }
   const reserved = groups.flatMap(({ voters = [] }) => voters.map((voter) => voter.node));
@@ -137,13 +137,15 @@ const mustRejoin = ({ why }: Ending) => why === 'duplicate' || why === 'removed'
 /** Runs until the node has left or failed. Returns undefined if it was stopped without an id. */
 export const runAdHocNode = async (options: AdHocOptions): Promise<Ending | undefined> => {
   const folder = join(latchFolder(createAdHocDistrict()), options.node.interface);
+  const holder = loadOptionalKeyring(createAdHocDistrict().name, options.node)?.holder;
+  const ownId = holder?.role === 'board' ? holder.name : undefined;
   let mayHaveLostVote = false;
   for (let attempt = 1; ; attempt += 1) {
     const surroundings = await surveySurroundings(options);
     if (options.signal.aborted) return undefined;
     // Hosts that have collided twice are in step with each other, and would do so again.
     const ids = attempt > 2 ? rotateAtRandom(AD_HOC_IDS) : AD_HOC_IDS;
-    const claim = await claimId(folder, surroundings, ids);
+    const claim = await claimId(folder, surroundings, ids, ownId);
     const lamps = await startLamps(claim.id, folder, options).catch(async (error: unknown) => {
       await claim.release();
       // A node on another interface of this host may have just chosen the same id.

@@ -3,6 +3,7 @@
  * and reloads a changed key file so that keys can be rotated while nodes are running.
  */
 
+import { findKeyProblem } from '../../protocol/cluster/key-records.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { type HolderKeySet, Keyring, type KeySet } from './authentication/keyring.ts';
@@ -70,8 +71,8 @@ export const loadKeyring = (
   }
   if (insecure || isLoopback(address)) return undefined;
   throw new OperatorError(
-    `a key is required because other hosts can reach ${address}: create one with ` +
-      '`greenwave key FILE`, copy it to every node of the district and pass it with --key-file; ' +
+    `a key is required because other hosts can reach ${address}: pass the key of this ` +
+      'board or person with --key-file (`greenwave key init` and `greenwave key add` create them), ' +
       'or use --insecure',
   );
 };
@@ -91,13 +92,41 @@ export const loadAndWatchKeyring = (
   return keyring;
 };
 
-/**
- * Throws if the district has an operator key and this keyring cannot sign with it, because nodes
- * would reject its commands.
- */
+/** Returns the reason why nodes refuse every command of this key, as far as this host knows. */
+export const findOwnKeyProblem = ({ holder, registry }: Keyring): string | undefined => {
+  const problem = holder
+    ? findKeyProblem(holder, Date.now())
+    : registry.isSharedKeyDisabled && 'the shared keys of this district are disabled';
+  return problem ? `${problem}: ask an administrator for a new key (greenwave key add)` : undefined;
+};
+
+/** Throws if the key is known to be revoked or has expired, because nodes would not respond. */
+export const assertKeyIsUsable = (keyring: Keyring | undefined): void => {
+  const problem = keyring && findOwnKeyProblem(keyring);
+  if (problem !== undefined) throw new OperatorError(problem);
+};
+
+/** Returns a further line for the message that a district has not responded, or an empty string. */
+export const formatSilenceAdvice = (keyring: Keyring | undefined): string => {
+  if (!keyring) return '';
+  if (keyring.holder?.isRevoked)
+    return `\nNodes do not respond, because ${findOwnKeyProblem(keyring)}.`;
+  return keyring.holder
+    ? `\nNodes do not respond to a revoked key: an administrator can check the key of ${keyring.holder.name} with greenwave key list.`
+    : '\nNodes do not respond to a shared key once the district has disabled it (greenwave key disable-shared).';
+};
+
+/** Throws if nodes would reject every command of this keyring. */
 export const assertOperator = (keyring: Keyring | undefined, { keyFile }: KeyOptions): void => {
+  assertKeyIsUsable(keyring);
   if (!keyring?.hasOperators || keyring.isOperator) return;
   const file = keyFile === '-' ? 'standard input' : keyFile;
+  if (keyring.holder) {
+    throw new OperatorError(
+      `${file} is the key of the board ${keyring.holder.name}, which gives no commands: ` +
+        'pass the key of a person or an administrator with --key-file',
+    );
+  }
   throw new OperatorError(
     `this command requires the operator key, but ${file} is a node key file: ` +
       'pass the operator key file with --key-file',

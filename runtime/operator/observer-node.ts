@@ -79,6 +79,7 @@ export const createObserverNode = (options: ObserverNodeOptions): GreenwaveNode 
     },
     survey: (...args: unknown[]) => Reflect.apply(node.survey, node, args),
     acknowledge: (about, by, alarm) => node.acknowledge(about, by, alarm),
+    askForKeyReports: () => node.askForKeyReports(),
     forecast: () => node.forecast(),
     propose: (command) => node.propose(command),
     read: () => node.read(),

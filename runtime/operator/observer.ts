@@ -23,7 +23,6 @@ import {
 import {
   findAcknowledgeViolation,
   findLimitViolation,
-  type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
@@ -32,7 +31,12 @@ import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { persistRegistry } from '../keys/holders/registry-file.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
-import { assertOperator, loadKeyring } from '../keys/keyring.ts';
+import {
+  assertKeyIsUsable,
+  assertOperator,
+  formatSilenceAdvice,
+  loadKeyring,
+} from '../keys/keyring.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { newStoreId } from '../store/level-store.ts';
@@ -136,7 +140,7 @@ const startObserver = async (
     }
     for (const watch of watchers) watch(event);
   });
-  const observer = new JoinedObserver(node, { watchers, failed, limits: keyring?.limits, user });
+  const observer = new JoinedObserver(node, { watchers, failed, keyring, user });
   node.start();
   if (onJoinError) {
     // A rejection fails the observer only during the first attempt to join.
@@ -160,11 +164,7 @@ interface ObserverDependencies {
   readonly watchers: ((event: Emitted & { at: number }) => void)[];
   /** A promise that rejects when the observer node fails. */
   readonly failed: Promise<never>;
-  /**
-   * The commands and intersections to which the observer's key is restricted, or undefined if the
-   * key is unrestricted.
-   */
-  readonly limits: OperatorLimits | undefined;
+  readonly keyring: Keyring | undefined;
   readonly user: string | undefined;
 }
 
@@ -172,16 +172,16 @@ class JoinedObserver implements Observer {
   readonly node: GreenwaveNode;
   readonly #watchers: ((event: Emitted & { at: number }) => void)[];
   readonly #failed: Promise<never>;
-  readonly #limits: OperatorLimits | undefined;
+  readonly #keyring: Keyring | undefined;
   readonly #user: string | undefined;
   #requestTimer: NodeJS.Timeout | undefined;
 
-  constructor(node: GreenwaveNode, { watchers, failed, limits, user }: ObserverDependencies) {
+  constructor(node: GreenwaveNode, { watchers, failed, keyring, user }: ObserverDependencies) {
     this.#user = user;
     this.node = node;
     this.#watchers = watchers;
     this.#failed = failed;
-    this.#limits = limits;
+    this.#keyring = keyring;
   }
 
   async waitUntilJoined(
@@ -204,9 +204,10 @@ class JoinedObserver implements Observer {
       limitMs: JOIN_TIMEOUT_MS,
       timeoutMessage: () => {
         const { text } = rejections;
-        if (text !== '') return `${notFound}${text.startsWith('\n') ? '.' : ''}${text}`;
+        const silence = formatSilenceAdvice(this.#keyring);
+        if (text !== '') return `${notFound}${text.startsWith('\n') ? '.' : ''}${text}${silence}`;
         if (peers.size === 0)
-          return `${notFound}. ${multicastAdvice(address, discovery, seeds)}${cycling}`;
+          return `${notFound}. ${multicastAdvice(address, discovery, seeds)}${silence}${cycling}`;
         return (
           `${notFound}, although these nodes responded: ${[...peers].sort().join(', ')}. ` +
           `Check that a majority of the voters is running${cycling}`
@@ -248,10 +249,10 @@ class JoinedObserver implements Observer {
   assertAllowed(command: Command): void {
     // Check the key's permissions locally, because nodes drop an unauthorised command without
     // responding.
+    assertKeyIsUsable(this.#keyring);
+    const limits = this.#keyring?.limits;
     const violation =
-      this.#limits && isOperatorCommand(command)
-        ? findLimitViolation(this.#limits, command)
-        : undefined;
+      limits && isOperatorCommand(command) ? findLimitViolation(limits, command) : undefined;
     if (violation !== undefined) throw new OperatorError(violation);
     // A leader of an earlier release does not check the members' features.
     const unsupported = findUnsupported(this.tentativeState(), command);
@@ -278,7 +279,9 @@ class JoinedObserver implements Observer {
   }
 
   acknowledge(about: string, by: string, alarm?: string): void {
-    const violation = this.#limits && findAcknowledgeViolation(this.#limits);
+    assertKeyIsUsable(this.#keyring);
+    const limits = this.#keyring?.limits;
+    const violation = limits && findAcknowledgeViolation(limits);
     if (violation !== undefined) throw new OperatorError(violation);
     this.node.acknowledge(about, by, alarm);
   }

@@ -19,6 +19,9 @@ import { type ChangeSession, listRunningOutdated, refuseIfAny } from './intersec
 /** Time for a leadership transfer and the voter changes. */
 const VOTERS_TIMEOUT_MS = 15_000;
 
+/** How long a running node has to report that it knows of its retirement. */
+const INFORMED_TIMEOUT_MS = 3_000;
+
 /** What a retirement removes. */
 export interface RetirementEffect extends Retirement {
   readonly endedOrders: readonly Order[];
@@ -90,4 +93,17 @@ export const commitRetirement = async (
   await reports.waitUntil(client, () => listVoting().length === 0, VOTERS_TIMEOUT_MS);
   const voting = listVoting();
   return { outcome: voting.length === 0 ? 'done' : 'pending', index, voting };
+};
+
+/**
+ * Waits until those of the retired nodes that run know of their retirement. Once its key is revoked,
+ * a node learns nothing more, and would keep cycling.
+ */
+export const waitUntilInformed = async (
+  { client, reports }: ChangeSession,
+  nodes: readonly string[],
+): Promise<void> => {
+  const isInformed = (node: string) =>
+    reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired') === true;
+  await reports.waitUntil(client, () => nodes.every(isInformed), INFORMED_TIMEOUT_MS);
 };

@@ -20,8 +20,8 @@ import { newIncarnation } from '../store/level-store.ts';
 import { ReceivedStatuses } from './received-statuses.ts';
 
 const WRONG_KEYS_ADVICE =
-  'A district was found, but it uses different keys: pass its key file with --key-file. ' +
-  'If that file missed a rotation step, run greenwave key repair.';
+  'A district was found, but it uses different keys: pass one of its keys with --key-file. ' +
+  'If a shared key file missed a rotation step, run greenwave key repair.';
 
 type KeyFault = AuthenticationFault | 'sealed';
 

@@ -11,7 +11,13 @@ import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Address } from '../../transport/transport.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
-import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
+import {
+  formatSilenceAdvice,
+  INSECURE_WARNING,
+  isInsecure,
+  type KeyOptions,
+  loadKeyring,
+} from '../keys/keyring.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
 import { StatusListener } from './status-listener.ts';
@@ -27,6 +33,8 @@ export interface Survey {
   readonly warnings: readonly string[];
   /** Descriptions of the rejected messages, with the reasons. */
   readonly rejections: readonly string[];
+  /** Names a cause that lies in the key, in case no node has responded. */
+  readonly silenceAdvice?: string;
 }
 
 export interface SurveyOptions extends KeyOptions, NetworkOptions {
@@ -47,7 +55,7 @@ export const openSurvey = async (district: District, options: KeyOptions & Netwo
   const port = await transport.open(listener).catch((error: Error) => {
     throw new OperatorError(error.message);
   });
-  return { listener, port, request: announcementRequest(district, port.address) };
+  return { listener, port, keyring, request: announcementRequest(district, port.address) };
 };
 
 /**
@@ -55,7 +63,7 @@ export const openSurvey = async (district: District, options: KeyOptions & Netwo
  * for `forMs` milliseconds, or until the process is interrupted.
  */
 export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
-  const { listener, port, request } = await openSurvey(district, options);
+  const { listener, port, keyring, request } = await openSurvey(district, options);
   listener.sendRequest(port, request);
   await new Promise<void>((resolve) => {
     const { forMs } = options;
@@ -67,7 +75,13 @@ export const surveyNodes = async (district: District, options: SurveyOptions): P
   });
   await port.close();
   const warnings = isInsecure(options.interface, options) ? [INSECURE_WARNING] : [];
-  return { received: listener.received, warnings, rejections: listener.rejections() };
+  const silenceAdvice = formatSilenceAdvice(keyring).trim();
+  return {
+    received: listener.received,
+    warnings,
+    rejections: listener.rejections(),
+    silenceAdvice,
+  };
 };
 
 /**

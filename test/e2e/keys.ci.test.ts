@@ -68,7 +68,7 @@ describe('an unauthorised peer', () => {
       'with the wrong key',
       ['--key-file', otherKey],
       /a key that this node does not have/,
-      /it uses different keys: pass its key file/,
+      /it uses different keys: pass one of its keys/,
     ],
   ])(
     '%s is ignored, cannot join, and is logged in a single line',

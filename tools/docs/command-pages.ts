@@ -1,10 +1,7 @@
 /** Generates docs/reference/commands.md from the CLI's command definitions. */
 import type { Command } from 'commander';
 import { loadCommands } from '../../cli/commands.ts';
-import {
-  type DocumentedCommand,
-  EXIT_CODE_DESCRIPTIONS,
-} from '../../cli/options/documented-command.ts';
+import { DocumentedCommand, EXIT_CODE_DESCRIPTIONS } from '../../cli/options/documented-command.ts';
 
 const commandGroups = await loadCommands();
 
@@ -86,11 +83,11 @@ export const commandReference = (): string =>
     formatTable(['Option', 'Description'], [...commonOptions.values()]),
     ...Object.entries(commandGroups).flatMap(([group, commands]) => [
       `## ${group}`,
-      ...commands.map(formatSection),
+      ...commands.map((command) => formatSection(command)),
     ]),
   ].join('\n\n');
 
-const formatSection = (command: DocumentedCommand): string => {
+const formatSection = (command: DocumentedCommand, parent?: Command): string => {
   const { notes = [], examples } = command.documentation;
   const exampleBlocks = examples.map(({ does, run, prints, needs }) => {
     const requirement = needs === undefined ? '' : ` (requires ${needs})`;
@@ -98,9 +95,11 @@ const formatSection = (command: DocumentedCommand): string => {
     return `${escapeCell(does)}${requirement}:\n\n\`\`\`console\n${lines.join('\n')}\n\`\`\``;
   });
   return [
-    `### greenwave ${command.name()}`,
+    parent
+      ? `#### greenwave ${parent.name()} ${command.name()}`
+      : `### greenwave ${command.name()}`,
     `${formatDescription(command)}.`,
-    `\`\`\`\n${formatUsage(command)}\n\`\`\``,
+    ...(parent ? [] : [`\`\`\`\n${formatUsage(command)}\n\`\`\``]),
     ...notes.map(escapeCell),
     ...exampleBlocks,
     ...formatOptions(command),
@@ -108,6 +107,9 @@ const formatSection = (command: DocumentedCommand): string => {
       ['Exit code', 'Meaning'],
       command.exits().map(([code, meaning]) => [code, escapeCell(meaning)]),
     ),
+    ...command.commands
+      .filter((one) => one instanceof DocumentedCommand)
+      .map((one) => formatSection(one, command)),
   ].join('\n\n');
 };
 

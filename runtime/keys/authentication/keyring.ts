@@ -65,7 +65,7 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
       'root' in keys ? { root: keys.root } : { mayMigrate: (key) => !!shared?.mayMigrate(key) },
     );
     this.#holders = new HolderKeys(district, this.registry);
-    this.records = new LocalRecords(this.registry, this.#holders);
+    this.records = new LocalRecords(this.registry, this);
     if ('root' in keys) this.replace(keys);
   }
 

@@ -1,5 +1,9 @@
 /** Presents a process's registry, its storage and its own key to the network actor. */
-import type { KeyStatus, RecordSet } from '../../../protocol/cluster/key-records.ts';
+import {
+  formatKeyClaim,
+  type KeyStatus,
+  type RecordSet,
+} from '../../../protocol/cluster/key-records.ts';
 import type { KeyPair } from './key-pair.ts';
 import { KeyRegistry } from './key-registry.ts';
 
@@ -13,16 +17,24 @@ export interface RecordStorage {
   flush(): Promise<void>;
 }
 
+/** The keys with which a process signs. */
+interface OwnKeys {
+  readonly keyPair: KeyPair | undefined;
+  readonly isOperator: boolean;
+  readonly grant: string | undefined;
+  signText(text: string): string;
+}
+
 const NOTHING_STORED = new KeyRegistry({}).digest;
 
 export class LocalRecords implements RecordSet {
   /** Without storage, as in a simulation, every record counts as stored. */
   storage: RecordStorage | undefined;
   readonly #registry: KeyRegistry;
-  readonly #own: { readonly keyPair: KeyPair | undefined };
+  readonly #own: OwnKeys;
   readonly #listeners = new Set<() => void>();
 
-  constructor(registry: KeyRegistry, own: { readonly keyPair: KeyPair | undefined }) {
+  constructor(registry: KeyRegistry, own: OwnKeys) {
     this.#registry = registry;
     this.#own = own;
     registry.onChange(() => this.notify());
@@ -37,7 +49,14 @@ export class LocalRecords implements RecordSet {
     const key = this.#own.keyPair?.public;
     const name = (key && this.#registry.find(key)?.name) ?? this.storage?.name;
     const stored = this.storage ? this.storage.digest || NOTHING_STORED : digest;
-    return { digest, stored, ...(root && { root }), ...(key && { key }), ...(name && { name }) };
+    const names = { ...(root && { root }), ...(key && { key }), ...(name && { name }) };
+    return { digest, stored, ...names, ...(key && this.#buildClaim(key)) };
+  }
+
+  #buildClaim(key: string): Pick<KeyStatus, 'claim'> {
+    const { isOperator, grant } = this.#own;
+    if (!isOperator || this.#registry.find(key)) return {};
+    return { claim: { proof: this.#own.signText(formatKeyClaim(key)), ...(grant && { grant }) } };
   }
 
   add(texts: readonly string[]): void {

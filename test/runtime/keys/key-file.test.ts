@@ -261,7 +261,7 @@ describe('a key file is rejected', () => {
 
 describe('a command', () => {
   test('requires a key on a non-loopback interface, and explains how to create one', () => {
-    expect(() => loadKeyring('town', '10.0.0.7', {})).toThrow(/greenwave key FILE.*--insecure/);
+    expect(() => loadKeyring('town', '10.0.0.7', {})).toThrow(/greenwave key init.*--insecure/);
     expect(loadKeyring('town', '10.0.0.7', { insecure: true })).toBeUndefined();
     expect(loadKeyring('town', '127.3.0.7', {})).toBeUndefined();
     const { node } = pair();

@@ -3,9 +3,13 @@
  * certain commands.
  */
 import { Command, Option } from 'commander';
-import { LIMITED_COMMANDS, type OperatorLimits } from '../../protocol/cluster/operator-limits.ts';
-import { createLimitedKey } from '../../runtime/keys/key-creation.ts';
-import { commaSeparatedList } from '../options/list-option.ts';
+import {
+  LIMITED_COMMANDS,
+  type OperatorLimits,
+} from '../../../protocol/cluster/operator-limits.ts';
+import { createLimitedKey } from '../../../runtime/keys/key-creation.ts';
+import { commaSeparatedList } from '../../options/list-option.ts';
+import { MIGRATION_ADVICE } from '../../output/key-text.ts';
 
 interface Options {
   readonly commands: readonly string[];
@@ -14,9 +18,7 @@ interface Options {
 }
 
 export const limitCommand: Command = new Command('limit')
-  .description(
-    'Create a key that is restricted to certain commands, for example for `greenwave rsmp`',
-  )
+  .description('Create a shared key that is restricted to certain commands')
   .argument('<operators>', 'operator key file, used to sign the permissions of the new key')
   .argument('<file>', 'key file to create')
   .addOption(
@@ -38,7 +40,7 @@ export const limitCommand: Command = new Command('limit')
         name,
       });
       process.stdout.write(
-        `Created ${file}, restricted to ${formatLimits(limits)}. Include it when you rotate keys.\n`,
+        `Created ${file}, restricted to ${formatLimits(limits)}. Include it when you rotate keys.\n${MIGRATION_ADVICE}\n`,
       );
     },
   );

@@ -1,0 +1,41 @@
+/** `greenwave key list`: lists the holders of a district's keys. */
+import { selectDistrictOfKey } from '../../../runtime/ad-hoc/default-district.ts';
+import {
+  type AdministrationOptions,
+  listHolders,
+} from '../../../runtime/keys/administration/administration.ts';
+import { DocumentedCommand } from '../../options/documented-command.ts';
+import { keyDistrictArgument, offlineOption, sessionOptions } from '../../options/key-options.ts';
+import { toHolderJson } from '../../output/holder-json.ts';
+import { formatListing } from '../../output/holder-text.ts';
+import { printResult } from '../../output/result.ts';
+
+export const listCommand: DocumentedCommand = new DocumentedCommand('list')
+  .description('List the keys, and name the cabinets that lack a grant or a revocation')
+  .addArgument(keyDistrictArgument())
+  .addOption(offlineOption())
+  .addOptions(sessionOptions('the key of any holder'))
+  .document({
+    examples: [
+      {
+        does: 'List the keys of a running district',
+        run: 'greenwave key list town.json --interface 10.0.0.9 --key-file admin.key',
+      },
+    ],
+    exits: {
+      0: 'the keys were listed',
+      1: 'no node responded, so only the keys that this computer knows were listed',
+    },
+  })
+  .action(async (file: string | undefined, options: AdministrationOptions & { json?: true }) => {
+    const district = selectDistrictOfKey(file, options);
+    const listing = await listHolders(district, options);
+    const { holders, acceptsSharedKeys, confirmation } = listing;
+    const isReached = confirmation !== undefined;
+    printResult(
+      { holders: holders.map(toHolderJson), acceptsSharedKeys, isReached, ...confirmation },
+      options,
+      () => formatListing(listing, district.timeZone),
+    );
+    process.exit(isReached || options.offline ? 0 : 1);
+  });

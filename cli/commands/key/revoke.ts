@@ -1,0 +1,75 @@
+/** `greenwave key revoke`: revokes a key in the whole district. */
+import { Option } from 'commander';
+import { selectDistrictOfKey } from '../../../runtime/ad-hoc/default-district.ts';
+import {
+  type AdministrationOptions,
+  revokeHolder,
+} from '../../../runtime/keys/administration/administration.ts';
+import { DocumentedCommand } from '../../options/documented-command.ts';
+import {
+  keyDistrictArgument,
+  offlineOption,
+  parsePastTime,
+  sessionOptions,
+} from '../../options/key-options.ts';
+import { toRevocationJson } from '../../output/holder-json.ts';
+import { formatRevocation } from '../../output/holder-text.ts';
+import { printResult } from '../../output/result.ts';
+
+interface Options extends AdministrationOptions {
+  readonly voidSince?: number;
+  readonly voidAll?: true;
+  readonly dryRun?: true;
+  readonly json?: true;
+}
+
+export const revokeCommand: DocumentedCommand = new DocumentedCommand('revoke')
+  .description('Revoke a key at every node, lamp driver and gateway')
+  .argument('<name>', 'name of the key, or NAME@ID if several keys have had that name')
+  .addArgument(keyDistrictArgument())
+  .addOption(
+    new Option(
+      '--void-since <time>',
+      'void its commands of a recent period (12h), or since a local time (2026-12-24T17:30)',
+    )
+      .argParser(parsePastTime)
+      .conflicts('voidAll'),
+  )
+  .option('--void-all', 'void all its commands, and its grants except those of boards')
+  .option('--dry-run', 'only show what would stay valid')
+  .addOption(offlineOption())
+  .addOptions(sessionOptions("an administrator's key, or the root"))
+  .document({
+    notes: [
+      'A revocation cannot be undone. It spreads from node to node without a majority, and a ' +
+        'cabinet that was off gets it when it returns. Repeat the command to see who has confirmed.',
+      'The grants and commands of the key that the district knows stay valid, and are printed. ' +
+        'A cabinet keeps a voided override that is already in force, with an alarm, until an ' +
+        'operator replaces it.',
+      'With `--offline`, no command stays valid, and the revocation spreads when this computer ' +
+        'next contacts the district. An administrator cannot be revoked offline.',
+    ],
+    examples: [
+      {
+        does: 'Revoke the key of a stolen board',
+        run: 'greenwave key revoke n3 town.json --interface 10.0.0.9 --key-file admin.key',
+      },
+      {
+        does: 'Revoke the key on a laptop that was lost two days ago',
+        run: 'greenwave key revoke ann town.json --void-since 2d --interface 10.0.0.9 --key-file admin.key',
+      },
+    ],
+    exits: {
+      0: 'every node, lamp driver and gateway has confirmed, or --dry-run was given',
+      1: 'pending: the key is revoked, but those that are named have not confirmed',
+      2: 'refused, or no node responded: nothing was changed',
+    },
+  })
+  .action(async (name: string, file: string | undefined, options: Options) => {
+    const district = selectDistrictOfKey(file, options);
+    const exclusions = { sinceMs: options.voidSince, isAll: options.voidAll === true };
+    const revocation = await revokeHolder(district, name, { ...options, ...exclusions });
+    const json = toRevocationJson(revocation);
+    printResult(json, options, () => formatRevocation(revocation, district.timeZone));
+    process.exit(json.outcome === 'pending' ? 1 : 0);
+  });
