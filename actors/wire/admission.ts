@@ -31,6 +31,7 @@ import type { RejectionLog } from './rejection-log.ts';
 import { isChallengeOrProof, messageAs, ReplayCheck } from './replay-check.ts';
 import { SeenMacs } from './seen-macs.ts';
 import { findSenderViolation } from './sender-rules.ts';
+import { SignatureBudget } from './signature-budget.ts';
 
 /**
  * The rate of duplicate messages that is considered normal, because networks duplicate datagrams.
@@ -89,6 +90,7 @@ export class Admission {
   readonly #termBound: CounterBound;
   readonly #indexBound: CounterBound;
   readonly #seenMacs = new SeenMacs();
+  readonly #signatureBudget = new SignatureBudget();
   readonly #duplicateBudget: TokenBucket;
   /**
    * The current incarnation of each peer in the membership list. Messages from any other
@@ -131,6 +133,16 @@ export class Admission {
     this.#rateLimit.onPeerLeft(peer);
   }
 
+  /** Returns true, and logs a rejection, if a datagram is not worth its signature check. */
+  exceedsSignatureBudget(bytes: Uint8Array, { via, host }: Origin): boolean {
+    const { keyed, rejections, now } = this.#options;
+    if (via !== 'all' || !keyed?.seal.needsSignatureCheck?.(bytes)) return false;
+    if (this.#signatureBudget.take(host, now())) return false;
+    const detail = () => `${host} sends too many signed datagrams that are not valid`;
+    rejections.add({ why: 'too many', source: host, detail });
+    return true;
+  }
+
   /**
    * Runs all checks on a received message. Returns the decoded message, or undefined if it is
    * dropped or rejected.
@@ -151,6 +163,7 @@ export class Admission {
     if (freshness === 'repeated') this.#handleDuplicate(message, counter, origin);
     if (freshness === 'unproven') this.#rejectUnproven(message);
     if (freshness !== 'new') return undefined;
+    if (this.#options.keyed) this.#signatureBudget.recordValid(origin.host, this.#options.now());
     if (this.#exceedsRate(message) || this.#isTooFarAhead(message)) return undefined;
     return this.#isPermitted(message, author) ? { message, counter, timestamp, author } : undefined;
   }

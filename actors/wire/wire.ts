@@ -358,6 +358,7 @@ class Wire {
   }
 
   #receive(bytes: Uint8Array, origin: Origin): void {
+    if (this.#admission.exceedsSignatureBudget(bytes, origin)) return;
     if (this.#introducer?.receive(bytes)) return;
     const at = this.#options.clock.now();
     const admitted = this.#admission.admit(bytes, origin);

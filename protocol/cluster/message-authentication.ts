@@ -152,6 +152,8 @@ export interface MessageAuthenticator {
   introductions?(isAsking?: boolean): Uint8Array[];
   /** Takes the grant from an introduction. Returns undefined if the bytes are something else. */
   learn?(bytes: Uint8Array): Introduction | undefined;
+  /** Returns true for an introduction, and for a message with a holder's signature. */
+  needsSignatureCheck?(bytes: Uint8Array): boolean;
 }
 
 /** Error message for an authenticated message that reaches a node without keys. */

@@ -27,7 +27,11 @@ import {
 import type { SharedKeys } from '../../../transport/transport.ts';
 import type { HolderFile } from '../holders/holder-file.ts';
 import { HolderKeys, toAuthorship } from '../holders/holder-keys.ts';
-import { encodeIntroductions, learnIntroduction } from '../holders/introductions.ts';
+import {
+  encodeIntroductions,
+  isIntroduction,
+  learnIntroduction,
+} from '../holders/introductions.ts';
 import { commandDigest, type KeyPair, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';
 import { LocalRecords } from '../holders/record-set.ts';
@@ -171,6 +175,10 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
 
   learn(bytes: Uint8Array): Introduction | undefined {
     return learnIntroduction(bytes, this.registry);
+  }
+
+  needsSignatureCheck(bytes: Uint8Array): boolean {
+    return isIntroduction(bytes) || readHolderField(bytes) !== undefined;
   }
 
   objection(limits: OperatorLimits, command?: Command): string | undefined {
