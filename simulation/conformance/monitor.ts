@@ -46,6 +46,8 @@ export class Monitor {
   readonly #terms: { counter: number; term: number; label: string }[] = [];
   /** An upper bound on the Raft match index of the node under test. */
   #highestMatchIndex = 0;
+  /** An acknowledgement may arrive after the next term has begun and reset the match index. */
+  readonly #matchIndexByTerm = new Map<number, number>();
 
   constructor(options: MonitorOptions) {
     this.#options = options;
@@ -57,6 +59,8 @@ export class Monitor {
    */
   updateMatchIndex({ status }: ReferenceNode): void {
     this.#highestMatchIndex = Math.max(this.#highestMatchIndex, status.index);
+    const inTerm = this.#matchIndexByTerm.get(status.term) ?? 0;
+    this.#matchIndexByTerm.set(status.term, Math.max(inTerm, status.index));
   }
 
   inspect(
@@ -125,8 +129,8 @@ export class Monitor {
 
   #checkLog(received: ReceivedMessage, { status }: ReferenceNode): void {
     if (isOfType(received, 'replica.ack')) {
-      const { index } = received.message;
-      const maxIndex = status.index;
+      const { index, term } = received.message;
+      const maxIndex = this.#matchIndexByTerm.get(term) ?? status.index;
       this.#check(
         'honest',
         index <= maxIndex,
