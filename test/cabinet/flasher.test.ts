@@ -122,6 +122,22 @@ describe('sequences', () => {
     expect(history('east')).toBe('red 0, flashingRed 6, red 20, flashingAmber 30');
   });
 
+  test('a changeover keeps a minimum red that is longer than every clearance', () => {
+    const withMinRed = (minRedS: number): Intersection => ({
+      ...crossing(),
+      groups: crossing().groups.map((group) => ({ ...group, minRedS })),
+    });
+    const { clock, driver, send, history } = setUpDriver({ intersection: withMinRed(15) });
+    send({ north: greenFrom(20) });
+    clock.run(30_000);
+    driver.load(withMinRed(1));
+    clock.run(40_000);
+    send({ north: greenFrom(41) });
+    clock.run(55_000);
+    // The driver changes over at 35 s, when the red clearance has ended.
+    expect(history('north')).toBe('red 0, green 20, amber 30, red 33, green 50');
+  });
+
   test('a driver starts with the stated start-up flash', () => {
     const { clock, send, history } = setUpDriver({ intersection: sideAmber() });
     send({ north: greenFrom(10) });

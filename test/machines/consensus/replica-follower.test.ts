@@ -68,6 +68,12 @@ describe('a follower', () => {
       emits: [acked('a', 1, 3)],
     },
     {
+      proves: 'acknowledges no stored entry that the new leader has not confirmed (section 5.3)',
+      given: [...REPLICATED, elected('c', 2)],
+      when: prepare('c', 2, [0, 0], [one]),
+      emits: [appended(3, 1, 1), acked('c', 2, 1)],
+    },
+    {
       proves: 'requests the entries after its last index when it detects a gap (section 5.3)',
       given: REPLICATED,
       when: prepare('a', 1, [1, 5], [entry(1)]),
