@@ -21,10 +21,11 @@ import type { BusEvent, Emitted } from '../protocol/cluster/event.ts';
 import { canonicalJson, digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../protocol/district/plan.ts';
-import { intersectionOf } from '../protocol/district/queries.ts';
+import { intersectionOf, isShared } from '../protocol/district/queries.ts';
 import { DriverSupport } from './driver-support.ts';
 import type { GreenwaveNode, NodeDescription } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import { CommandVerifier } from './verification/command-verifier.ts';
 
 /** Returns the agreed description as the previous incarnation or the store has it. */
 const findAgreed = (
@@ -44,12 +45,22 @@ const findAgreed = (
   };
 };
 
+/** Without keys, a verifier only keeps up to date what an earlier run with keys has stored. */
+const createVerifier = ({ id, store, seal }: ResolvedNodeOptions, file: Intersection) => {
+  const stored = store.recovered;
+  if (isShared(file) || !(seal?.records ?? stored.followed)) return undefined;
+  const cabinet = { node: id, store: store.id, intersection: file.id };
+  return new CommandVerifier({ cabinet, stored, seal });
+};
+
 /** Replaces the file's description of the node's intersection with the one that it may run. */
 export const withRunningDescription = (options: ResolvedNodeOptions): ResolvedNodeOptions => {
   const { district, id } = options;
   const file = intersectionOf(district, id);
   if (!file || options.isObserver) return options;
-  const agreed = findAgreed(options, file);
+  const verifier = createVerifier(options, file);
+  const found = findAgreed(options, file);
+  const agreed = verifier?.verifyStart(found, file) ?? found;
   const { running } = selectDescription(file, bindingOf(agreed));
   const intersections = district.intersections.map((one) => (one === file ? running : one));
   const driver = new DriverSupport(file.id);
@@ -58,7 +69,7 @@ export const withRunningDescription = (options: ResolvedNodeOptions): ResolvedNo
     district: running === file ? district : { ...district, intersections },
     agreed,
     lamps: driver.observe(options.lamps),
-    cabinet: { file, driver },
+    cabinet: { file, driver, ...(verifier && { verifier }) },
   };
 };
 
@@ -81,7 +92,7 @@ const reloadPlansOnChange = (
   });
 };
 
-const answerStartingPeers = (wiring: NodeWiring): void =>
+const answerStartingPeers = (wiring: NodeWiring, { seal }: ResolvedNodeOptions): void =>
   wiring.watch((emitted) => {
     // The bus also carries messages from other nodes.
     const event = emitted as BusEvent;
@@ -94,7 +105,9 @@ const answerStartingPeers = (wiring: NodeWiring): void =>
     if (state.voters.length === 0) return;
     const log = { state, index: lastIndexOf(replica.log), term: lastTermOf(replica.log) };
     const { running = {} } = (wiring.stateOf('orders')?.context ?? {}) as Partial<Orders>;
-    wiring.sendMessage(buildStartupAnswer(event, log, saveCountdowns(running, event.at)));
+    const hasCommands = seal?.records?.isSharedKeyDisabled === true;
+    const countdowns = saveCountdowns(running, event.at);
+    wiring.sendMessage(buildStartupAnswer(event, log, countdowns, { hasCommands }));
   });
 
 /** Returns the node's `description` property, or undefined for an observer. */
@@ -106,7 +119,7 @@ export const connectDescription = (
   const { file, driver } = options.cabinet;
   let { plans } = options.district;
   reloadPlansOnChange(wiring, () => plans);
-  answerStartingPeers(wiring);
+  answerStartingPeers(wiring, options);
   // The reference is kept, because the next incarnation reads `agreed` after this one has stopped.
   const actor: ActorRefFrom<typeof descriptionMachine> =
     wiring.supervisor.system.get('description');

@@ -19,8 +19,10 @@ import {
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { DriverSchedule, FallbackCycle } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { BusEvent, Fact, Flash, Only, ShowLampsRequest } from '../protocol/cluster/event.ts';
+import type { RecordSet } from '../protocol/cluster/key-records.ts';
 import type { Deliver } from './bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
+import { DriverKeyReporter } from './driver-key-reporter.ts';
 
 /**
  * The callbacks through which a lamp driver connection reports to its node. See {@link OpenLamps}.
@@ -165,6 +167,7 @@ export const lampsEvents = [
   'orders.changed',
   'description.checked',
   'reload.requested',
+  'keys.changed',
 ] as const;
 
 const NO_FALLBACK_REASON = 'the lamp driver does not support a fallback cycle; upgrade it';
@@ -174,6 +177,7 @@ export const lampsActor = (
   open: OpenLamps,
   digestOf: (value: unknown) => string,
   deliver: Deliver,
+  records?: RecordSet,
 ) =>
   fromCallback<BusEvent, NodeInput>(({ input, receive }) => {
     const { id: node, incarnation, intersection } = input;
@@ -212,7 +216,9 @@ export const lampsActor = (
       deliver({ type: 'fallback.checked', ...(reason !== undefined && { reason }) });
     const scheduled = (schedule?: DriverSchedule) =>
       deliver({ type: 'lamps.scheduleReported', ...(schedule && { schedule }) });
+    const keys = new DriverKeyReporter(records, deliver);
     const port = open(identity, {
+      keysStored: keys.onStored,
       armed,
       scheduled,
       ready: (clockSync) => {
@@ -244,6 +250,7 @@ export const lampsActor = (
     receive((event) => {
       try {
         if (event.type === 'membership.settled') isSettled = true;
+        if (event.type === 'keys.changed') keys.pass(port);
         if (event.type === 'reload.requested') port.allowReload?.();
         if (event.type === 'description.checked') allowsGreen = event.allowsGreen;
         if (event.type === 'orders.checked') {

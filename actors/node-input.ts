@@ -8,6 +8,7 @@ import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { forcedMsMax, intersectionOf, nodesOf } from '../protocol/district/queries.ts';
 import type { NodeOptions } from './node-types.ts';
+import type { CommandVerifier } from './verification/command-verifier.ts';
 
 /** Drops a stored cluster configuration (`contract`) that belongs to another cluster. */
 const withoutForeignContract = ({ contract, ...stored }: Stored): Stored => ({
@@ -15,7 +16,10 @@ const withoutForeignContract = ({ contract, ...stored }: Stored): Stored => ({
   contract: contract && contract.group === stored.group?.group ? contract : null,
 });
 
-export const createNodeInput = (options: NodeOptions, file?: Intersection): NodeInput => {
+export const createNodeInput = (
+  options: NodeOptions,
+  { file, verifier }: { file?: Intersection; verifier?: CommandVerifier } = {},
+): NodeInput => {
   const { id, district, store } = options;
   const stored = withoutForeignContract(store.recovered);
   const intersection = intersectionOf(district, id) ?? null;
@@ -51,5 +55,6 @@ export const createNodeInput = (options: NodeOptions, file?: Intersection): Node
     // An external controller has no lamp driver, and falls back on its own program.
     ...(district.fallbackCycle && !options.signalControl && { fallbackCycle: true }),
     stored,
+    ...(verifier && { storedOrders: verifier.storedOrders }),
   };
 };

@@ -227,7 +227,8 @@ export interface GreenwaveNode {
    */
   propose(command: Command): Promise<Answer>;
   /**
-   * Proposes a command and retries for up to 20 seconds.
+   * Proposes a command and retries for up to 20 seconds. With the key of a board, it refuses orders,
+   * changes and retirements, because no cabinet would follow them.
    *
    * @param command The command to commit.
    * @param done Called once with the outcome, unless the node stops first. A `refused` command

@@ -28,6 +28,7 @@ import { createNodeInput } from './node-input.ts';
 import type { BusListener, GreenwaveNode, NodeOptions } from './node-types.ts';
 import { noSensors, sensorsActor } from './sensors.ts';
 import { storageActor, storageEvents } from './storage.ts';
+import type { CommandVerifier } from './verification/command-verifier.ts';
 import { clockActor } from './wake-up-timers.ts';
 import { wireActor, wireEvents } from './wire/wire.ts';
 
@@ -36,7 +37,11 @@ export interface ResolvedNodeOptions extends NodeOptions {
   readonly clock: Clock;
   readonly wall: () => number;
   /** The file's description of the node's intersection, and its driver. Absent for an observer. */
-  readonly cabinet?: { readonly file: Intersection; readonly driver: DriverSupport };
+  readonly cabinet?: {
+    readonly file: Intersection;
+    readonly driver: DriverSupport;
+    readonly verifier?: CommandVerifier;
+  };
 }
 
 type Publish = (event: { readonly type: string; readonly at?: number }, by?: string) => void;
@@ -99,7 +104,7 @@ export class NodeWiring {
     this.watch((event) => this.districtClock.onEvent(event as BusEvent));
     this.#enqueue = createBusQueue({
       routes: routingTable,
-      receiver: (name) => this.supervisor.system.get(name),
+      receiver: this.receiverOf,
       now: clock.now,
       trace,
       stopwatch: options.stopwatch,
@@ -111,11 +116,19 @@ export class NodeWiring {
       nodeMachine.provide({ actors: { ...machines, ...replaced, ...this.#createIoActors() } }),
       {
         clock,
-        input: createNodeInput(options, options.cabinet?.file),
+        input: createNodeInput(options, options.cabinet),
         ...(inspect && { inspect }),
       },
     );
   }
+
+  /** Returns an actor, behind the cabinet's verifier if there is one. */
+  readonly receiverOf = (name: string): { send(event: TimestampedEvent): void } | undefined => {
+    const actor = this.supervisor.system.get(name);
+    const verifier = this.#options.cabinet?.verifier;
+    if (!actor || !verifier) return actor;
+    return { send: (event) => actor.send(verifier.filter(name, event as BusEvent)) };
+  };
 
   /** Publishes an event on the bus, unless the node has stopped. */
   readonly send: Publish = (event, by) => {
@@ -168,7 +181,12 @@ export class NodeWiring {
         sendTimeSensitive(event, 'clock'),
       ),
       storage: storageActor(options.store, clock, (event) => send(event, 'storage')),
-      lamps: lampsActor(options.lamps, digestOf, (event) => send(event, 'lamps')),
+      lamps: lampsActor(
+        options.lamps,
+        digestOf,
+        (event) => send(event, 'lamps'),
+        options.seal?.records,
+      ),
       sensors: sensorsActor(options.sensors ?? noSensors, (event) => send(event, 'sensors')),
       wire: wireActor({
         transport: options.transport,

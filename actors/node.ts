@@ -23,6 +23,8 @@ import { createJournal } from './observability/journal.ts';
 import { RequestClient } from './request-client.ts';
 import { createStatusClient } from './status-client.ts';
 import { createStatusResponder } from './status-responder.ts';
+import { connectVerifier } from './verification/verifier-wiring.ts';
+import { findSigningProblem } from './wire/command-signature.ts';
 
 export type { GreenwaveNode, NodeOptions };
 
@@ -79,6 +81,7 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
   wiring.watch(submitter.onEvent);
   wiring.onStop(() => submitter.close());
   watchCabinetAlarms(wiring, options, alarms);
+  connectVerifier(wiring, options, alarms);
   options.onSupervisorCreated?.(wiring.supervisor);
   return {
     id: options.id,
@@ -88,7 +91,11 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
     alarms,
     forecast,
     propose: (command) => requests.request({ type: 'replica.request', command }),
-    submit: submitter.submit,
+    submit: (command, done) => {
+      const problem = findSigningProblem(command, options.seal);
+      if (problem === undefined) submitter.submit(command, done);
+      else options.clock.setTimeout(() => done({ outcome: 'refused', problems: [problem] }), 0);
+    },
     read: () => readUnderLease(wiring, requests),
     getSnapshot: wiring.stateOf,
     stateOf: wiring.stateOf,

@@ -33,7 +33,7 @@ import { membershipMachine } from './membership/membership.ts';
 import { pendingCarried } from './merge/carried.ts';
 import { mergeMachine } from './merge/merge.ts';
 import { ordersMachine } from './orders/orders.ts';
-import { recoverOrders } from './orders/stored-orders.ts';
+import { recoverOrders, type StoredOrders } from './orders/stored-orders.ts';
 import { demandMachine } from './shared-intersection/demand.ts';
 import { holderMachine } from './shared-intersection/holder.ts';
 import { scheduleMachine } from './shared-intersection/schedule.ts';
@@ -137,6 +137,8 @@ export interface NodeInput {
   readonly fallbackCycle?: boolean;
   /** State loaded from the node's store. */
   readonly stored: Stored;
+  /** The stored overrides that the cabinet has verified. Defaults to all of its intersection. */
+  readonly storedOrders?: StoredOrders;
 }
 
 /**
@@ -316,6 +318,7 @@ export const nodeMachine = setup({
             intersection: context.intersection,
             ...(context.forcedMsMax !== undefined && { forcedMsMax: context.forcedMsMax }),
             stored:
+              context.storedOrders ??
               pendingCarried(context.stored) ??
               recoverOrders(context.stored.log, context.intersection),
           }),

@@ -3,6 +3,7 @@
 import type { Voter } from '../protocol/cluster/log-commands.ts';
 import type { ContractState } from '../protocol/cluster/timing-change.ts';
 import type { StoredLog } from './consensus/replica-state.ts';
+import type { Followed } from './followed-commands.ts';
 import type { StoredBallot } from './membership/genesis-ballot.ts';
 import type { Carried } from './merge/carried.ts';
 import type { StoredCountdowns } from './orders/countdowns.ts';
@@ -26,6 +27,7 @@ export interface Stored {
   /** The remaining durations of the timed operator overrides. */
   readonly orders?: StoredCountdowns;
   readonly carried?: Carried;
+  readonly followed?: Followed;
   /** True if another cluster of the district has retired this store. */
   readonly isRetired?: boolean;
   /** True once a peer has supplied the node while it waited, or an operator has recovered it. */

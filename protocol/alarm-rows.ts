@@ -16,6 +16,8 @@ const ALARM_DESCRIPTIONS: Readonly<Record<AlarmKind, string>> = {
   entriesLost: 'has committed entries that the leader lacks',
   mergeBlocked: 'stays apart from another cluster',
   mergeConflict: 'of two clusters needs an operator’s decision',
+  commandRefused: 'does not follow a command',
+  commandRevoked: 'follows a command of a revoked key',
   fallbackActive: 'is left to its fallback cycle',
   fallbackUnavailable: 'will flash if its node fails',
   lampsLost: 'has no lamp driver',

@@ -39,6 +39,10 @@ export const alarmTable = {
   mergeBlocked: 'urgent',
   /** A merge found concurrent values that differ, or held back an unsigned command. */
   mergeConflict: 'urgent',
+  /** The cabinet does not follow an order, a description or a retirement that it cannot verify. */
+  commandRefused: 'urgent',
+  /** The cabinet keeps an order or a description whose key was revoked without listing it. */
+  commandRevoked: 'urgent',
   /** An intersection with a fallback cycle has no live node, so commands cannot reach it. */
   fallbackActive: 'passing',
   /** The district file asks for a fallback cycle, but the lamp driver has none. */

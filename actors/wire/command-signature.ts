@@ -45,6 +45,15 @@ export const isCabinetCommand = (command: Command): command is CabinetCommand =>
   command.kind === 'district.dismiss' ||
   (command.kind === 'district.admit' && command.change !== undefined);
 
+/**
+ * Returns why no cabinet would follow this process's command. A leader does not check its own
+ * proposals, and would commit it.
+ */
+export const findSigningProblem = (command: Command, seal: MessageAuthenticator | undefined) =>
+  seal?.records?.isSharedKeyDisabled && !seal.isOperator && isCabinetCommand(command)
+    ? `the key of a board may not issue ${command.kind}, not even for its own intersection`
+    : undefined;
+
 const signatureOf = (command: Command): Signature => readSignature('by' in command && command.by);
 
 /**

@@ -28,6 +28,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} cannot store revocations"
           action: "Make its state directory writable before the next power cut"
+      - alert: GreenwaveCommandUnverified
+        expr: greenwave_alarm{alarm="commandRefused"} == 1 or greenwave_alarm{alarm="commandRevoked"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} has an order or a description that no valid key has signed"
+          action: "Run greenwave status, and give the command that should apply"
       - alert: GreenwaveRevokedKey
         expr: greenwave_alarm{alarm="revokedKey"} == 1
         labels: { severity: warning }

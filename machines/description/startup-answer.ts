@@ -4,6 +4,9 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
 import { isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
+import { setsAnyOf } from '../replicated-state/order-values.ts';
+import { withSuspended } from '../replicated-state/orders.ts';
+import { toRecords, toValues } from '../replicated-state/register-values.ts';
 import type { Snapshot } from '../replicated-state/snapshot.ts';
 import { findAssignment } from './description-choice.ts';
 
@@ -19,11 +22,13 @@ const withRemainder = (order: Order, countdowns: StoredCountdowns): Order => {
 /**
  * @param log The state at the end of the log, because a node without a leader may not know what is
  *   committed.
+ * @param options `hasCommands` adds the commands of the overrides, for a peer that verifies them.
  */
 export const buildStartupAnswer = (
   { district, from: node, intersection }: InboundMessageOf<'startup.ask'>,
   { state, term: lastTerm, index: lastIndex }: Snapshot,
   countdowns: StoredCountdowns,
+  { hasCommands = false } = {},
 ): Message => {
   const agreed =
     keptDescriptionOf(state, intersection, node) ?? findAssignment(state, node, intersection);
@@ -33,5 +38,7 @@ export const buildStartupAnswer = (
     .filter((order) => order.intersection === intersection)
     .map((order) => withRemainder(order, countdowns));
   const digest = isUndecided(state, intersection) ? NO_DESCRIPTION : digestOf(agreed);
-  return { ...answer, digest, orders };
+  const values = hasCommands ? toValues(state.registers?.records) : [];
+  const records = toRecords(values.filter(setsAnyOf(orders.flatMap(withSuspended))));
+  return { ...answer, digest, orders, ...(records.length > 0 && { records }) };
 };

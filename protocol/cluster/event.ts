@@ -319,6 +319,7 @@ export const messages = {
       node: nameSchema,
       digest: Type.Optional(digest),
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
+      records: Type.Optional(Type.Array(commandRecordSchema, { maxItems: 2 * ORDERS_MAX })),
       lastTerm: Type.Optional(count),
       lastIndex: Type.Optional(count),
     }),

@@ -137,6 +137,8 @@ export interface RecordSet {
   /** Each record comes after the one that appoints its issuer. */
   readonly records: readonly { readonly id: string; readonly text: string }[];
   readonly status: KeyStatus;
+  /** True once a record has disabled the shared keys. A district without any starts with it. */
+  readonly isSharedKeyDisabled: boolean;
   /** Adds the valid ones of the records that a sender with a valid key has delivered. */
   add(texts: readonly string[]): void;
   /** Returns true if a board with this node id has, or had, a key. */

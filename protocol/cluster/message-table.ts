@@ -190,6 +190,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'Digest of the description that the sender’s log has for the requester or its intersection, if any.',
       orders:
         'The overrides of that intersection, each with its remaining duration. Absent before 0.4.0.',
+      records: 'The signed commands of those overrides, once the shared keys are disabled.',
       lastTerm,
       lastIndex,
     },

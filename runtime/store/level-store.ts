@@ -180,6 +180,7 @@ interface StoredValues {
   vote?: Stored['vote'];
   orders?: Stored['orders'];
   carried?: Stored['carried'];
+  followed?: Stored['followed'];
   retired?: boolean;
   supplied?: boolean;
   base?: NonNullable<Stored['log']['base']>;
@@ -228,6 +229,7 @@ const readStore = async (db: Level): Promise<StoreContents> => {
     vote,
     orders,
     carried,
+    followed,
     retired,
     supplied,
     base,
@@ -256,6 +258,7 @@ const readStore = async (db: Level): Promise<StoreContents> => {
     log,
     ...(orders && { orders }),
     ...(carried && { carried }),
+    ...(followed && { followed }),
     ...(retired && { isRetired: true }),
     ...(supplied && { isSupplied: true }),
   };

@@ -71,6 +71,7 @@ export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = fals
     { key: 'base', value: base },
     // The operator declares this store to be the district, so its node waits for no other.
     { key: 'supplied', value: true },
+    ...(stored.followed ? [{ key: 'followed', value: stored.followed }] : []),
     ...(retained.contract
       ? [{ key: 'contract', value: { group, contract: retained.contract } }]
       : []),

@@ -53,6 +53,7 @@ const recover = (values: ReadonlyMap<string, unknown>, initialGroup: Stored['gro
   const { ballot, settled, contract, vote, log } = emptyStoredState;
   const orders = read<Stored['orders']>('orders', undefined);
   const carried = read<Stored['carried']>('carried', undefined);
+  const followed = read<Stored['followed']>('followed', undefined);
   return {
     group: read('group', initialGroup),
     ballot: read('genesis', ballot),
@@ -61,6 +62,7 @@ const recover = (values: ReadonlyMap<string, unknown>, initialGroup: Stored['gro
     vote: read('vote', vote),
     ...(orders && { orders }),
     ...(carried && { carried }),
+    ...(followed && { followed }),
     ...(values.has('retired') && { isRetired: true }),
     ...(values.has('supplied') && { isSupplied: true }),
     log: {

@@ -270,8 +270,10 @@ export class Disk {
     const [first = logKey(1)] = keys;
     const orders = this.#content.get('orders') as Stored['orders'];
     const carried = this.#content.get('carried') as Stored['carried'];
+    const followed = this.#content.get('followed') as Stored['followed'];
     const stored: Stored = {
       ...(carried && { carried }),
+      ...(followed && { followed }),
       ...(this.#content.has('retired') && { isRetired: true }),
       ...(this.#content.has('supplied') && { isSupplied: true }),
       ...(orders && { orders }),

@@ -59,6 +59,10 @@ export class LocalRecords implements RecordSet {
     return { claim: { proof: this.#own.signText(formatKeyClaim(key)), ...(grant && { grant }) } };
   }
 
+  get isSharedKeyDisabled(): boolean {
+    return this.#registry.isSharedKeyDisabled;
+  }
+
   add(texts: readonly string[]): void {
     this.#registry.add(texts);
   }

@@ -243,6 +243,8 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'nodeUnreachable',
     'mergeBlocked',
     'mergeConflict',
+    'commandRefused',
+    'commandRevoked',
     'nodeRetired',
     'entriesLost',
     'sensorsSilent',

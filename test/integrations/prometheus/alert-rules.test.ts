@@ -54,6 +54,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   LampsLatched: [`greenwave_lamps_latched{${lamps}}`],
   LampsMismatched: [`greenwave_alarm{${node}, alarm="lampsMismatched"}`],
   KeysNotStored: [`greenwave_alarm{${node}, alarm="keysNotStored"}`],
+  CommandUnverified: [`greenwave_alarm{${node}, alarm="commandRefused"}`],
   RevokedKey: [`greenwave_alarm{${node}, alarm="revokedKey"}`],
   KeyFileUnusable: [`greenwave_alarm{${node}, alarm="keyFileUnusable"}`],
   DescriptionDiffers: [`greenwave_alarm{${node}, alarm="descriptionDiffers"}`],

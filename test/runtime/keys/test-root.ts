@@ -31,7 +31,8 @@ export class TestRoot {
 
   grant(name: string, fields: GrantFields): string {
     const key = this.pairOf(name).public;
-    return signRecord({ kind: 'grant', key, name, ...fields }, this.pairOf('administrator'));
+    const issuer = fields.role === 'administrator' ? this.root : this.pairOf('administrator');
+    return signRecord({ kind: 'grant', key, name, ...fields }, issuer);
   }
 
   /** Revokes a holder, or with `shared`, disables the shared keys. */

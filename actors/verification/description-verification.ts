@@ -1,0 +1,132 @@
+/**
+ * Decides which description a cabinet follows, and whether it is retired. Pure helper functions for
+ * `command-verifier.ts`.
+ */
+import { findAssignment, isConfirmedIn } from '../../machines/description/description-choice.ts';
+import type { Followed, FollowedDescription } from '../../machines/followed-commands.ts';
+import {
+  endDispute,
+  isUndecided,
+  keptDescriptionOf,
+} from '../../machines/replicated-state/merges.ts';
+import type { Command, Member, State, Voter } from '../../protocol/cluster/log-commands.ts';
+import { isRetired, isSameVoter } from '../../protocol/cluster/roster.ts';
+import { canonicalJson, digestOf } from '../../protocol/digest.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
+import { type Evidence, selectCommand, withEnded } from './evidence.ts';
+
+/** A node, and the id of the intersection in its file. */
+export interface Cabinet extends Voter {
+  readonly intersection: string;
+}
+
+export interface DescriptionVerdict {
+  /** The state without what was refused. */
+  readonly state: State;
+  /** The description that the cabinet follows in this state, if the state decides one. */
+  readonly entry: FollowedDescription | undefined;
+  readonly refused: readonly ('description' | 'retirement')[];
+}
+
+const changeOf = (command: Command): Intersection | undefined =>
+  command.kind === 'district.admit' && command.change ? command.intersection : undefined;
+
+/** Compares the texts, because a liar can find another description with the same digest. */
+const isSame = (a: Intersection | undefined, b: Intersection): boolean =>
+  a === b || (a?.id === b.id && canonicalJson(a) === canonicalJson(b));
+
+const idOf = (command: Command): string => digestOf({ ...command, by: undefined });
+
+/**
+ * Returns undefined if the description is refused. Until a log has confirmed one, a cabinet takes any,
+ * because its own file may be the wrong one. Its driver loads only what is in that file.
+ */
+export const admitDescription = (
+  intersection: Intersection,
+  cabinet: Cabinet,
+  { description: known, ended }: Followed,
+  evidence: Evidence,
+): FollowedDescription | undefined => {
+  const same = isSame(known?.intersection, intersection) ? known : undefined;
+  const isRelevant =
+    intersection.id === cabinet.intersection || nodesOf(intersection).includes(cabinet.node);
+  const candidates = evidence.commands.filter(
+    (one) => isRelevant && isSame(changeOf(one), intersection) && !ended.includes(idOf(one)),
+  );
+  // The latest command for the description is the one that a revocation lists.
+  const command =
+    candidates.find(evidence.isAuthorised) ?? selectCommand(candidates, same?.command, evidence);
+  if (evidence.isEnforced && known && !same && !command) return undefined;
+  return { intersection, ...same, ...(command && { command }) };
+};
+
+const retires = (command: Command, { node, intersection }: Cabinet): boolean => {
+  const changed = changeOf(command);
+  if (changed) return changed.id === intersection && !nodesOf(changed).includes(node);
+  const { nodes = [], intersections = [] } =
+    (command.kind === 'district.dismiss' && command.retire) || {};
+  return nodes.includes(node) || intersections.includes(intersection);
+};
+
+export const admitsRetirement = (cabinet: Cabinet, followed: Followed, evidence: Evidence) =>
+  !evidence.isEnforced ||
+  followed.isRetired === true ||
+  evidence.commands.some((one) => retires(one, cabinet) && evidence.isAuthorised(one));
+
+const withDescription = (state: State, node: string, intersection: Intersection): State => {
+  const { id } = intersection;
+  const replace = (member: Member) =>
+    member.node === node || member.intersection?.id === id ? { ...member, intersection } : member;
+  return {
+    ...endDispute(state, id),
+    members: state.members.map(replace),
+    changeovers: (state.changeovers ?? []).filter((one) => one.intersection !== id),
+  };
+};
+
+const withoutRetirement = (state: State, self: Voter): State => ({
+  ...state,
+  retired: (state.retired ?? []).filter((one) => !isSameVoter(one, self)),
+});
+
+export const verifyDescription = (
+  received: State,
+  cabinet: Cabinet,
+  followed: Followed,
+  evidence: Evidence,
+): DescriptionVerdict => {
+  const { node, intersection: id } = cabinet;
+  const isFalselyRetired =
+    isRetired(received, cabinet) && !admitsRetirement(cabinet, followed, evidence);
+  const state = isFalselyRetired ? withoutRetirement(received, cabinet) : received;
+  const refused = isFalselyRetired ? (['retirement'] as const) : [];
+  const binding = keptDescriptionOf(state, id, node) ?? findAssignment(state, node, id);
+  // While files disagree, the cabinet shows no green under any description.
+  if (!binding || isUndecided(state, id)) return { state, entry: undefined, refused };
+  const entry = admitDescription(binding, cabinet, followed, evidence);
+  if (entry || !followed.description) return { state, entry, refused };
+  return {
+    state: withDescription(state, node, followed.description.intersection),
+    entry: undefined,
+    refused: [...refused, 'description'],
+  };
+};
+
+/** Records the description of a committed state, and the end of the change that it replaces. */
+export const followDescription = (
+  followed: Followed,
+  cabinet: Cabinet,
+  { state, entry }: DescriptionVerdict,
+): Followed => {
+  const { description: known, isRetired: _, ...rest } = followed;
+  const isConfirmed = known !== undefined || isConfirmedIn(state, cabinet);
+  const description = (isConfirmed && entry) || known;
+  const [before, after] = [known, description].map((one) => one?.command && idOf(one.command));
+  return {
+    ...rest,
+    ...(description && { description }),
+    ...(isRetired(state, cabinet) && { isRetired: true }),
+    ended: withEnded(followed.ended, before !== undefined && before !== after ? [before] : []),
+  };
+};

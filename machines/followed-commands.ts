@@ -1,0 +1,31 @@
+/** What a cabinet stores about the commands that it follows (`actors/verification/`). */
+import type { Command } from '../protocol/cluster/log-commands.ts';
+import type { Intersection } from '../protocol/district/district.ts';
+
+/** An order or a description that a cabinet follows. */
+export interface FollowedValue {
+  /** The command that set it. Absent for a file, or if no state has held the command. */
+  readonly command?: Command;
+}
+
+export interface FollowedOrder extends FollowedValue {
+  readonly id: string;
+  /** The log index by which it was committed. Absent while it may never be. */
+  readonly index?: number;
+  /** The duration with which the countdown began. */
+  readonly forMs?: number;
+}
+
+export interface FollowedDescription extends FollowedValue {
+  readonly intersection: Intersection;
+}
+
+export interface Followed {
+  /** The orders of the cabinet's intersection, including suspended ones. */
+  readonly orders: readonly FollowedOrder[];
+  /** Absent until a log has confirmed the description. */
+  readonly description?: FollowedDescription;
+  readonly isRetired?: boolean;
+  /** The digests of the orders and changes that the cabinet has seen end, oldest first. */
+  readonly ended: readonly string[];
+}

@@ -1,0 +1,27 @@
+/** Mixes revocations with partitions, merges, recoveries and replaced boards, in virtual time. */
+import { expect, test } from 'vitest';
+import { runRevocations, SeededKeyring } from './revocation-field.ts';
+
+test.each([2, 3, 4])(
+  'a revoked key never works again at a node that knows (seed %i)',
+  async (seed) => {
+    const { violations, counts } = await runRevocations({ seed, nodes: 3, incidents: 2 });
+    expect(violations).toEqual([]);
+    expect(Object.values(counts)).not.toContain(0);
+  },
+);
+
+/** Accepts the messages of revoked keys. */
+class LenientKeyring extends SeededKeyring {
+  override open(bytes: Uint8Array): ReturnType<SeededKeyring['open']> {
+    const result = super.open(bytes);
+    return 'fault' in result && result.holder ? { by: 'operator' } : result;
+  }
+}
+
+test('boards that accept a revoked key violate the invariant, but their cabinets follow none of its orders', async () => {
+  const run = { seed: 3, nodes: 3, incidents: 1, BoardKeyring: LenientKeyring };
+  const { violations } = await runRevocations(run);
+  expect(violations).toContainEqual(expect.stringMatching(/accepted a replica.propose/));
+  expect(violations).not.toContainEqual(expect.stringMatching(/began to follow/));
+});
