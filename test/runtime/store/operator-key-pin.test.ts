@@ -1,5 +1,5 @@
 /** Tests which keys are authorised to recover a store. */
-import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
@@ -11,13 +11,14 @@ import {
   pinKeyRecords,
   pinOperatorKey,
 } from '../../../runtime/store/operator-key-pin.ts';
+import { removeFolder } from '../../remove-folder.ts';
 import { type GrantFields, TestRoot } from '../keys/test-root.ts';
 
 let data: string;
 beforeEach(() => {
   data = mkdtempSync(join(tmpdir(), 'greenwave-operators-'));
 });
-afterEach(() => rmSync(data, { recursive: true }));
+afterEach(() => removeFolder(data));
 
 const district = [newDistrictKey('seal')];
 const ring = (operator?: { public: string; private?: string }) =>
