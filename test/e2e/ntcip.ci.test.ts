@@ -29,8 +29,8 @@ import {
   OMIT,
   SYSTEM_PATTERN,
 } from '../integrations/ntcip/cabinet-setup.ts';
-import { firstNodePort } from '../ports.ts';
-import { discoveryPort, type Process, Sandbox } from './processes.ts';
+import { nextPort } from '../ports.ts';
+import { type Process, Sandbox } from './processes.ts';
 
 const ROUNDS = Number(process.env['GREENWAVE_NTCIP_ROUNDS'] ?? 1);
 const BACKUP_TIME_S = 3;
@@ -61,10 +61,10 @@ const setUp = async ({ onTestFinished }: TestContext, options: Partial<AgentOpti
   });
   const address = `127.0.0.1:${agent.port}`;
   const start = (...args: string[]) => sandbox.launch(args, { env: { TZ: 'UTC' } });
-  const writeDistrict = async (index: number, change = (file: DistrictFile) => file) => {
+  const writeDistrict = async (change = (file: DistrictFile) => file) => {
     const { file } = await describeController(controller);
-    const port = discoveryPort(index);
-    const discovery = { port, tcpPort: firstNodePort };
+    const port = nextPort();
+    const discovery = { port, tcpPort: port };
     return sandbox.file('district.json', change({ ...file, name: `ntcip${port}`, discovery }));
   };
   return { sandbox, controller, agent, log, writesMs, ownProgram, address, start, writeDistrict };
@@ -180,10 +180,10 @@ describe.concurrent('greenwave ntcip', { timeout: 240_000 * ROUNDS }, () => {
     ],
   ])(
     'steers with the habits of %s, and releases it when stopped',
-    async ([name, options, args], context) => {
+    async ([, options, args], context) => {
       const { sandbox, controller, address, start, writeDistrict } = await setUp(context, options);
       sandbox.file('secret', '\ufeffsecret word\r\n');
-      const file = await writeDistrict(40 + name.length);
+      const file = await writeDistrict();
       const steering = start('ntcip', address, file, '--steer', '--json', ...args);
       await waitFor(() => controller.get(`${ASC}.1.5.1.2.1`) !== 0);
       steering.signal('SIGTERM');
@@ -198,7 +198,7 @@ describe.concurrent('greenwave ntcip', { timeout: 240_000 * ROUNDS }, () => {
     async (fault, context) => {
       const { controller, agent, writesMs, ownProgram, address, start, writeDistrict } =
         await setUp(context);
-      const file = await writeDistrict(70 + fault.length + Number(fault === 'SIGSTOP'));
+      const file = await writeDistrict();
       const seed = Date.now() % 1_000_000;
       const random = createRandom(seed, fault);
       const launch = () => start('ntcip', address, file, '--steer', '--json');
@@ -232,7 +232,7 @@ describe.concurrent('greenwave ntcip', { timeout: 240_000 * ROUNDS }, () => {
   test('is a member that follows the plan, reports alarms and refuses flash', async (context) => {
     const { controller, address, start, writeDistrict } = await setUp(context);
     const splits = ['1+5', '2+6', '3+7', '4+8'].map((stage) => ({ stage, splitS: 25 }));
-    const file = await writeDistrict(90, (read) => ({
+    const file = await writeDistrict((read) => ({
       ...read,
       intersections: read.intersections.map((one) => ({ ...one, control: 'coordinated' })),
       plans: [{ id: 'day', cycleS: 100, intersections: [{ id: 'x1', offsetS: 0, splits }] }],
@@ -259,7 +259,7 @@ describe.concurrent('greenwave ntcip', { timeout: 240_000 * ROUNDS }, () => {
     'stands back for a second writer (needs the package snmp)',
     async (context) => {
       const { address, start, writeDistrict } = await setUp(context);
-      const steering = start('ntcip', address, await writeDistrict(91), '--steer', '--json');
+      const steering = start('ntcip', address, await writeDistrict(), '--steer', '--json');
       const run = async (program: string, ...args: string[]) =>
         (await promisify(execFile)(program, ['-v1', '-c', 'public', '-Oqv', address, ...args]))
           .stdout;
