@@ -62,6 +62,11 @@ Created admin.key: administrator admin@…`,
     printResult(createKeys(file, options.operator), options, formatCreatedKeys);
   });
 
+// Commander gives `--json` to `key` itself, even if it follows a subcommand.
+keyCommand.hook('preSubcommand', (key, subcommand) => {
+  if (key.opts().json) subcommand.setOptionValue('json', true);
+});
+
 for (const command of [
   initCommand,
   addCommand,

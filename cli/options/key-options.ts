@@ -26,7 +26,7 @@ export const offlineOption = (): Option => new Option('--offline', 'do not conta
 export const sessionOptions = (keyDescription: string): Option[] => [
   new Option('--key-file <file>', keyDescription).makeOptionMandatory(),
   ...networkOptions(),
-  new Option('--wait <seconds>', 'how long to wait for the district, and again for confirmations')
+  new Option('--wait <seconds>', 'how long to wait for all cabinets to respond')
     .argParser(positiveDurationUpTo(WAIT_S_MAX, 's'))
     .default(KEY_WAIT_S),
   new Option('--json', 'print the result as JSON'),

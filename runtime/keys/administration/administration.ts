@@ -16,7 +16,12 @@ import {
   issueKeys,
   signSharedKeyRevocation,
 } from './key-issuing.ts';
-import { type KeySession, type SessionOptions, withKeySession } from './key-session.ts';
+import {
+  JOIN_TIMEOUT_MS,
+  type KeySession,
+  type SessionOptions,
+  withKeySession,
+} from './key-session.ts';
 import { type Exclusions, planRevocation, type RevocationPlan } from './revocation.ts';
 
 export interface AdministrationOptions extends SessionOptions {
@@ -190,7 +195,7 @@ export const revokeHolder = (
 
   if (options.offline) return revoke();
   return withKeySession(district, keyring, options, async (session) => {
-    if (await session.synchronise()) return revoke(session);
+    if (await session.synchronise(JOIN_TIMEOUT_MS)) return revoke(session);
     throw session.unreachableError('If the district is not running, add --offline.');
   });
 };

@@ -24,11 +24,11 @@ const CHECK_INTERVAL_MS = 25;
 const ASK_INTERVAL_MS = 500;
 /** How long to wait for the replicated state while no leader is known, which covers an election. */
 const ELECTION_TIMEOUT_MS = 3_000;
-/** How long to wait for the replicated state of a leader that is known to run. */
-const STATE_TIMEOUT_MS = 15_000;
+/** How long to wait for what a command cannot do without: a node, or the state of a running leader. */
+export const JOIN_TIMEOUT_MS = 15_000;
 
 export interface SessionOptions extends KeyOptions, NetworkOptions {
-  /** How long to wait for the district, and then for its confirmations, in seconds. */
+  /** How long to wait for the reports of all nodes, in seconds. */
   readonly wait: number;
 }
 
@@ -85,12 +85,12 @@ export class KeySession {
   }
 
   /** Resolves to true as soon as this process and a node have the same records. */
-  synchronise(): Promise<boolean> {
+  synchronise(limitMs?: number): Promise<boolean> {
     const { registry } = this.keyring;
     const isSynchronised = ({ from, digest }: KeyReport) =>
       digest === registry.digest &&
       registry.holders.some(({ role, name }) => role === 'board' && name === from);
-    return this.waitUntil(() => this.reports.some(isSynchronised));
+    return this.waitUntil(() => this.reports.some(isSynchronised), limitMs);
   }
 
   /** Resolves to the replicated state, or to undefined if the district has no leader. */
@@ -98,7 +98,7 @@ export class KeySession {
     const observer = this.#observer;
     const hasState = () => observer.leader() !== null && observer.state().voters.length > 0;
     await this.waitUntil(() => hasState() || this.#reports.hasSeenLeader, ELECTION_TIMEOUT_MS);
-    if (this.#reports.hasSeenLeader) await this.waitUntil(hasState, STATE_TIMEOUT_MS);
+    if (this.#reports.hasSeenLeader) await this.waitUntil(hasState, JOIN_TIMEOUT_MS);
     if (!hasState()) return undefined;
     await observer.catchUp?.();
     return observer.state();
@@ -132,14 +132,14 @@ export class KeySession {
 
   /** Creates the error for a district that has not responded. */
   unreachableError(remedy = ''): OperatorError {
-    const { interface: address, peers, wait } = this.#options;
+    const { interface: address, peers } = this.#options;
     const { name, discovery } = this.district;
     const cause =
       this.#joinError?.message ??
       (this.#reports.rejections.text.replace(/^[;\s]+/, '') ||
         multicastAdvice(address, discovery, peers) + formatSilenceAdvice(this.keyring));
     return new OperatorError(
-      `no node of the district ${name} responded within ${wait} s, and nothing was changed. ` +
+      `no node of the district ${name} responded within ${JOIN_TIMEOUT_MS / 1000} s, and nothing was changed. ` +
         `${cause}${remedy && `\n${remedy}`}`,
     );
   }

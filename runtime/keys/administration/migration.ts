@@ -27,7 +27,12 @@ import {
   requireKeyPair,
   signSharedKeyRevocation,
 } from './key-issuing.ts';
-import { type KeySession, type SessionOptions, withKeySession } from './key-session.ts';
+import {
+  JOIN_TIMEOUT_MS,
+  type KeySession,
+  type SessionOptions,
+  withKeySession,
+} from './key-session.ts';
 import { type SignedCommandSummary, summariseCommands } from './revocation.ts';
 
 /** How long to listen after the last node, for gateways and for second claims to a name. */
@@ -90,7 +95,7 @@ const createAdministrator = (district: string, options: MigrationOptions): Issue
 
 /** Waits until every node has announced its key, or the time is over. */
 const listen = async (session: KeySession): Promise<void> => {
-  await session.waitUntil(() => listSilent(session).length < session.nodes.length);
+  await session.waitUntil(() => listSilent(session).length < session.nodes.length, JOIN_TIMEOUT_MS);
   if (session.reports.length === 0) {
     throw session.unreachableError(
       'Only nodes of release 0.4.0 or later respond, and only until the shared keys are disabled.',
@@ -193,7 +198,7 @@ export const disableSharedKeys = (
   assertAdministrator(keyring, 'disable the shared keys');
   assertKeyIsUsable(keyring);
   return withKeySession(district, keyring, options, async (session) => {
-    if (!(await session.synchronise())) throw session.unreachableError();
+    if (!(await session.synchronise(JOIN_TIMEOUT_MS))) throw session.unreachableError();
     const state = await session.fetchState();
     if (keyring.registry.isSharedKeyDisabled)
       return { isNew: false, keptCommands: [], confirmation: await session.confirm() };
