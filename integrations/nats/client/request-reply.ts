@@ -14,12 +14,17 @@ import {
 } from '@nats-io/transport-node';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import { proveResponse, verifyResponse } from './response-proof.ts';
+import { proveResponse, type Response, verifyResponse } from './response-proof.ts';
 
 /** Maximum chunk size: half of the NATS server's default maximum payload. */
 const CHUNK_BYTES = 500_000;
 /** Maximum size of a response after decompression. */
 const RESPONSE_BYTES_MAX = 64_000_000;
+/**
+ * How long to wait for another response after one that is not authentic. A revoked gateway may keep
+ * answering, and must not displace a valid one.
+ */
+const OTHER_GATEWAY_WAIT_MS = 2_000;
 /** Header that indicates that another chunk follows. */
 const MORE_HEADER = 'Greenwave-More';
 
@@ -68,38 +73,56 @@ interface RequestOptions {
 export const sendRequest = async (
   connection: NatsConnection,
   request: { readonly id: string },
-  { subject, limitMs, keys, requiresSignature }: RequestOptions,
+  options: RequestOptions,
 ): Promise<unknown> => {
-  const { bytes, head } = await requestChunks(connection, JSON.stringify(request), {
-    subject,
-    limitMs,
-  }).catch((error: Error) => {
-    if (error instanceof NoResponseError) throw error;
-    throw new NoResponseError(error.message, error instanceof errors.NoRespondersError);
+  const { subject, limitMs } = options;
+  let problem: string | undefined;
+  let timer: NodeJS.Timeout | undefined;
+  let abandon = () => {};
+  const abandoned = new Promise<undefined>((resolve) => {
+    abandon = () => resolve(undefined);
   });
-  const verdict = keys && verifyResponse(keys, { id: request.id, bytes }, head);
-  if (verdict && 'problem' in verdict)
-    throw new NoResponseError(`the response failed authentication: ${verdict.problem}`);
-  if (requiresSignature && verdict?.by !== 'gateway')
-    throw new NoResponseError('the response is not signed by a gateway');
-  return decodeResponse(bytes);
+  const receiveAuthentic = async () => {
+    const responses = await connection.requestMany(subject, JSON.stringify(request), {
+      strategy: 'timer',
+      maxWait: limitMs,
+    });
+    for await (const { bytes, head } of joinChunks(responses)) {
+      problem = findProblem({ id: request.id, bytes }, head, options);
+      if (problem === undefined) return bytes;
+      timer ??= setTimeout(abandon, OTHER_GATEWAY_WAIT_MS);
+    }
+    return undefined;
+  };
+  const bytes = await Promise.race([receiveAuthentic(), abandoned])
+    .catch((error: Error) => {
+      throw new NoResponseError(error.message, error instanceof errors.NoRespondersError);
+    })
+    .finally(() => clearTimeout(timer));
+  if (bytes) return decodeResponse(bytes);
+  throw new NoResponseError(problem ?? `no response within ${limitMs / 1000} s`);
 };
 
-const requestChunks = async (
-  connection: NatsConnection,
-  request: string,
-  { subject, limitMs }: Omit<RequestOptions, 'keys'>,
-): Promise<{ bytes: Uint8Array; head: MsgHdrs | undefined }> => {
-  const responses = await connection.requestMany(subject, request, {
-    strategy: 'timer',
-    maxWait: limitMs,
-  });
-  const chunks: Uint8Array[] = [];
-  for await (const { data, headers: head } of responses) {
+async function* joinChunks(messages: AsyncIterable<Msg>) {
+  let chunks: Uint8Array[] = [];
+  for await (const { data, headers: head } of messages) {
     chunks.push(data);
-    if (!head?.has(MORE_HEADER)) return { bytes: Buffer.concat(chunks), head };
+    if (head?.has(MORE_HEADER)) continue;
+    yield { bytes: Buffer.concat(chunks), head };
+    chunks = [];
   }
-  throw new NoResponseError(`no response within ${limitMs / 1000} s`);
+}
+
+const findProblem = (
+  response: Response,
+  head: MsgHdrs | undefined,
+  { keys, requiresSignature }: RequestOptions,
+): string | undefined => {
+  if (!keys) return undefined;
+  const verdict = verifyResponse(keys, response, head);
+  if ('problem' in verdict) return `the response failed authentication: ${verdict.problem}`;
+  const isEnough = verdict.by === 'gateway' || !requiresSignature;
+  return isEnough ? undefined : 'the response is not signed by a gateway';
 };
 
 const decodeResponse = async (bytes: Uint8Array): Promise<unknown> => {

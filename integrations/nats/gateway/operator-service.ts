@@ -66,9 +66,6 @@ const WRONG_ROLE_WARNING =
   "WARNING: this is not the key of a gateway, so remote commands refuse the gateway's responses " +
   'and nodes its forecasts: create one with greenwave key add --gateway';
 
-const canSignResponses = (keys: Keyring | undefined): boolean =>
-  (keys?.holder?.role ?? 'gateway') === 'gateway';
-
 /**
  * Validates only the fields that all queries and operator commands share, so that requests from
  * future versions also pass this check.
@@ -135,7 +132,7 @@ export class OperatorService {
   /** Starts serving requests. Called once the district has been discovered. */
   open(observer: Observer): void {
     const { district, acceptsUnsignedOrders, keys, log } = this.#options;
-    if (!canSignResponses(keys)) log(WRONG_ROLE_WARNING);
+    if (keys?.holder && keys.holder.role !== 'gateway') log(WRONG_ROLE_WARNING);
     const { ask, order } = subjectsOf(toSubjectToken(district));
     this.#serve(ask, checks.question, async (query) => {
       const reply = await this.#handleQuery(query, observer);
@@ -190,7 +187,7 @@ export class OperatorService {
       case 'gateway': {
         const objection = orders && this.#authoriser.findObjection(orders === 'signed');
         const { gateway, keys } = this.#options;
-        if (objection !== undefined || !canSignResponses(keys)) await sleep(OBJECTION_DELAY_MS);
+        if (objection !== undefined) await sleep(OBJECTION_DELAY_MS);
         const revocations = keys?.holder && keys.registry.records.filter(isRevocation);
         return {
           gateway,

@@ -3,7 +3,7 @@
  * is authenticated by the district, or an error.
  */
 import { randomBytes } from 'node:crypto';
-import { connect, type NatsConnection } from '@nats-io/transport-node';
+import { connect, type Msg, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { sendRequest, sendResponse } from '../../../integrations/nats/client/request-reply.ts';
 import { keyring } from '../../transport/keys.ts';
@@ -51,6 +51,15 @@ describe.skipIf(!isAvailable)('a response', () => {
     const subject = name.replaceAll(' ', '-');
     serve(subject, {}, responderKeys, id);
     await expect(requestOn(subject)).rejects.toThrow('the response failed authentication');
+  });
+
+  test('is accepted after one that is not authentic', async () => {
+    const respondTwice = async (message: Msg) => {
+      await sendResponse(message, { from: 'forger' }, { ...request, keys: keyring(2) });
+      await sendResponse(message, { from: 'gateway' }, { ...request, keys });
+    };
+    connection.subscribe('two', { callback: (_, message) => void respondTwice(message) });
+    expect(await requestOn('two')).toEqual({ from: 'gateway' });
   });
 
   test('is not awaited if the subject has no responders', async () => {
