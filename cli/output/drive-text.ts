@@ -109,6 +109,7 @@ export const formatDriveOutcome = (
     `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not ` +
       `depart; ${outcome.co2Kg.toFixed(0)} kg of CO2 according to ${outcome.sumo}`,
     ...formatVehicleAccount(outcome),
+    ...formatEndToEnd(outcome),
     ...(outcome.people > 0
       ? [
           `${outcome.people} pedestrians, mean delay ` +
@@ -142,6 +143,15 @@ export const formatDriveOutcome = (
       `${s(outcome.sumoS)} s in SUMO; ${outcome.memoryMB.toFixed(0)} MB`,
   ].join('\n');
 };
+
+const formatEndToEnd = ({ endToEnd }: DriveOutcome): string[] =>
+  endToEnd
+    ? [
+        `from end to end (signals ${endToEnd.lights[0]} to ${endToEnd.lights.at(-1)}): ` +
+          `${pluralise(endToEnd.vehicles, 'trip')} of ${s(endToEnd.meanTripS)} s, ` +
+          `${endToEnd.meanStops.toFixed(2)} stops per trip`,
+      ]
+    : [];
 
 const formatPlanning = ({ planning }: DriveOutcome): string => {
   const { steps, wallPercent, medianMs, p99Ms, maxMs } = planning;

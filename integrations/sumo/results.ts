@@ -18,6 +18,7 @@ import { SumoError } from './error.ts';
 import { formatEdgeDataRequest, readIntersectionDelays } from './intersection-delay.ts';
 import { type Affixes, convertToCsv, findOutput, isCsvOutput, nameOutput } from './output-files.ts';
 import type { SumoScenario } from './scenario.ts';
+import { createEndToEndMeter } from './summary/end-to-end.ts';
 import type { Discards, TripDetails } from './summary/output-figures.ts';
 import { accountForVehicles, type RunFigures } from './summary/run-figures.ts';
 import { parseSumoTime } from './time.ts';
@@ -129,9 +130,15 @@ export class Results {
    * Parses the results and copies them to the scenario's outputs. Call this after SUMO has exited.
    */
   async read(): Promise<RunFigures> {
-    const { values, fleet, state } = this.#scenario;
+    const { values, fleet, state, roads } = this.#scenario;
     const { measuredFromS } = this.#options;
-    const trips = createTripsReader({ fleet, measuredFromS, removals: listRemovals(values) });
+    const corridor = createEndToEndMeter(roads);
+    const trips = createTripsReader({
+      fleet,
+      measuredFromS,
+      removals: listRemovals(values),
+      onArrival: corridor.add,
+    });
     await this.#readAndCopy('trips', trips.write, (text) => filterTripinfo(text, values));
     if (optionOf(values, 'people')) {
       trips.nextFile();
@@ -147,6 +154,7 @@ export class Results {
     const statistics = await findOutput(this.#folder, OUTPUT_FILES.statistics);
     const text = await readFile(statistics.file, 'utf8');
     await this.#write('statistics', statistics, [text]);
+    const endToEnd = corridor.end();
     return {
       ...accountForVehicles({
         trips: trips.end(),
@@ -156,6 +164,7 @@ export class Results {
         endedBefore: (state?.endedVehicles ?? 0) + trips.details.warmUpVehicles,
       }),
       ...readStatistics(text),
+      ...(endToEnd && { endToEnd }),
       junctionCollisionsChecked: checksJunctionCollisions(this.#scenario),
       intersections: await this.#readIntersections(trips.details, discards.end()),
     };

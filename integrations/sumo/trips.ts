@@ -6,6 +6,7 @@
  */
 import { SumoError } from './error.ts';
 import { Fleet } from './fleet.ts';
+import type { CompletedTrip } from './summary/end-to-end.ts';
 import type {
   ClassSums,
   Statistics,
@@ -35,6 +36,8 @@ interface TripsOptions {
   readonly removals?: readonly string[];
   /** Trips that were due before this time are left out, unless they never began. */
   readonly measuredFromS?: number | undefined;
+  /** Called for each measured vehicle that has arrived. */
+  readonly onArrival?: ((trip: CompletedTrip) => void) | undefined;
 }
 
 type Attributes = Record<string, string | undefined>;
@@ -79,6 +82,7 @@ export const createTripsReader = ({
   fleet = new Fleet(),
   removals = [],
   measuredFromS = Number.NEGATIVE_INFINITY,
+  onArrival,
 }: TripsOptions = {}): TripsReader => {
   const details: TripDetails = {
     classes: new Map(),
@@ -133,7 +137,14 @@ export const createTripsReader = ({
     sums.tripS += attribute('duration');
     sums.waitingS += attribute('waitingTime');
     sums.stops += attribute('waitingCount');
-    if (attribute('arrival') >= 0 && !isRemoved) sums.arrived += 1;
+    if (attribute('arrival') < 0 || isRemoved) return;
+    sums.arrived += 1;
+    onArrival?.({
+      departEdge: edgeOf(attributes['departLane']),
+      arrivalEdge: edgeOf(attributes['arrivalLane']),
+      durationS: attribute('duration') + Math.max(0, attribute('departDelay')),
+      stops: attribute('waitingCount'),
+    });
   };
   let reader = createReader(readElement);
   const mean = (sum: number, count: number) => (count > 0 ? sum / count : 0);
@@ -163,13 +174,15 @@ export const createTripsReader = ({
   };
 };
 
+const edgeOf = (lane = ''): string => lane.replace(/_\d+$/, '');
+
 const addEntryDelay = (
   { entryDelaysS, undepartedS }: TripDetails,
   attributes: Attributes,
 ): void => {
-  const { id = '', departLane = '' } = attributes;
+  const { id = '', departLane } = attributes;
   const delayS = Math.max(0, parseNumber(attributes, 'departDelay'));
-  const edge = departLane.replace(/_\d+$/, '');
+  const edge = edgeOf(departLane);
   if (parseNumber(attributes, 'depart') < 0) undepartedS.set(id, delayS);
   else entryDelaysS.set(edge, (entryDelaysS.get(edge) ?? 0) + delayS);
 };

@@ -30,6 +30,9 @@ export interface StudyMean extends ConfigurationName {
   readonly changeMarginPercent?: number;
   /** The mean delay of each vehicle class. */
   readonly classDelaysS: Readonly<Record<string, number>>;
+  readonly meanStops: number;
+  /** The trips along the whole corridor, over the seeds that have any. */
+  readonly endToEnd?: { readonly meanTripS: number; readonly meanStops: number };
   readonly meanPeopleDelayS?: number;
   readonly fallbackPercent?: number;
   readonly co2Kg: number;
@@ -71,6 +74,7 @@ const summariseGroup = (rows: readonly [StudyRow, ...StudyRow[]]): StudyMean => 
   const { n, mean, margin } = estimateMean(delays);
   const max = (select: (row: StudyRow) => number) => Math.max(...rows.map(select));
   const peopleDelays = rows.flatMap((row) => (row.people > 0 ? row.meanPeopleDelayS : []));
+  const corridors = rows.flatMap(({ endToEnd }) => endToEnd ?? []);
   const fallbacks = rows.flatMap(({ fallbackPercent }) => fallbackPercent ?? []);
   return {
     scenario,
@@ -82,6 +86,13 @@ const summariseGroup = (rows: readonly [StudyRow, ...StudyRow[]]): StudyMean => 
     leastS: Math.min(...delays),
     mostS: Math.max(...delays),
     classDelaysS: averageClasses(rows),
+    meanStops: computeMean(rows.map(({ meanStops }) => meanStops)),
+    ...(corridors.length > 0 && {
+      endToEnd: {
+        meanTripS: computeMean(corridors.map(({ meanTripS }) => meanTripS)),
+        meanStops: computeMean(corridors.map(({ meanStops }) => meanStops)),
+      },
+    }),
     ...(peopleDelays.length > 0 && { meanPeopleDelayS: computeMean(peopleDelays) }),
     ...(fallbacks.length > 0 && { fallbackPercent: computeMean(fallbacks) }),
     co2Kg: computeMean(rows.map(({ co2Kg }) => co2Kg)),

@@ -5,6 +5,7 @@ const BREAKDOWNS = new Set(['classes', 'intersections', 'approaches']);
 
 const roundField = (key: string, value: unknown): unknown => {
   if (BREAKDOWNS.has(key) && Array.isArray(value)) return value.map(roundNumbers);
+  if (key === 'endToEnd' && typeof value === 'object' && value) return roundNumbers(value);
   return typeof value === 'number' ? Math.round(value * 100) / 100 : value;
 };
 

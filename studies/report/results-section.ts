@@ -75,7 +75,32 @@ export const renderResults = (pair: Pair): Markup => {
   );
   return html`${table(['Whole network', ...HEADINGS], rows)}
 <p class="note">${describeSafety(pair)}</p>
+${renderEndToEnd(pair)}
 ${classes.length > 1 && table(['Delay (s) by class (vehicles)', ...HEADINGS], classRows)}`;
+};
+
+const END_TO_END_MEASURES: readonly Measure[] = [
+  { name: 'Travel time (s)', figure: (run) => run.endToEnd?.meanTripS },
+  { name: 'Stops per trip', figure: (run) => run.endToEnd?.meanStops, digits: 2 },
+  {
+    name: 'Completed trips',
+    figure: (run) => run.endToEnd?.vehicles,
+    digits: 0,
+    isMoreBetter: true,
+  },
+];
+
+const renderEndToEnd = (pair: Pair): Content => {
+  const rows = END_TO_END_MEASURES.flatMap((measure) => {
+    const comparison = compare(pair, measure.figure);
+    return comparison ? [renderRow(measure.name, comparison, measure)] : [];
+  });
+  const lights = pair.after.runs.find(({ endToEnd }) => endToEnd)?.endToEnd?.lights ?? [];
+  return (
+    rows.length > 0 &&
+    html`${table(['Corridor, from end to end', ...HEADINGS], rows)}
+<p class="note">Completed trips in both directions along the street through signals ${lights.join(', ')}, including the wait to enter the network.</p>`
+  );
 };
 
 /** Compares the delay of each vehicle class. */

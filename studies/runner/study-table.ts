@@ -29,6 +29,11 @@ const COLUMNS: readonly Column[] = [
         ? undefined
         : withMargin(withSign(changePercent), changeMarginPercent),
   },
+  {
+    head: 'end to end (s, stops)',
+    format: ({ endToEnd }) =>
+      endToEnd && `${endToEnd.meanTripS.toFixed(1)}, ${endToEnd.meanStops.toFixed(2)}`,
+  },
   ...['bus', 'tram', 'emergency'].map(createClassColumn),
   { head: 'pedestrians (s)', format: ({ meanPeopleDelayS }) => meanPeopleDelayS?.toFixed(1) },
   { head: 'fallback (%)', format: ({ fallbackPercent }) => fallbackPercent?.toFixed(0) },

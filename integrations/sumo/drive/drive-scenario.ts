@@ -6,6 +6,7 @@ import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { asOperatorError } from '../operator-errors.ts';
+import type { EndToEnd } from '../summary/end-to-end.ts';
 import type { IntersectionDelay } from '../summary/output-figures.ts';
 import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
@@ -47,6 +48,8 @@ export interface DriveResult extends RequestOutcome {
   readonly classes: readonly ClassDelay[];
   /** The delay and the queues at each traffic light and its approaches. */
   readonly intersections: readonly IntersectionDelay[];
+  /** The trips along the whole street that passes the most traffic lights, if there were any. */
+  readonly endToEnd?: EndToEnd;
   /** People in vehicles. Only set if the scenario has a `personNumber` or persons who ride. */
   readonly occupants?: { readonly count: number; readonly meanDelayS: number };
   readonly pedestrians: {
@@ -155,6 +158,7 @@ const toDriveResult = (
   },
   classes: outcome.classes,
   intersections: outcome.intersections,
+  ...(outcome.endToEnd && { endToEnd: outcome.endToEnd }),
   ...(outcome.occupants !== undefined && {
     occupants: { count: outcome.occupants, meanDelayS: outcome.meanOccupantDelayS ?? 0 },
   }),

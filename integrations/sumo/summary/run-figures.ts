@@ -3,6 +3,7 @@
  * loaded. A vehicle that congestion removes from the simulation counts as waiting until the end of
  * the run, like one that could not depart, so that no control gains by keeping traffic out.
  */
+import type { EndToEnd } from './end-to-end.ts';
 import type {
   Discards,
   IntersectionDelay,
@@ -42,6 +43,8 @@ export interface RunFigures extends Trips, Statistics, VehicleAccount {
   /** People in vehicles. Present if the scenario has a `personNumber` or persons who ride. */
   readonly occupants?: number;
   readonly meanOccupantDelayS?: number;
+  /** Present if vehicles travelled the street that passes the most traffic lights. */
+  readonly endToEnd?: EndToEnd;
   /** False if `collisions` omits collisions inside junctions, as it does by default in SUMO. */
   readonly junctionCollisionsChecked: boolean;
   /** Empty unless the breakdown by intersection was requested. */
