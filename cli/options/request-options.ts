@@ -10,6 +10,7 @@ export interface RequestArguments {
   readonly priority?: true;
   readonly preemption?: true;
   readonly weigh?: Weighing;
+  readonly pedestrianPriority?: true;
 }
 
 const parseTimeout = durationInRange(CONTROLLER_TIMEOUT_S.min, CONTROLLER_TIMEOUT_S.max, 's');
@@ -29,6 +30,10 @@ export const requestOptions = (): Option[] => [
     '--weigh <unit>',
     'whose delay adaptive control minimises; occupants are known only with --detection vehicles (default: vehicles)',
   ).choices(WEIGHINGS),
+  new Option(
+    '--pedestrian-priority',
+    'serve pedestrians sooner and rest in walk, at a cost to vehicles',
+  ),
 ];
 
 export const toRequestOptions = (options: RequestArguments) => ({
@@ -37,6 +42,7 @@ export const toRequestOptions = (options: RequestArguments) => ({
   usePriority: options.priority,
   usePreemption: options.preemption,
   weigh: options.weigh,
+  usePedestrianPriority: options.pedestrianPriority,
 });
 
 /** Returns the settings that were given, in the form that is printed with the results. */
@@ -45,9 +51,11 @@ export const summariseRequestSettings = ({
   priority,
   preemption,
   weigh,
+  pedestrianPriority,
 }: RequestArguments) => ({
   ...(controller !== undefined && { controllerCommand: controller }),
   ...(priority && { priority }),
   ...(preemption && { preemption }),
   ...(weigh !== undefined && { weigh }),
+  ...(pedestrianPriority && { pedestrianPriority }),
 });

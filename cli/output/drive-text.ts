@@ -98,7 +98,9 @@ export const formatDriveOutcome = (
   const { control, sense, seed, amberS, redClearanceS, minGreenS } = settings;
   const forecastNote = settings.forecasts ? '' : ', without forecasts from neighbours';
   const controlName = settings.controllerCommand ? 'own controller' : control;
-  const weighing = settings.weigh === 'people' ? ', weighing people' : '';
+  const weighing =
+    (settings.weigh === 'people' ? ', weighing people' : '') +
+    (settings.pedestrianPriority ? ', pedestrian priority' : '');
   return [
     `${controlName}${weighing}, sensing ${sense}, seed ${seed}${forecastNote}: amber ${formatTimeSetting(amberS)}, red ` +
       `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}` +

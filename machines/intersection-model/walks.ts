@@ -6,6 +6,7 @@
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { restsInWalk } from '../../protocol/district/signal-rules.ts';
 import {
   type GreenTimes,
   hasGreenAfter,
@@ -57,7 +58,7 @@ export const endWalksAtMinimum = (
 ): GreenTimes =>
   hasVehicleGreen(intersection, stage)
     ? scheduleWalkEnds(intersection, times, ({ group, flashingMs }) =>
-        group.restInWalk ? undefined : atMs + flashingMs,
+        restsInWalk(intersection, group) ? undefined : atMs + flashingMs,
       )
     : times;
 

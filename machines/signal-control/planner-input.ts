@@ -15,6 +15,7 @@ import { NOT_SERVED, PERMISSIVE, type StageTable } from './stage-table.ts';
 import {
   type TransitArrival,
   type WeightedLane,
+  weighCall,
   weighLane,
   weighVehicles,
 } from './vehicle-weights.ts';
@@ -124,7 +125,7 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
   );
   const rows: WeightedLane[] = [
     ...weighVehicles(intersection, expected.lanes, transit),
-    ...walks.map((group) => ({ lane: '', vehicles: [{ groups: [group], etaS: 0, waitedS: 0 }] })),
+    ...walks.map((group) => weighCall(intersection, group)),
   ];
   const firsts = rows.flatMap((row) => {
     const headwaysS = computeHeadwaysS(table, intersection, row);

@@ -11,7 +11,6 @@
  * signal green for long.
  */
 
-import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import {
@@ -31,6 +30,7 @@ import {
 } from './actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
 import { GREEN_DELAY_MS_MAX } from './clearance-hold.ts';
+import { addFreeWalks, findRestingWalks, listWalkCalls } from './free-walks.ts';
 import type { TrafficView } from './planner-input.ts';
 import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import {
@@ -190,6 +190,8 @@ const followPlan = ({ state, current, atMs, nextAtMs }: Update): DueChange | nul
 const followTraffic = (update: Update): DueChange | null => {
   const { state, view } = update;
   if (!canEndSoon(update)) return null;
+  const walking = state.sensorMode === 'adaptive' && findRestingWalks(view);
+  if (walking) return timeChange(update, walking, []);
   const { own, hasOtherDemand } = findWaitingCrossings(update);
   const isOverdue = own.some((group) => view.expected.overdue[0] === group);
   const chosen = isOverdue
@@ -197,7 +199,7 @@ const followTraffic = (update: Update): DueChange | null => {
     : state.sensorMode === 'adaptive'
       ? chooseAdaptiveStage(withHistory(update), update.atMs - update.current.fromMs)
       : chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
-  if (chosen) return timeChange(update, withoutUncalled(state, chosen), state.walks);
+  if (chosen) return timeChosenChange(update, chosen);
   // A crossing of the current stage gets another walk if nobody else is waiting (pedestrian
   // recycle).
   if (own.length === 0 || (hasOtherDemand && !isOverdue)) return null;
@@ -231,14 +233,11 @@ const configuredStageOf = ({ state: { intersection }, current }: Update): Stage 
 
 /** Finds the groups of the current stage that are red although they have a call. */
 const findWaitingCrossings = (update: Update) => {
-  const { state, view, current, atMs } = update;
+  const { view, current, atMs } = update;
   const { lanes, overdue } = view.expected;
-  const detected = lanes.flatMap(({ lane, vehicles }) =>
-    lane.startsWith(CROSSING_SENSOR_PREFIX) ? vehicles.flatMap(({ groups }) => groups) : [],
-  );
   const isRed = (group: string) => !hasGreenAfter(current.times, group, atMs);
   const stage = greenGroupsOf(configuredStageOf(update));
-  const calls = [...state.walks, ...detected, ...overdue].filter(isRed);
+  const calls = [...listWalkCalls(view), ...overdue].filter(isRed);
   const isElsewhere = (group: string) => !stage.includes(group);
   return {
     own: stage.filter((group) => calls.includes(group)),
@@ -267,6 +266,15 @@ const timeChange = (
   const startOf = ({ times }: StartedGreen) => lastGreenOf(times, urgent ?? '')?.fromMs ?? 0;
   if (later.fromMs <= next.fromMs && startOf(later) <= startOf(next)) return null;
   return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };
+};
+
+/** Times the change to a configured stage, with the walks that it gets. */
+const timeChosenChange = (update: Update, chosen: Stage): DueChange | null => {
+  const { state, view } = update;
+  const called = withoutUncalled(state, chosen);
+  if (!called || state.sensorMode !== 'adaptive') return timeChange(update, called, state.walks);
+  const { stage, calls } = addFreeWalks(view, called);
+  return timeChange(update, stage, calls);
 };
 
 /** Returns the time by which a decision would make the controller miss the waiting limit. */

@@ -7,6 +7,7 @@
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { restsInWalk } from '../../protocol/district/signal-rules.ts';
 import {
   createGreenTimes,
   type GreenTimes,
@@ -65,7 +66,12 @@ export class StageTable {
     );
     this.choices = findNonDominatedStages(
       this.serves,
-      stages.map((one) => [minGreenMs(intersection, one), longestChangeMs(intersection, one)]),
+      // With pedestrian priority, no stage leaves out its walks to be shorter.
+      stages.map((one) =>
+        intersection.pedestrianPriority
+          ? []
+          : [minGreenMs(intersection, one), longestChangeMs(intersection, one)],
+      ),
     );
     this.#intergreensS = [...timingTableOf(intersection).groups.values()].map((timing) =>
       stages.map((stage) => computeIntergreenS(intersection, timing, stage)),
@@ -102,7 +108,7 @@ export class StageTable {
     const hasEnded = (id: string) =>
       !lampIn(to, id) &&
       hasVehicleGreen(intersection, from) &&
-      crossings.some((one) => one.id === id && !one.restInWalk);
+      crossings.some((one) => one.id === id && !restsInWalk(intersection, one));
     const lit = createGreenTimes(intersection, withoutGroups(from, hasEnded), LONG_AGO_S * 1000);
     const keepsFiledTraps = isFiledChange(intersection, from, to);
     const { times, startMs, ending } = transition(intersection, lit, to, {

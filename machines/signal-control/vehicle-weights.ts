@@ -8,9 +8,11 @@
  * Rejected alternative: shortening and extending greens as under a plan. Adaptive greens have no
  * spare time to give, and the stages would have to run in their fixed order.
  */
+import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import {
   DISCHARGE_WEIGHT,
+  PEDESTRIAN_WEIGHT,
   PRIORITY_WEIGHT,
   STORAGE_WEIGHT,
   TRANSIT_ETA_S_MIN,
@@ -33,11 +35,36 @@ export interface WeightedLane extends Omit<Lane, 'vehicles'> {
 
 /** Returns the lanes with the weight of each vehicle, including the transit vehicles. */
 export const weighVehicles = (
-  { weigh }: Intersection,
+  { weigh, pedestrianPriority }: Intersection,
   lanes: readonly Lane[],
   transit: readonly TransitArrival[] = [],
-): readonly WeightedLane[] =>
-  transit.reduce(insertTransitVehicle, weigh === 'people' ? lanes.map(weighOccupants) : lanes);
+): readonly WeightedLane[] => {
+  const counted = weigh === 'people' ? lanes.map(weighOccupants) : lanes;
+  const favoured = pedestrianPriority ? counted.map(favourPedestrians) : counted;
+  return transit.reduce(insertTransitVehicle, favoured);
+};
+
+/** Represents the call of a signal group as a lane with one vehicle. */
+export const weighCall = (
+  { groups, pedestrianPriority }: Intersection,
+  group: string,
+): WeightedLane => {
+  const isFavoured =
+    pedestrianPriority && groups.some(({ id, kind }) => id === group && kind === 'pedestrian');
+  const weight = isFavoured ? PEDESTRIAN_WEIGHT : 1;
+  return { lane: '', vehicles: [{ groups: [group], etaS: 0, waitedS: 0, weight }] };
+};
+
+const favourPedestrians = (row: WeightedLane): WeightedLane =>
+  row.lane.startsWith(CROSSING_SENSOR_PREFIX)
+    ? {
+        ...row,
+        vehicles: row.vehicles.map((one) => ({
+          ...one,
+          weight: PEDESTRIAN_WEIGHT * (one.weight ?? 1),
+        })),
+      }
+    : row;
 
 /** Returns the factor for the weights of all vehicles on a lane. */
 export const weighLane = ({

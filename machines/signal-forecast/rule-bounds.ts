@@ -5,6 +5,7 @@
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import { restsInWalk } from '../../protocol/district/signal-rules.ts';
 import { lampIn, openGreenOf } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
@@ -131,7 +132,7 @@ const canRestInWalk = (intersection: Intersection, { id, group }: GroupTiming): 
   const roads = intersection.groups.filter(({ kind, onCall }) => kind !== 'pedestrian' && !onCall);
   const isExclusive = (stage: Stage) => !roads.some((road) => lampIn(stage, road.id));
   return (
-    group.restInWalk === true ||
+    restsInWalk(intersection, group) ||
     allStagesOf(intersection).some((stage) => lampIn(stage, id) && isExclusive(stage))
   );
 };

@@ -112,6 +112,7 @@ const INTERSECTION_FIELDS: {
   control: other,
   forecasts: other,
   weigh: other,
+  pedestrianPriority: other,
   stages: other,
   adaptiveStages: other,
   programs: other,

@@ -11,6 +11,7 @@
 import { usesFlashFeatures } from '../cabinet/driver-features.ts';
 import { hasSameNodes } from '../change/wiring.ts';
 import { stageSecondsMin } from '../district/check-intersection.ts';
+import type { Intersection } from '../district/district.ts';
 import type { Plan } from '../district/plan.ts';
 import { nodesOf } from '../district/queries.ts';
 import type { Command, Entry, Member, State } from './log-commands.ts';
@@ -89,10 +90,14 @@ const findDescriptionFeatures = ({ intersection }: Pick<Member, 'intersection'>)
   if (intersection?.groups.some((one) => one.head === 'fiveSection' || one.permissiveAmberS))
     features.push('turnHeads');
   if (intersection?.stageAfterFlash !== undefined) features.push('stageAfterFlash');
-  if (intersection?.groups.some((one) => one.assumedMaxGreenS !== undefined))
-    features.push('adaptiveSettings');
+  if (intersection && usesAdaptiveSettings(intersection)) features.push('adaptiveSettings');
   return features;
 };
+
+const usesAdaptiveSettings = (intersection: Intersection): boolean =>
+  [intersection.pedestrianPriority, ...intersection.groups.map((one) => one.assumedMaxGreenS)].some(
+    (value) => value !== undefined,
+  );
 
 const changesNodes = ({ intersection: to }: Member, members: readonly Member[]): boolean =>
   members.some(({ intersection: from }) => to && from?.id === to.id && !hasSameNodes(from, to));

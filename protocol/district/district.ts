@@ -497,6 +497,12 @@ export const intersectionSchema = Type.Object(
           'Whose delay adaptive control minimises. With `people`, a vehicle counts once for each of the `occupants` in its sensor reading, and a crossing once for each waiting pedestrian. Default: `vehicles`.',
       }),
     ),
+    pedestrianPriority: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, adaptive control gives waiting pedestrians more weight than vehicles, and crossings rest in walk by default under adaptive and actuated control. Default: false.',
+      }),
+    ),
     stages: Type.Array(stageSchema, { minItems: 1, maxItems: STAGES_MAX }),
     adaptiveStages: Type.Optional(
       Type.Array(stageSchema, {

@@ -21,6 +21,12 @@ export const hasPair = (pairs: readonly GroupPair[], first: string, second: stri
 export const statedMaxGreenS = ({ maxGreenS, assumedMaxGreenS }: Group): number | undefined =>
   maxGreenS === assumedMaxGreenS ? undefined : maxGreenS;
 
+/** True if a crossing's walk lasts until its stage ends, where sensors decide that end. */
+export const restsInWalk = (
+  { pedestrianPriority }: Pick<Intersection, 'pedestrianPriority'>,
+  { restInWalk }: Group,
+): boolean => restInWalk ?? pedestrianPriority ?? false;
+
 /** Returns the entry of the intergreen matrix, or undefined if the file states none. */
 export const statedIntergreenS = (
   { intergreensS = {} }: Pick<Intersection, 'intergreensS'>,

@@ -57,6 +57,7 @@ export const describeControl = (
     Priority: [
       options.usePriority && 'Buses and trams',
       options.usePreemption && 'Emergency vehicles',
+      options.usePedestrianPriority && 'Pedestrians',
     ]
       .filter(Boolean)
       .join('; '),

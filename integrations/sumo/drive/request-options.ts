@@ -34,6 +34,8 @@ export interface RequestOptions {
   readonly usePreemption?: boolean | undefined;
   /** Whose delay adaptive control minimises. Default: as in the district, normally `'vehicles'`. */
   readonly weigh?: Weighing | undefined;
+  /** Whether all intersections give pedestrians priority. Default: as in the district. */
+  readonly usePedestrianPriority?: boolean | undefined;
 }
 
 type Options = RequestOptions & { readonly control?: DriveControl | undefined };
@@ -67,11 +69,21 @@ export const withNodeControl = <O extends Options>({
   control: control === 'max-pressure' || rest.controller !== undefined ? 'adaptive' : control,
 });
 
-/** Applies `weigh` to every intersection. */
-export const withWeighing = (district: District, { weigh }: RequestOptions): District =>
-  weigh === undefined
-    ? district
-    : { ...district, intersections: district.intersections.map((one) => ({ ...one, weigh })) };
+/** Applies `weigh` and pedestrian priority to every intersection. */
+export const withWeighing = (
+  district: District,
+  { weigh, usePedestrianPriority }: RequestOptions,
+): District => {
+  if (weigh === undefined && !usePedestrianPriority) return district;
+  const fields = {
+    ...(weigh && { weigh }),
+    ...(usePedestrianPriority && { pedestrianPriority: true }),
+  };
+  return {
+    ...district,
+    intersections: district.intersections.map((one) => ({ ...one, ...fields })),
+  };
+};
 
 export const toRequestSetup = (options: Options): RequestSetup => {
   const { usePriority: priority = false, usePreemption: preemption = false } = options;
