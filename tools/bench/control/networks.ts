@@ -1,0 +1,78 @@
+/**
+ * The networks on which adaptive control is judged, and their scenario files. The list was fixed
+ * before any tuning on corridors. Run a held-out network only for a published table.
+ */
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
+import { generateScenario } from '../../../studies/benchmark/random-scenario.ts';
+import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
+
+export type Network = {
+  readonly name: string;
+  readonly isHeldOut?: true;
+  /** The number of seeds, if rare jams need more than the default. */
+  readonly seeds?: number;
+} & (
+  | { readonly kind: 'corridor'; readonly signals: readonly number[] }
+  | { readonly kind: 'network' | 'town' }
+);
+
+const TEMPE = 'field/tempe/UTDF.csv';
+const TOWN_SEED = 'evaluation 2026-12-28';
+
+export const NETWORKS: readonly Network[] = [
+  { kind: 'corridor', name: 'tempe-university', signals: [25, 38, 39, 40, 41] },
+  { kind: 'corridor', name: 'tempe-elliot', signals: [213, 215, 216, 219] },
+  { kind: 'corridor', name: 'tempe-baseline', signals: [159, 160, 162], isHeldOut: true },
+  { kind: 'corridor', name: 'tempe-priest', signals: [105, 109, 104], isHeldOut: true },
+  { kind: 'network', name: 'cologne1' },
+  { kind: 'network', name: 'ingolstadt1' },
+  { kind: 'network', name: 'cologne3', seeds: 20 },
+  { kind: 'network', name: 'cologne8' },
+  { kind: 'network', name: 'ingolstadt7' },
+  { kind: 'network', name: 'grid4x4' },
+  { kind: 'network', name: 'arterial4x4' },
+  { kind: 'network', name: 'pasubio' },
+  { kind: 'network', name: 'hamburg' },
+  { kind: 'network', name: 'acosta' },
+  { kind: 'network', name: 'doerpfeld' },
+  { kind: 'town', name: 'town-01' },
+  { kind: 'town', name: 'town-02', isHeldOut: true },
+  { kind: 'town', name: 'town-03', isHeldOut: true },
+];
+
+/** A collision is only counted, because a teleport after it would look like a jam. */
+const COLLISION_OPTIONS =
+  '<collision.check-junctions value="true"/><collision.action value="warn"/>';
+
+/** Writes the scenario of a network below `work`, and returns the path of its configuration. */
+export const prepareScenario = async (
+  network: Network,
+  folders: { readonly data: string; readonly work: string },
+): Promise<string> => {
+  const source = await writeFiles(network, folders);
+  const file = join(dirname(source), 'checked.sumocfg');
+  const text = await readFile(source, 'utf8');
+  await writeFile(file, text.replace(/<\/\w*configuration>/i, `${COLLISION_OPTIONS}$&`));
+  return file;
+};
+
+const writeFiles = async (
+  network: Network,
+  { data, work }: { readonly data: string; readonly work: string },
+): Promise<string> => {
+  const { name } = network;
+  const folder = join(work, name);
+  await mkdir(folder, { recursive: true });
+  if (network.kind === 'corridor') {
+    const signals = network.signals.map(String);
+    const { tables, ids } = await readSynchroInput(join(data, TEMPE), { signals });
+    return writeScenario(folder, await buildScenario(tables, { ids, nema: true })).scenario;
+  }
+  if (network.kind === 'town') return generateScenario(folder, TOWN_SEED, name, 'joined');
+  const source = join(data, 'scenarios', name);
+  for (const file of await readdir(source))
+    await writeFile(join(folder, file), await readFile(join(source, file)));
+  return join(folder, `${name}.sumocfg`);
+};
