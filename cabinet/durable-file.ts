@@ -7,9 +7,11 @@
  */
 import {
   closeSync,
+  existsSync,
   fchmodSync,
   fchownSync,
   fsyncSync,
+  linkSync,
   openSync,
   renameSync,
   rmSync,
@@ -60,9 +62,21 @@ export interface PrivateFile {
   readonly owner?: { readonly uid: number; readonly gid: number };
 }
 
-/** Creates a file that only its owner can read. Throws if it exists. */
+/**
+ * Creates a file that only its owner can read. Throws if it exists. The file is a hard link to a
+ * complete draft, so an interruption never leaves an empty one.
+ */
 export const createPrivateFileSync = (content: PrivateFile): void => {
-  writeNewFileSync(content);
+  const draft = `${content.file}.${process.pid}.new`;
+  try {
+    writeNewFileSync({ ...content, file: draft });
+    linkSync(draft, content.file);
+  } catch {
+    // FAT has no hard links. Any other cause fails again, with an error that names the file.
+    writeNewFileSync(content);
+  } finally {
+    if (existsSync(draft)) rmSync(draft);
+  }
   syncDirectorySync(dirname(content.file));
 };
 

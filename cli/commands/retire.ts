@@ -2,12 +2,15 @@
 
 import { Option } from 'commander';
 import type { Emitted } from '../../protocol/cluster/event.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import {
   assertAdministrator,
+  listRetiredKeys,
   revokeBoards,
 } from '../../runtime/keys/administration/administration.ts';
 import { KeyReports, KeySession } from '../../runtime/keys/administration/key-session.ts';
+import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { type JoinOptions, withObserver } from '../../runtime/operator/observer.ts';
 import { OrderReports } from '../../runtime/operator/order-reports.ts';
@@ -35,6 +38,16 @@ interface Options extends JoinOptions {
   readonly dryRun?: true;
   readonly json?: true;
 }
+
+/** A retirement that was interrupted or pending has left the key of its board valid. */
+const warnOfRetiredKeys = (keyring: Keyring | undefined, state: State): void => {
+  for (const label of keyring ? listRetiredKeys(keyring, state) : []) {
+    process.stderr.write(
+      `warning: ${label} is a valid key of a retired node; unless it is the key of a replacement, ` +
+        `run greenwave key revoke ${label}\n`,
+    );
+  }
+};
 
 export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
   .argument('<ids>', 'node or intersection to remove, or several separated by commas')
@@ -87,6 +100,7 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
       district,
       joinOptions,
       async (client): Promise<RetirementReport> => {
+        warnOfRetiredKeys(keyring, client.state());
         const retirement = resolveRetirement(client.state(), ids.split(','), kind);
         const effect = previewRetirement(client.state(), retirement);
         if (dryRun) return effect;

@@ -3,7 +3,7 @@
  * state directory, and every step is a command that an operator would type.
  */
 import { mkdirSync, rmSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { type Process, Sandbox } from '../e2e/processes.ts';
 import { ownIntersections } from './districts.ts';
 import { Network } from './network.ts';
@@ -14,6 +14,7 @@ const HOSTS = [1, 2, 3, 4, 5];
 const OFFICE = 'office';
 const THIEF = 'thief';
 const WAIT_MS = 90_000;
+const SPREAD_MS_MAX = 5_000;
 const POLLING = { timeout: WAIT_MS, interval: 100 };
 
 describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their own keys', () => {
@@ -73,6 +74,22 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
   };
   const cabinets = (...hosts: number[]) =>
     hosts.flatMap((k) => ['node', 'driver'].map((kind) => ({ kind, name: `n${k}` })));
+  const listKeys = async () => (await administer('key list --wait 3')).json();
+  /** Checks who has stored the latest record, and that all nodes applied it within the limit. */
+  const expectConfirmed = async (running: number[], off: number[]) => {
+    await expect
+      .poll(listKeys, POLLING)
+      .toMatchObject({ confirmed: cabinets(...running), unconfirmed: cabinets(...off) });
+    const times = running.map((k) => {
+      const changes = (nodes.get(k)?.lines ?? []).flatMap((line) =>
+        line.kind === 'fact' && line.event.type === 'keys.changed'
+          ? { atMs: line.t, digest: line.event.status.digest }
+          : [],
+      );
+      return changes.find(({ digest }) => digest === changes.at(-1)?.digest)?.atMs ?? Number.NaN;
+    });
+    expect(Math.max(...times) - Math.min(...times)).toBeLessThan(SPREAD_MS_MAX);
+  };
 
   beforeAll(async () => {
     const hosts = [...HOSTS.map((k) => `n${k}`), OFFICE, THIEF];
@@ -85,8 +102,9 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     ])
       expect(await run(OFFICE, words)).toMatchObject({ code: 0 });
     await boot(HOSTS);
-    const countVoters = async () => (await administer('status --for 2')).json().groups[0]?.voters;
-    await expect.poll(countVoters, POLLING).toHaveLength(5);
+    await vi.waitFor(async () => {
+      expect((await administer('status --for 2')).json().groups[0].voters).toHaveLength(5);
+    }, POLLING);
     await cutPower([5]);
   });
   afterAll(async () => {
@@ -101,14 +119,12 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     const watcher = launch(THIEF, 'watch town.json --interface HERE --key-file laptop.key --json');
     await watcher.until('the first lines', () => watcher.lines.length > 0);
 
-    // The command waits five seconds for the confirmations.
-    const { code, json } = await administer('key revoke laptop');
+    const { code, json } = await administer('key revoke laptop --wait 2');
     expect({ code, ...json() }).toMatchObject({
       code: 1,
-      confirmed: cabinets(1, 2, 3, 4),
-      unconfirmed: cabinets(5),
       keptCommands: [{ text: expect.stringContaining('flash') }],
     });
+    await expectConfirmed([1, 2, 3, 4], [5]);
     for (const k of [1, 2, 3, 4]) {
       await expectAlarm(k, 'laptop');
       expect(await clear(k, 'laptop')).toMatch(/^[12] .*the key of laptop is revoked/s);
@@ -117,9 +133,10 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
   });
 
   test("a contractor's key expires without a command", async () => {
-    const permissions = '--commands acknowledge,clear,order --expires 12s';
+    await administer('key add --person week --commands clear --expires 7d --offline');
+    expect(await clear(1, 'week')).toMatch(/^0 /);
+    const permissions = '--commands clear,order --expires 1s --offline';
     const { json } = await administer(`key add --person crew ${permissions}`);
-    expect(await clear(1, 'crew')).toMatch(/^0 /);
     await expect.poll(Date.now, POLLING).toBeGreaterThan(json().keys[0].expiresMs);
     expect(await clear(1, 'crew')).toMatch(/^[12] .*the key of crew expired/s);
     expect(await administer('order x2 dark', 'crew')).toMatchObject({
@@ -129,8 +146,10 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
   });
 
   test('a missing board is locked out, even while it runs', async () => {
-    const { json } = await administer('key revoke n4');
-    expect(json()).toMatchObject({ confirmed: cabinets(1, 2, 3), unconfirmed: cabinets(5) });
+    expect((await administer('key revoke n4 --wait 2')).json().unconfirmed).toEqual(
+      expect.arrayContaining(cabinets(5)),
+    );
+    await expectConfirmed([1, 2, 3], [5]);
     for (const k of [1, 2, 3]) await expectAlarm(k, 'n4');
     await cutPower([4]);
   });
@@ -141,8 +160,9 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     await expect.poll(() => clear(1, 'laptop'), POLLING).toMatch(/the key of laptop is revoked/);
     await cutPower([1]);
     await boot([1, 2, 3, 5]);
-    const { json } = await administer('key list');
-    expect(json()).toMatchObject({ confirmed: cabinets(1, 2, 3, 5), unconfirmed: [] });
+    await expect
+      .poll(listKeys, POLLING)
+      .toMatchObject({ confirmed: cabinets(1, 2, 3, 5), unconfirmed: [] });
     expect(await clear(5, 'laptop')).toMatch(/the key of laptop is revoked/);
     expect(
       await run(THIEF, 'key list town.json --interface HERE --key-file laptop.key --wait 2'),
@@ -157,8 +177,8 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     expect({ code, ...json().keys }).toMatchObject({
       code: 0,
       revoked: [expect.stringMatching(/^n3@/)],
-      unconfirmed: [],
     });
+    await expectConfirmed([1, 2, 5], []);
     await cutPower([3]);
     rmSync(sandbox.path('n3'), { recursive: true });
     const since = nodes.get(1)?.lines.length;

@@ -1,4 +1,5 @@
 /** Implements the commands that create, list and revoke the keys of holders. */
+import { listRetirableNodes } from '../../../machines/replicated-state/roster.ts';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
@@ -204,6 +205,15 @@ export const addRecord = ({ registry }: Keyring, record: string): void => {
   registry.add([record]);
   if (registry.records.some(({ text }) => text === record)) return;
   throw new OperatorError('the district has too many key records, and nothing was changed');
+};
+
+/** Returns the labels of the valid keys of nodes that are retired and have not joined again. */
+export const listRetiredKeys = ({ registry }: Keyring, state: State): string[] => {
+  const current = listRetirableNodes(state);
+  const isRetired = (id: string) => state.retired?.some(({ node }) => node === id);
+  return listValidHolders(registry)
+    .filter(({ role, name }) => role === 'board' && isRetired(name) && !current.includes(name))
+    .map(labelOf);
 };
 
 export interface RetiredKeys extends Confirmation {
