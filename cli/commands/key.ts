@@ -64,7 +64,7 @@ Created admin.key: administrator admin@…`,
 
 // Commander gives `--json` to `key` itself, even if it follows a subcommand.
 keyCommand.hook('preSubcommand', (key, subcommand) => {
-  if (key.opts().json) subcommand.setOptionValue('json', true);
+  if (key.getOptionValue('json')) subcommand.setOptionValue('json', true);
 });
 
 for (const command of [
