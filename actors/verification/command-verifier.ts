@@ -270,8 +270,7 @@ export class CommandVerifier {
   #withoutRefused(state: State): State {
     const { intersection } = this.#cabinet;
     const others = (state.orders ?? []).filter((order) => order.intersection !== intersection);
-    const described = this.#descriptionVerdict;
-    const base = described && described.refused.length > 0 ? described.state : state;
+    const base = this.#descriptionVerdict?.state ?? state;
     return withOrders(base, [...others, ...this.#committedVerdict.orders]);
   }
 

@@ -10,7 +10,7 @@ import {
   keptDescriptionOf,
 } from '../../machines/replicated-state/merges.ts';
 import type { Command, Member, State, Voter } from '../../protocol/cluster/log-commands.ts';
-import { isRetired, isSameVoter } from '../../protocol/cluster/roster.ts';
+import { isRetired, isSameVoter, VACANT } from '../../protocol/cluster/roster.ts';
 import { canonicalJson, digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -103,7 +103,13 @@ export const verifyDescription = (
   const refused = isFalselyRetired ? (['retirement'] as const) : [];
   const binding = keptDescriptionOf(state, id, node) ?? findAssignment(state, node, id);
   // While files disagree, the cabinet shows no green under any description.
-  if (!binding || isUndecided(state, id)) return { state, entry: undefined, refused };
+  if (isUndecided(state, id)) return { state, entry: undefined, refused };
+  if (!binding) {
+    // Otherwise the node would go on with the description of a dispute that has disappeared.
+    const intersection = followed.description?.intersection;
+    const own = intersection ? [{ node: VACANT, store: VACANT, intersection, links: [] }] : [];
+    return { state: { ...state, members: [...state.members, ...own] }, entry: undefined, refused };
+  }
   const entry = admitDescription(binding, cabinet, followed, evidence);
   if (entry || !followed.description) return { state, entry, refused };
   return {
