@@ -11,6 +11,5 @@ export type { DriveResult } from './drive/drive-scenario.ts';
 export { driveScenario } from './drive/drive-scenario.ts';
 export type { SumoImportOptions } from './import/import-sumo.ts';
 export { importSumo } from './import/import-sumo.ts';
-export type { EndToEnd } from './summary/end-to-end.ts';
-export type { ApproachDelay, IntersectionDelay } from './summary/output-figures.ts';
+export type { ApproachDelay, EndToEnd, IntersectionDelay } from './summary/output-figures.ts';
 export type { ClassDelay, VehicleAccount } from './summary/run-figures.ts';

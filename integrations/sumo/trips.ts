@@ -6,9 +6,9 @@
  */
 import { SumoError } from './error.ts';
 import { Fleet } from './fleet.ts';
-import type { CompletedTrip } from './summary/end-to-end.ts';
 import type {
   ClassSums,
+  CompletedTrip,
   Statistics,
   TripDetails,
   Trips,

@@ -102,3 +102,20 @@ export interface IntersectionDelay {
   readonly meanDelayS: number;
   readonly approaches: readonly ApproachDelay[];
 }
+
+/** The completed trips from one end of a corridor to the other, in both directions. */
+export interface EndToEnd {
+  /** The ids of the corridor's traffic lights, in order. */
+  readonly lights: readonly string[];
+  readonly vehicles: number;
+  /** The mean trip duration, including the wait to enter the network. */
+  readonly meanTripS: number;
+  readonly meanStops: number;
+}
+
+export interface CompletedTrip {
+  readonly departEdge: string;
+  readonly arrivalEdge: string;
+  readonly durationS: number;
+  readonly stops: number;
+}

@@ -3,9 +3,9 @@
  * loaded. A vehicle that congestion removes from the simulation counts as waiting until the end of
  * the run, like one that could not depart, so that no control gains by keeping traffic out.
  */
-import type { EndToEnd } from './end-to-end.ts';
 import type {
   Discards,
+  EndToEnd,
   IntersectionDelay,
   Statistics,
   TripDetails,

@@ -1,11 +1,11 @@
 /** Trips along a corridor are recognised from the edges on which they depart and arrive. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createEndToEndMeter } from '../../../../integrations/sumo/summary/end-to-end.ts';
-import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
-import { createTripsReader } from '../../../../integrations/sumo/trips.ts';
+import { createEndToEndMeter } from '../../../integrations/sumo/end-to-end.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { createTripsReader } from '../../../integrations/sumo/trips.ts';
 
-const streets = readFileSync(new URL('../export/main-street.net.xml', import.meta.url), 'utf8');
+const streets = readFileSync(new URL('export/main-street.net.xml', import.meta.url), 'utf8');
 
 const trip = (from: string, to: string, times: string) =>
   `<tripinfo id="${from}" departLane="${from}_0" arrivalLane="${to}_1" ${times}/>`;

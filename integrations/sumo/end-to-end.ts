@@ -3,24 +3,8 @@
  * departs on that street before its first light and arrives on it after the last. SUMO's trip output
  * names both edges, so runs with and without Greenwave are measured alike.
  */
-import type { SumoConnection, SumoNetwork } from '../sumo-network.ts';
-
-/** The completed trips from one end of a corridor to the other, in both directions. */
-export interface EndToEnd {
-  /** The ids of the corridor's traffic lights, in order. */
-  readonly lights: readonly string[];
-  readonly vehicles: number;
-  /** The mean trip duration, including the wait to enter the network. */
-  readonly meanTripS: number;
-  readonly meanStops: number;
-}
-
-export interface CompletedTrip {
-  readonly departEdge: string;
-  readonly arrivalEdge: string;
-  readonly durationS: number;
-  readonly stops: number;
-}
+import type { CompletedTrip, EndToEnd } from './summary/output-figures.ts';
+import type { SumoConnection, SumoNetwork } from './sumo-network.ts';
 
 /** One direction of a street, with its edges before the first light and after the last. */
 interface Direction {
