@@ -1,7 +1,7 @@
 /** Kills, stops and restarts processes of a running district. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { crossroads } from './crossroads.ts';
+import { crossroads, relaxedCrossroads } from './crossroads.ts';
 import {
   isPlan,
   opensTerm,
@@ -115,7 +115,7 @@ test('a node that shuts down is removed from every membership view immediately',
 });
 
 test('a leader that shuts down transfers its leadership', async () => {
-  const { nodes, leader } = await startDistrict(sandbox, crossroads(3, discoveryPort(4)));
+  const { nodes, leader } = await startDistrict(sandbox, relaxedCrossroads(3, discoveryPort(4)));
   const process = nodes.get(leader) as Process;
   process.signal('SIGTERM');
   expect(await process.ended()).toBe(0);
