@@ -23,7 +23,7 @@ import { createJournal } from './observability/journal.ts';
 import { RequestClient } from './request-client.ts';
 import { createStatusClient } from './status-client.ts';
 import { createStatusResponder } from './status-responder.ts';
-import { connectVerifier } from './verification/verifier-wiring.ts';
+import { connectVerifier } from './verifier-wiring.ts';
 import { findSigningProblem } from './wire/command-signature.ts';
 
 export type { GreenwaveNode, NodeOptions };

@@ -1,5 +1,6 @@
 /** What a cabinet stores about the commands that it follows (`actors/verification/`). */
 import type { Command } from '../protocol/cluster/log-commands.ts';
+import type { Order } from '../protocol/cluster/orders.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 
 /** An order or a description that a cabinet follows. */
@@ -12,8 +13,8 @@ export interface FollowedOrder extends FollowedValue {
   readonly id: string;
   /** The log index by which it was committed. Absent while it may never be. */
   readonly index?: number;
-  /** The duration with which the countdown began. */
-  readonly forMs?: number;
+  /** The order without those that it suspends, and with the duration of its first countdown. */
+  readonly order: Order;
 }
 
 export interface FollowedDescription extends FollowedValue {

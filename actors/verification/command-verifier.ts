@@ -3,7 +3,7 @@
  *
  * **Once the shared keys are disabled, a cabinet begins to follow an order, another description or its
  * own retirement only if an authorised command yields exactly that, and it has not seen that command
- * end.** What it already follows stays in force.
+ * end.** What it already follows stays in force, and a refused order ends nothing.
  *
  * The replica applies whatever its leader commits, or the logs would diverge. The verifier stands
  * between the bus and the two machines that act on it, `orders` and `description`, and removes what
@@ -32,6 +32,7 @@ import type { BusEvent, Emitted, FactOf, Write } from '../../protocol/cluster/ev
 import { type Command, commandSchema, type State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
@@ -106,6 +107,8 @@ export class CommandVerifier {
   #written: Followed | undefined;
   #authorised = new WeakMap<Command, boolean>();
   #recent: readonly Command[];
+  /** The records of the last answer from a peer that had any. */
+  #answered: readonly CommandRecord[] = [];
   /** The last committed state, once it is no older than the stored log. */
   #current: Snapshot | undefined;
   #supplied: Pick<FactOf<'startup.supplied'>, 'orders' | 'isContradicted'> | undefined;
@@ -197,6 +200,7 @@ export class CommandVerifier {
   observe(event: BusEvent): void {
     const isAnswer = event.type === 'startup.answer' && event.node === this.#cabinet.node;
     const records = isAnswer ? (event.records ?? []) : [];
+    if (records.length > 0) this.#answered = records;
     const commands = (event.type === 'replica.committed' ? [event] : records)
       .map(({ command }) => command)
       .filter(isUsable);
@@ -254,7 +258,7 @@ export class CommandVerifier {
   }
 
   #judgeSupplied(): void {
-    const evidence = this.#collectEvidence(this.#current?.state);
+    const evidence = this.#collectEvidence(this.#current?.state, this.#answered);
     const orders = this.#selectOwn(this.#supplied?.orders);
     this.#suppliedVerdict = verifyOrders(orders, this.#followed, evidence);
     this.#addTentative(this.#suppliedVerdict);
@@ -278,10 +282,14 @@ export class CommandVerifier {
     return orders.filter(({ intersection }) => intersection === this.#cabinet.intersection);
   }
 
-  #collectEvidence(state: State | undefined): Evidence {
+  #collectEvidence(
+    state: State | undefined,
+    source: readonly CommandRecord[] = state?.registers?.records ?? [],
+  ): Evidence {
     // A state has no registers while a member of an earlier release is on the roster.
     const commands = [...(state ? listCommands(state) : []), ...this.#recent.toReversed()];
-    return { commands, isAuthorised: this.#isAuthorised, isEnforced: this.isEnforced };
+    const records = source.filter(({ command }) => isUsable(command));
+    return { commands, records, isAuthorised: this.#isAuthorised, isEnforced: this.isEnforced };
   }
 
   readonly #isAuthorised = (command: Command): boolean => {

@@ -1,9 +1,12 @@
 /** What a cabinet judges an order, a description or a retirement by. */
 import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 
 export interface Evidence {
   /** The commands that may have caused it, from whatever source. */
   readonly commands: readonly Command[];
+  /** The records of the registers, which may hold an order that a refused one outranks. */
+  readonly records: readonly CommandRecord[];
   isAuthorised(command: Command): boolean;
   /** False while the district has no keys or shared ones. The cabinet then trusts its log. */
   readonly isEnforced: boolean;

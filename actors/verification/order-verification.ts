@@ -1,7 +1,12 @@
 /** Decides which orders a cabinet follows. Pure helper functions for `command-verifier.ts`. */
 import type { Followed, FollowedOrder } from '../../machines/followed-commands.ts';
-import { identifyOrder, toOrder } from '../../machines/replicated-state/order-values.ts';
-import { isLampOrder, withSuspended } from '../../machines/replicated-state/orders.ts';
+import {
+  identifyOrder,
+  selectOrder,
+  stopsSignals,
+  toOrder,
+} from '../../machines/replicated-state/order-values.ts';
+import { isLampOrder, replaces, withSuspended } from '../../machines/replicated-state/orders.ts';
 import { hasEnded, toValues } from '../../machines/replicated-state/register-values.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, targetsOf } from '../../protocol/cluster/orders.ts';
@@ -35,14 +40,29 @@ const admit = (order: Order, followed: Followed, evidence: Evidence): FollowedOr
   if (evidence.isEnforced && !known && (!command || followed.ended.includes(digestOf(id))))
     return undefined;
   // Another duration would start another countdown.
-  const fixedMs = known ? known.forMs : limitDuration(order, command);
+  const fixedMs = known ? known.order.forMs : limitDuration(order, command);
   const forMs = evidence.isEnforced ? fixedMs : order.forMs;
+  const { suspended: _, forMs: __, ...fields } = order;
   return {
     id,
-    ...(forMs !== undefined && { forMs }),
+    order: { ...fields, ...(forMs !== undefined && { forMs }) },
     ...(command && { command }),
     ...(known?.index !== undefined && { index: known.index }),
   };
+};
+
+/**
+ * A refused order ends nothing. Returns what the cabinet followed in its place, or else the flash or
+ * dark order that it outranks, most recent first.
+ */
+const listDisplaced = (refused: Order, followed: Followed, { records }: Evidence): Order[] => {
+  const former = followed.orders.map(({ order }) => order).filter((one) => replaces(refused, one));
+  if (former.length > 0 || !isLampOrder(refused)) return former;
+  const values = toValues(records).filter(
+    (value) => value.target[1] === refused.intersection && stopsSignals(value),
+  );
+  const outranked = selectOrder(values);
+  return outranked ? withSuspended(outranked) : [];
 };
 
 /** Judges the orders of one intersection. An order that a refused one suspends takes its place. */
@@ -52,17 +72,21 @@ export const verifyOrders = (
   evidence: Evidence,
 ): OrderVerdict => {
   const entries = new Map<string, FollowedOrder>();
-  const refused: Order[] = [];
-  const accepted = orders.flatMap((stack) => {
-    const [top, ...below] = withSuspended(stack).flatMap((order) => {
+  const accepted: Order[] = [];
+  const acceptStack = (stack: readonly Order[]) => {
+    const [top, ...below] = stack.flatMap((order) => {
       const entry = entries.get(identifyOrder(order)) ?? admit(order, followed, evidence);
       if (entry) entries.set(entry.id, entry);
-      else refused.push(order);
-      const { suspended: _, forMs: __, ...fields } = order;
-      return entry ? { ...fields, ...(entry.forMs !== undefined && { forMs: entry.forMs }) } : [];
+      return entry?.order ?? [];
     });
-    return top ? { ...top, ...(below.length > 0 && { suspended: below.toReversed() }) } : [];
-  });
+    if (top) accepted.push({ ...top, ...(below.length > 0 && { suspended: below.toReversed() }) });
+  };
+  for (const order of orders) acceptStack(withSuspended(order));
+  const refused = orders.flatMap(withSuspended).filter((one) => !entries.has(identifyOrder(one)));
+  for (const order of refused) {
+    if (!accepted.some((one) => replaces(order, one)))
+      acceptStack(listDisplaced(order, followed, evidence));
+  }
   return { orders: accepted, entries: [...entries.values()], refused };
 };
 

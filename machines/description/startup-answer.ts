@@ -4,9 +4,9 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
 import { isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
-import { setsAnyOf } from '../replicated-state/order-values.ts';
+import { setsAnyOf, stopsSignals } from '../replicated-state/order-values.ts';
 import { withSuspended } from '../replicated-state/orders.ts';
-import { toRecords, toValues } from '../replicated-state/register-values.ts';
+import { hasEnded, toRecords, toValues, type Value } from '../replicated-state/register-values.ts';
 import type { Snapshot } from '../replicated-state/snapshot.ts';
 import { findAssignment } from './description-choice.ts';
 
@@ -39,6 +39,9 @@ export const buildStartupAnswer = (
     .map((order) => withRemainder(order, countdowns));
   const digest = isUndecided(state, intersection) ? NO_DESCRIPTION : digestOf(agreed);
   const values = hasCommands ? toValues(state.registers?.records) : [];
-  const records = toRecords(values.filter(setsAnyOf(orders.flatMap(withSuspended))));
+  const isInForce = setsAnyOf(orders.flatMap(withSuspended));
+  const isStandingBy = (value: Value) =>
+    value.target[1] === intersection && stopsSignals(value) && !hasEnded(value);
+  const records = toRecords(values.filter((value) => isInForce(value) || isStandingBy(value)));
   return { ...answer, digest, orders, ...(records.length > 0 && { records }) };
 };

@@ -51,7 +51,7 @@ test.each<[string, Order]>([
   ['end', { ...timed, untilMs: 61_000 }],
   ['request id', { ...timed, requestId: 'c' }],
 ])('a signed command yields no order with another %s', (_, order) => {
-  expect(createCabinet().present([order], [sign(timed)])).toEqual([]);
+  expect(createCabinet().present([order], [sign(timed)])).toMatchObject([timed]);
 });
 
 test('a command for another intersection yields no order here', () => {
@@ -76,7 +76,19 @@ test('an order that a merge has outranked may return, but one that was replaced 
   for (const { present } of [merged, replaced]) present([flash]);
   merged.present([dark], [sign(dark), sign(flash)]);
   replaced.present([dark]);
-  expect([merged.present([flash]), replaced.present([flash])]).toEqual([[flash], []]);
+  expect([merged.present([flash]), replaced.present([flash])]).toEqual([[flash], [dark]]);
+});
+
+test('a refused order ends neither the order that it replaces nor one that it outranks', () => {
+  const unsigned = { ...dark, requestId: 'unsigned' };
+  const { present } = createCabinet();
+  present([flash]);
+  expect([present([unsigned], []), present([unsigned], []), present([])]).toEqual([
+    [flash],
+    [flash],
+    [],
+  ]);
+  expect(createCabinet().present([unsigned], [sign(flash)])).toMatchObject([flash]);
 });
 
 test('a log that a power cut has shortened ends no order', () => {

@@ -2,7 +2,8 @@
 import { expect, test } from 'vitest';
 import { runRevocations, SeededKeyring } from './revocation-field.ts';
 
-test.each([2, 3, 4])(
+// In seed 23, an unsigned order from a bench outranks a signed one when a board is replaced.
+test.each([3, 4, 23])(
   'a revoked key never works again at a node that knows (seed %i)',
   async (seed) => {
     const { violations, counts } = await runRevocations({ seed, nodes: 3, incidents: 2 });

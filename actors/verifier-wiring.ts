@@ -1,12 +1,12 @@
 /** Connects a cabinet's `CommandVerifier` to its node's store, key records and alarms. */
-import type { AlarmKind } from '../../protocol/alarms.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
-import type { BusEvent, Write } from '../../protocol/cluster/event.ts';
-import { formatOverride } from '../../protocol/cluster/order-text.ts';
-import { withTimestamp } from '../bus/event-timestamp.ts';
-import type { GreenwaveNode } from '../node-types.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node-wiring.ts';
-import { type Findings, VERIFIED_MACHINES } from './command-verifier.ts';
+import type { AlarmKind } from '../protocol/alarms.ts';
+import { formatLogCommand } from '../protocol/cluster/command-text.ts';
+import type { BusEvent, Write } from '../protocol/cluster/event.ts';
+import { formatOverride } from '../protocol/cluster/order-text.ts';
+import { withTimestamp } from './bus/event-timestamp.ts';
+import type { GreenwaveNode } from './node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import { type Findings, VERIFIED_MACHINES } from './verification/command-verifier.ts';
 
 /** A node that catches up passes old states, whose commands no revocation lists. */
 const ALARM_DELAY_MS = 1_000;
@@ -26,7 +26,7 @@ const describeRefusals = ({ refusedOrders, refused }: Findings): string | undefi
 const describeRevoked = ({ revoked }: Findings): string | undefined =>
   revoked.length === 0
     ? undefined
-    : 'its key is revoked, but a crew may rely on it; check it, then replace or end it: ' +
+    : 'it is unsigned or its key is revoked, but a crew may rely on it; check it, then replace or end it: ' +
       revoked.map(formatLogCommand).join('; ');
 
 export const connectVerifier = (
