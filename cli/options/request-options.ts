@@ -7,6 +7,7 @@ import { durationInRange } from './durations.ts';
 export interface RequestArguments {
   readonly controller?: string;
   readonly controllerTimeout?: number;
+  readonly limitRequests?: true;
   readonly priority?: true;
   readonly preemption?: true;
   readonly weigh?: Weighing;
@@ -24,6 +25,10 @@ export const requestOptions = (): Option[] => [
     '--controller-timeout <seconds>',
     `wall-clock time that the controller may take for one answer (default: ${CONTROLLER_TIMEOUT_S.default})`,
   ).argParser(parseTimeout),
+  new Option(
+    '--limit-requests',
+    'give your own controller or max-pressure the limits of adaptive control: maximum greens, stage order and dilemma zones',
+  ),
   new Option('--priority', 'let buses and trams call transit priority'),
   new Option('--preemption', 'let emergency vehicles call preemption'),
   new Option(
@@ -39,6 +44,7 @@ export const requestOptions = (): Option[] => [
 export const toRequestOptions = (options: RequestArguments) => ({
   controller: options.controller,
   controllerTimeoutS: options.controllerTimeout,
+  limitRequests: options.limitRequests,
   usePriority: options.priority,
   usePreemption: options.preemption,
   weigh: options.weigh,
@@ -48,12 +54,14 @@ export const toRequestOptions = (options: RequestArguments) => ({
 /** Returns the settings that were given, in the form that is printed with the results. */
 export const summariseRequestSettings = ({
   controller,
+  limitRequests,
   priority,
   preemption,
   weigh,
   pedestrianPriority,
 }: RequestArguments) => ({
   ...(controller !== undefined && { controllerCommand: controller }),
+  ...(limitRequests && { limitRequests }),
   ...(priority && { priority }),
   ...(preemption && { preemption }),
   ...(weigh !== undefined && { weigh }),

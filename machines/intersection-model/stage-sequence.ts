@@ -148,6 +148,8 @@ export interface Green {
    * this time.
    */
   readonly extendedUntilMs?: number;
+  /** Time by which the green has been extended for vehicles in a dilemma zone. */
+  readonly dilemmaMs?: number;
   /** Time by which the start was postponed for vehicles inside the intersection. */
   readonly postponedMs?: number;
   /** Id of the plan that determined the end of this green. */

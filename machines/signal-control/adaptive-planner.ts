@@ -40,6 +40,8 @@ interface Search {
   readonly table: StageTable;
   /** The stages that may follow the current one. */
   readonly choices: readonly number[];
+  /** The latest end of the current green. */
+  readonly holdS: number;
   /** Total weight of all vehicles. */
   readonly weight: number;
   /** Starts a plan in which the current green lasts until `endS`. */
@@ -104,13 +106,19 @@ const listBestGreens = (search: Search, stage: Stage): PlannedGreen[] => {
 };
 
 const createSearch = (view: TrafficView): Search => {
-  const { intersection, stage } = view;
+  const { intersection, stage, limits } = view;
   const table = stageTableOf(intersection, stage);
   const current = table.stages.findIndex(({ id }) => id === stage.id);
+  // The current stage may dominate all others, but is no choice once it must end.
+  const mustEnd = limits?.holdS === 0;
+  const choices = limits
+    ? table.listChoices((one) => (one.id === stage.id ? !mustEnd : limits.next.includes(one)))
+    : table.choices;
   const snapshot = buildQueueSnapshot(table, view);
   return {
     table,
-    choices: table.choices.filter((index) => index !== current),
+    choices: choices.filter((index) => index !== current),
+    holdS: limits?.holdS ?? Number.POSITIVE_INFINITY,
     weight: snapshot.firsts.reduce((sum, { queueWeight }) => sum + queueWeight, 0),
     start: (endS) => {
       const rollout = new Rollout(snapshot, current);
@@ -128,6 +136,7 @@ function* searchPlans(search: Search): Generator<Candidate | null> {
   let bestCost = Number.POSITIVE_INFINITY;
   let best: number[] = [];
   for (const endS of CANDIDATE_ENDS_S) {
+    if (endS > search.holdS) break;
     const rollout = search.start(endS);
     const dueS = rollout.due[0]?.inS ?? HORIZON_S;
     if (dueS > 0 && endS > Math.ceil(dueS)) break;
@@ -145,7 +154,8 @@ function* searchPlans(search: Search): Generator<Candidate | null> {
       yield { endS, next };
     }
   }
-  if (search.start(HORIZON_S).computeDelay(HORIZON_S) < bestCost - EPSILON) yield null;
+  const canHold = search.holdS > 0;
+  if (canHold && search.start(HORIZON_S).computeDelay(HORIZON_S) < bestCost - EPSILON) yield null;
 }
 
 /**

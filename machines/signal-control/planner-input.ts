@@ -36,6 +36,15 @@ export interface TrafficView {
     readonly times: GreenTimes;
     readonly deadlines?: readonly Deadline[];
   };
+  readonly limits?: GreenLimits;
+}
+
+/** What `green-gate.ts` leaves to the planner or to an external controller. */
+export interface GreenLimits {
+  /** The longest time for which the current stage may continue. It is 0 if it must end now. */
+  readonly holdS: number;
+  /** The stages that may follow it. */
+  readonly next: readonly Stage[];
 }
 
 /**

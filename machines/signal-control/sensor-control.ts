@@ -31,6 +31,7 @@ import {
 import { chooseActuatedStage, classifyTermination } from './actuation.ts';
 import { GREEN_DELAY_MS_MAX } from './clearance-hold.ts';
 import { addFreeWalks, findRestingWalks, listWalkCalls } from './free-walks.ts';
+import { decideGreen } from './green-gate.ts';
 import type { TrafficView } from './planner-input.ts';
 import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
 import {
@@ -39,7 +40,6 @@ import {
   type StartedGreen,
   withoutUncalled,
 } from './stage-change.ts';
-import { chooseAdaptiveStage } from './stage-request.ts';
 import { listTransitArrivals } from './transit-priority.ts';
 import { computeLatenessMs, findDeadlines, findMostUrgentChange } from './waiting-limit.ts';
 
@@ -120,7 +120,8 @@ export const adaptGreen = (
   const isCoordinated = state.sensorMode === undefined;
   const isExtended = (current.extendedUntilMs ?? 0) > atMs + TIMER_SLACK_MS;
   const chosen = isExtended ? null : isCoordinated ? followPlan(update) : followTraffic(update);
-  const change = keepWaitingLimit(update, chosen);
+  const isDilemma = chosen === 'dilemma';
+  const change = keepWaitingLimit(update, isDilemma ? null : chosen);
   const planField = isCoordinated && planFieldOf(state);
   if (!change) {
     // A green that began under a plan has planned walk ends, which no longer apply.
@@ -130,10 +131,18 @@ export const adaptGreen = (
     const hasNewWalkEnd = Object.keys(times).some(
       (group) => endOf(times, group) !== endOf(current.times, group),
     );
-    if (!hasNewWalkEnd && current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs) return null;
+    const isCovered = current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs;
+    if (isCovered && !hasNewWalkEnd && !isDilemma) return null;
     const { plan: _, ...unplanned } = current;
     const untilMs = Math.max(current.untilMs, at + EXTENSION_LEADS * leadMs);
-    const extended = { ...unplanned, untilMs, times, ...planField };
+    const dilemmaMs = (current.dilemmaMs ?? 0) + update.nextAtMs - atMs;
+    const extended = {
+      ...unplanned,
+      untilMs,
+      times,
+      ...planField,
+      ...(isDilemma && { dilemmaMs }),
+    };
     return { current: extended, next: null, beforeMs: current.untilMs };
   }
   const greenMsOf = (group: string) => elapsedGreenMs(update, group);
@@ -187,29 +196,32 @@ const followPlan = ({ state, current, atMs, nextAtMs }: Update): DueChange | nul
 };
 
 /** Returns the change that actuated or adaptive control makes now, if any. */
-const followTraffic = (update: Update): DueChange | null => {
+const followTraffic = (update: Update): DueChange | 'dilemma' | null => {
   const { state, view } = update;
   if (!canEndSoon(update)) return null;
   const walking = state.sensorMode === 'adaptive' && findRestingWalks(view);
   if (walking) return timeChange(update, walking, []);
   const { own, hasOtherDemand } = findWaitingCrossings(update);
   const isOverdue = own.some((group) => view.expected.overdue[0] === group);
-  const chosen = isOverdue
-    ? null
-    : state.sensorMode === 'adaptive'
-      ? chooseAdaptiveStage(withHistory(update), update.atMs - update.current.fromMs)
-      : chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
-  if (chosen) return timeChosenChange(update, chosen);
+  const changeTo = (stage: Stage) => timeChosenChange(update, stage);
+  if (!isOverdue && state.sensorMode === 'adaptive') {
+    const decision = decideGreen({ ...describeGreen(update), timeChange: changeTo });
+    if (decision) return decision;
+  } else if (!isOverdue) {
+    const chosen = chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
+    if (chosen) return changeTo(chosen);
+  }
   // A crossing of the current stage gets another walk if nobody else is waiting (pedestrian
   // recycle).
   if (own.length === 0 || (hasOtherDemand && !isOverdue)) return null;
   return timeChange(update, withoutUncalled(state, configuredStageOf(update)), own);
 };
 
-const withHistory = ({ state, view, current: { times }, atMs }: Update): TrafficView => ({
-  ...view,
-  history: { times, atMs, deadlines: findDeadlines(state, times, atMs) },
-});
+const describeGreen = ({ state, view, current, atMs }: Update) => {
+  const { times, fromMs, dilemmaMs = 0 } = current;
+  const history = { times, atMs, deadlines: findDeadlines(state, times, atMs) };
+  return { view: { ...view, history }, greenMs: atMs - fromMs, dilemmaMs };
+};
 
 /** True if the minimum green of at least one signal group ends before the next sensor update. */
 const canEndSoon = ({ state, current, nextAtMs }: Update): boolean => {

@@ -11,7 +11,7 @@ import type { Stage } from '../../protocol/district/district.ts';
 import { maxGreenMs } from '../intersection-model/stage-sequence.ts';
 import { findNextCalledStage } from './actuation.ts';
 import { planNextStage } from './adaptive-planner.ts';
-import type { TrafficView } from './planner-input.ts';
+import type { GreenLimits, TrafficView } from './planner-input.ts';
 import { stageTableOf } from './stage-table.ts';
 
 /** Returns the stage that the latest sensor frame requests, if the intersection has that stage. */
@@ -31,9 +31,21 @@ export const findRequestedStage = ({
  * which has lasted `greenMs`. Long waits and transit priority take precedence over a request.
  */
 export const chooseAdaptiveStage = (view: TrafficView, greenMs: number): Stage | null => {
-  const { intersection, stage, expected, transit = [] } = view;
+  const { intersection, stage, expected, transit = [], limits } = view;
   const requested = findRequestedStage(view);
   if (!requested || expected.overdue.length > 0 || transit.length > 0) return planNextStage(view);
+  if (limits) return followWithinLimits(view, requested, limits);
   if (requested.id !== stage.id) return requested;
   return greenMs >= maxGreenMs(intersection, stage) ? findNextCalledStage(view) : null;
+};
+
+/** Follows a request if the limits allow it. Otherwise the planner chooses among the next stages. */
+const followWithinLimits = (
+  view: TrafficView,
+  requested: Stage,
+  { holdS, next }: GreenLimits,
+): Stage | null => {
+  if (requested.id === view.stage.id && holdS > 0) return null;
+  const allowed = next.find(({ id }) => id === requested.id);
+  return allowed ?? planNextStage({ ...view, limits: { holdS: 0, next } });
 };

@@ -50,6 +50,8 @@ export class StageTable {
    * same signal groups without a longer minimum green or stage change.
    */
   readonly choices: readonly number[];
+  /** For each stage, the indices of those that dominate it. */
+  readonly #dominators: readonly (readonly number[])[];
   readonly #intersection: Intersection;
   /** Time from the end of a green to the start of a stage, indexed by signal group and stage. */
   readonly #intergreensS: readonly (readonly number[])[];
@@ -64,7 +66,7 @@ export class StageTable {
         green.includes(id) ? PROTECTED : permissive?.includes(id) ? PERMISSIVE : NOT_SERVED,
       ),
     );
-    this.choices = findNonDominatedStages(
+    this.#dominators = findDominators(
       this.serves,
       // With pedestrian priority, no stage leaves out its walks to be shorter.
       stages.map((one) =>
@@ -73,10 +75,19 @@ export class StageTable {
           : [minGreenMs(intersection, one), longestChangeMs(intersection, one)],
       ),
     );
+    this.choices = this.listChoices(() => true);
     this.#intergreensS = [...timingTableOf(intersection).groups.values()].map((timing) =>
       stages.map((stage) => computeIntergreenS(intersection, timing, stage)),
     );
     this.#changes = stages.map(() => stages.map(() => undefined));
+  }
+
+  /** Returns the indices of the allowed stages that no other allowed stage dominates. */
+  listChoices(isAllowed: (stage: Stage) => boolean): number[] {
+    const allowed = this.stages.map(isAllowed);
+    return this.#dominators.flatMap((others, index) =>
+      allowed[index] && !others.some((other) => allowed[other]) ? index : [],
+    );
   }
 
   /** Returns the change between two stages, which is timed on first use. */
@@ -184,23 +195,19 @@ const longestChangeMs = ({ groups }: Intersection, stage: Stage): number => {
   return Math.max(0, ...ending.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 };
 
-/**
- * Returns the indices of the stages that no other stage dominates. Of two equivalent stages, the
- * first is kept.
- */
-const findNonDominatedStages = (
+/** Returns the stages that dominate each stage. Of two equivalent stages, the first dominates. */
+const findDominators = (
   serves: readonly Uint8Array[],
   times: readonly (readonly number[])[],
-): number[] => {
+): number[][] => {
   const dominates = (one: number, other: number) =>
     (serves[one] ?? []).every((level, group) => level >= (serves[other]?.[group] ?? NOT_SERVED)) &&
     (times[one] ?? []).every((ms, k) => ms <= (times[other]?.[k] ?? 0));
   const indices = serves.map((_, index) => index);
-  return indices.filter(
-    (index) =>
-      !indices.some(
-        (other) =>
-          other !== index && dominates(other, index) && (other < index || !dominates(index, other)),
-      ),
+  return indices.map((index) =>
+    indices.filter(
+      (other) =>
+        other !== index && dominates(other, index) && (other < index || !dominates(index, other)),
+    ),
   );
 };

@@ -196,7 +196,7 @@ export const groupSchema = Type.Object(
         exclusiveMinimum: 0,
         maximum: 70,
         description:
-          'Approach speed, in metres per second. Used only to check that the amber is plausible. Default: the speed limit of the signal group’s lanes.',
+          'Approach speed, in metres per second. Used to check that the amber is plausible, and to find the roads whose dilemma zone adaptive control protects. Default: the speed limit of the signal group’s lanes.',
       }),
     ),
     skipWhenEmpty: Type.Optional(
@@ -489,6 +489,26 @@ export const intersectionSchema = Type.Object(
       Type.Boolean({
         description:
           'True if the intersection uses its neighbours’ forecasts of arriving vehicles. Default: true.',
+      }),
+    ),
+    keepsStageOrder: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, adaptive control runs `stages` in their order, skips only those for which nobody waits, and does not use `adaptiveStages`. Long waits and priority calls still come first.',
+      }),
+    ),
+    dilemmaExtensionS: Type.Optional(
+      Type.Number({
+        minimum: 0,
+        maximum: 60,
+        description:
+          'The longest time by which adaptive control extends a stage for through vehicles in the dilemma zone of a road of at least 40 mph (64 km/h), in seconds. 0 turns the extension off. Default: 15.',
+      }),
+    ),
+    limitsRequests: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, an external controller gets the limits of adaptive control: each signal group’s own `maxGreenS`, `keepsStageOrder` and `dilemmaExtensionS`. By default, a requested stage only ends at the shortest `maxGreenS` of its groups.',
       }),
     ),
     weigh: Type.Optional(

@@ -17,6 +17,9 @@ export type GroupPair = readonly [string, string];
 export const hasPair = (pairs: readonly GroupPair[], first: string, second: string): boolean =>
   pairs.some(([a, b]) => a === first && b === second);
 
+/** Default of `dilemmaExtensionS`. */
+export const DEFAULT_DILEMMA_EXTENSION_S = 15;
+
 /** Returns the maximum green that an engineer chose, or undefined if an import only assumed it. */
 export const statedMaxGreenS = ({ maxGreenS, assumedMaxGreenS }: Group): number | undefined =>
   maxGreenS === assumedMaxGreenS ? undefined : maxGreenS;

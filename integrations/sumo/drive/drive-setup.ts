@@ -15,7 +15,7 @@ import {
 } from './drive-options.ts';
 import type { DriveSetup } from './drive-run.ts';
 import { parseFaults } from './fault-script.ts';
-import { toRequestSetup, withNodeControl, withWeighing } from './request-options.ts';
+import { toRequestSetup, withNodeControl, withRequestFields } from './request-options.ts';
 import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 
 /**
@@ -62,8 +62,8 @@ export const prepareDrive = async (
         );
   return {
     scenario,
-    district: withWeighing(district, options),
-    parts: parts.map((part) => withWeighing(part, options)),
+    district: withRequestFields(district, options),
+    parts: parts.map((part) => withRequestFields(part, options)),
     ...toRequestSetup(given),
     faults,
     sensing: settings.sensing,

@@ -26,6 +26,11 @@ export interface RequestOptions {
   readonly controller?: string | CreateController | undefined;
   /** The wall-clock time that a controller command may take for one answer. Default: 2. */
   readonly controllerTimeoutS?: number | undefined;
+  /**
+   * Whether an external controller or max-pressure gets the limits of adaptive control. Default: as
+   * `limitsRequests` in the district, normally false.
+   */
+  readonly limitRequests?: boolean | undefined;
   /** Called with a message when the controller fails or is in control again. */
   readonly onControllerNotice?: ((message: string) => void) | undefined;
   /** Whether buses and trams call transit priority. Default: false. */
@@ -69,15 +74,16 @@ export const withNodeControl = <O extends Options>({
   control: control === 'max-pressure' || rest.controller !== undefined ? 'adaptive' : control,
 });
 
-/** Applies `weigh` and pedestrian priority to every intersection. */
-export const withWeighing = (
+/** Applies `weigh`, pedestrian priority and `limitRequests` to every intersection. */
+export const withRequestFields = (
   district: District,
-  { weigh, usePedestrianPriority }: RequestOptions,
+  { weigh, usePedestrianPriority, limitRequests }: RequestOptions,
 ): District => {
-  if (weigh === undefined && !usePedestrianPriority) return district;
+  if (weigh === undefined && !usePedestrianPriority && limitRequests === undefined) return district;
   const fields = {
     ...(weigh && { weigh }),
     ...(usePedestrianPriority && { pedestrianPriority: true }),
+    ...(limitRequests !== undefined && { limitsRequests: limitRequests }),
   };
   return {
     ...district,
