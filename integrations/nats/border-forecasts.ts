@@ -3,9 +3,8 @@
  * including streets that lead to other districts. The gateway sends those forecasts to the other
  * districts, and relays their forecasts to its own nodes. A node treats a relayed forecast like one
  * from any neighbour: it scales the forecast by the share of vehicles that actually arrives, and
- * ignores the forecast if using it would delay a detected vehicle
- * (`machines/vehicle-detection/platoon-forecast.ts`).
- * False forecasts from another district can therefore waste green time, but have no other effect. A
+ * keeps its maximum greens and waiting limits (`machines/vehicle-detection/platoon-forecast.ts`).
+ * False forecasts from another district can therefore add delay, but have no other effect. A
  * district can forecast only for streets that lead from it into this district, and messages above
  * its rate limit are dropped without being parsed.
  * Rejected alternative: also reporting spillback across borders. Nodes withhold green from

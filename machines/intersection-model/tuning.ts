@@ -17,6 +17,10 @@ export const CANDIDATE_ENDS_S = [0, 1, 2, 3, 4, 6, 8, 10, 12, 14, 16, 18, 20];
 export const LATER_CHOICES = 3;
 /** Increase in a vehicle's weight for each second that it has waited. */
 export const WAIT_WEIGHT_PER_S = 0.05;
+/** Cost of stopping a moving vehicle, in seconds of delay. */
+export const STOP_COST_S = 12;
+/** A vehicle that loses `fromS` only slows down, and one that loses `fullS` comes to a stop. */
+export const STOP_DELAY = { fromS: 2, fullS: 6 };
 /** Cost of each second that a plan takes, in vehicles: it delays those that are not detected yet. */
 export const BUSY_COST = 1;
 /** Time that a plan allows for the change to a signal group whose wait has reached a limit. */
@@ -229,10 +233,9 @@ export const OVERFLOW_FACTOR = 1.6;
 
 // Platoon forecasts
 
-/**
- * Forecast vehicles are passed to the planner if they will enter sensor range within this many
- * seconds.
- */
-export const PLATOON_LOOKAHEAD_S = 10;
+/** The planner counts an announced vehicle from this time before it reaches the stop line. */
+export const PLATOON_LOOKAHEAD_S = 20;
+/** Time that an announced vehicle loses on its way, mostly by starting from a queue. */
+export const PLATOON_LOSS_S = 3;
 /** The flow from a neighbour is not used until its average covers this many sensor updates. */
 export const PLATOON_STEPS_MIN = 120;

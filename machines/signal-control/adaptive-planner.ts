@@ -6,9 +6,12 @@
  * The planner compares candidate plans, on the order of a hundred. Each candidate either holds the
  * current green, or ends it now or slightly later and switches to another stage. A greedy rollout
  * completes the candidate by repeatedly choosing the stage with the highest discharge rate. The
- * cost of a plan is the weighted delay of all known vehicles, plus penalties for its duration and for
- * overrunning a waiting limit. A plan lasts until all queues are served, so the time that a change
- * loses is charged to every vehicle that still waits.
+ * cost of a plan is the weighted delay of all known vehicles, plus penalties for each stop, for its
+ * duration and for overrunning a waiting limit. A plan lasts until all queues are served, so the time
+ * that a change loses is charged to every vehicle that still waits.
+ *
+ * The known vehicles include those that neighbours announce (`platoon-forecast.ts`). A plan that
+ * stops a platoon is expensive, so greens line up along a street without a common cycle.
  *
  * The work is bounded by candidates × stages × vehicles. The planner is deterministic: the same
  * input gives the same decision.
@@ -56,7 +59,7 @@ interface Candidate {
 
 /** Returns the stage to switch to now, or null to extend the current green. */
 export const planNextStage = (view: TrafficView): Stage | null => {
-  const search = createSearch(applyForecasts(view));
+  const search = createSearch(view);
   const overdue = chooseOverdueStage(search, view);
   if (overdue) return overdue.id === view.stage.id ? null : overdue;
   return findImmediateChange(search);
@@ -74,7 +77,7 @@ const findImmediateChange = (search: Search): Stage | null => {
 
 /** Returns the number of detected vehicles that the best plan does not discharge within `withinS`. */
 export const predictResidualQueue = (view: TrafficView, withinS: number): number => {
-  const search = createSearch(view);
+  const search = createSearch({ ...view, expected: { ...view.expected, coming: [] } });
   const rollout = search.start(0);
   for (const [k, { stage, fromS, untilS }] of listBestGreens(search, view.stage).entries()) {
     if (fromS >= withinS) break;
@@ -96,7 +99,7 @@ export interface PlannedGreen {
  * last stage has no scheduled end, because no detected vehicle needs a further stage.
  */
 export const planAhead = (view: TrafficView): PlannedGreen[] =>
-  listBestGreens(createSearch(applyForecasts(view)), view.stage);
+  listBestGreens(createSearch(view), view.stage);
 
 const listBestGreens = (search: Search, stage: Stage): PlannedGreen[] => {
   const best = [...searchPlans(search)].at(-1);
@@ -157,17 +160,6 @@ function* searchPlans(search: Search): Generator<Candidate | null> {
   const canHold = search.holdS > 0;
   if (canHold && search.start(HORIZON_S).computeDelay(HORIZON_S) < bestCost - EPSILON) yield null;
 }
-
-/**
- * Uses the arrivals forecast by neighbouring intersections only if serving them cannot delay any
- * detected vehicle. Treating forecast vehicles like detected ones increased delay.
- */
-const applyForecasts = (view: TrafficView): TrafficView => {
-  const { expected, walks } = view;
-  const isEmpty = expected.lanes.length === 0 && walks.length === 0;
-  if (!isEmpty || !expected.coming) return view;
-  return { ...view, expected: { ...expected, lanes: expected.coming } };
-};
 
 /**
  * Returns the stage that leads to a green for the signal group that has exceeded its maximum waiting

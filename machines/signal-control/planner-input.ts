@@ -1,4 +1,5 @@
 /** Builds the input of one run of the adaptive planner: the queues, and what each stage can serve. */
+import { CROSSING_SENSOR_PREFIX } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { GreenTimes } from '../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
@@ -6,6 +7,7 @@ import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import {
   FIRST_DEPARTURE_S,
   FORCED_CHANGE_S,
+  STOP_COST_S,
   WAIT_WEIGHT_PER_S,
 } from '../intersection-model/tuning.ts';
 import { MAX_WAIT_AT_RED_S, type TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
@@ -91,6 +93,8 @@ const createServiceLookup = ({ groups }: StageTable, serves: readonly Uint8Array
 export interface QueuedVehicle {
   readonly etaS: number;
   readonly weight: number;
+  /** The cost of stopping it, which is 0 if it has already stopped. */
+  readonly stopCost: number;
   /** Discharge headway in each stage. */
   readonly headwaysS: readonly number[];
   /** Index of its signal group, and whether it can depart in each stage. */
@@ -121,6 +125,19 @@ export interface DueGroup {
   readonly inS: number;
 }
 
+/** Returns the lanes with the vehicles that neighbours have announced behind the detected ones. */
+const withAnnounced = ({ lanes, coming = [] }: TrafficEstimate): TrafficEstimate['lanes'] => [
+  ...lanes.map((row) => {
+    const announced = coming.find(({ lane }) => lane === row.lane);
+    return announced ? { ...row, vehicles: [...row.vehicles, ...announced.vehicles] } : row;
+  }),
+  ...coming.filter(({ lane }) => !lanes.some((row) => row.lane === lane)),
+];
+
+const isPedestrianWaiting = ({ intersection, expected, walks }: TrafficView): boolean =>
+  expected.lanes.some(({ lane }) => lane.startsWith(CROSSING_SENSOR_PREFIX)) ||
+  intersection.groups.some(({ id, kind }) => kind === 'pedestrian' && walks.includes(id));
+
 /** Builds the queues for one planner run. */
 export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueSnapshot => {
   const { intersection, expected, walks, transit, history } = view;
@@ -133,9 +150,11 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
     excludeBlockedGroups(table, { ...expected, stuck: [], barred: [] }),
   );
   const rows: WeightedLane[] = [
-    ...weighVehicles(intersection, expected.lanes, transit),
+    ...weighVehicles(intersection, withAnnounced(expected), transit),
     ...walks.map((group) => weighCall(intersection, group)),
   ];
+  // In steady traffic some vehicle must always stop, so a crossing would wait for its limit.
+  const stopCostS = isPedestrianWaiting(view) ? 0 : STOP_COST_S;
   const firsts = rows.flatMap((row) => {
     const headwaysS = computeHeadwaysS(table, intersection, row);
     const laneWeight = weighLane(row);
@@ -153,6 +172,7 @@ export const buildQueueSnapshot = (table: StageTable, view: TrafficView): QueueS
       follower = {
         etaS,
         weight,
+        stopCost: waitedS === 0 && vehicle.etaS > 0 ? own * stopCostS : 0,
         headwaysS,
         group: groups.get(id) ?? 0,
         isServed: isStanding ? findStandingService(ids) : findService(ids),

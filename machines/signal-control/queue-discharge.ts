@@ -8,6 +8,7 @@ import {
   FORCED_CHANGE_S,
   HORIZON_S,
   QUEUE_GAP_S,
+  STOP_DELAY,
 } from '../intersection-model/tuning.ts';
 import type { DueGroup, QueuedVehicle, QueueSnapshot } from './planner-input.ts';
 import { LONG_AGO_S, NOT_SERVED } from './stage-table.ts';
@@ -40,7 +41,7 @@ export class Rollout {
   /** Beginning of the last stage change, and the starts of the signal groups after it. */
   #changeS = 0;
   #startsS: readonly number[] | undefined;
-  /** Delay of the departed vehicles, in weighted vehicle-seconds. */
+  /** Delay and stops of the departed vehicles, in weighted vehicle-seconds. */
   #delay = 0;
   /** The stage that is green, and the time up to which it has been simulated. */
   stage: number;
@@ -110,7 +111,8 @@ export class Rollout {
           link.weight += exit.share * weight;
           link.enteredS += exit.share * weight * departureS;
         }
-        this.#delay += (departureS - etaS) * weight;
+        const lostS = departureS - etaS;
+        this.#delay += lostS * weight + computeStopShare(lostS) * vehicle.stopCost;
         this.#departuresS[lane] = departureS;
       }
       this.#firsts[lane] = vehicle;
@@ -176,3 +178,7 @@ const computeStartS = (
   startsS: readonly number[] | undefined,
 ): number =>
   Math.max(etaS, changeS, changeS + (startsS?.[group] ?? LONG_AGO_S) + FIRST_DEPARTURE_S);
+
+/** Returns how much of a stop a delay amounts to, from 0 to 1. */
+const computeStopShare = (lostS: number): number =>
+  Math.min(1, Math.max(0, lostS - STOP_DELAY.fromS) / (STOP_DELAY.fullS - STOP_DELAY.fromS));

@@ -3,17 +3,19 @@
  * before its own sensors detect them (as in SURTRAC: Xie et al. 2012, *Schedule-driven coordination
  * for real-time traffic network control*). Pure helper functions for `arrivals.ts`.
  *
- * Forecasts can be wrong, because vehicles park, turn off or enter from side streets, and a wrong
- * forecast increases delay. The announced vehicles are therefore scaled by the fraction that
- * recently arrived. No vehicles are forecast until that fraction is known, and only vehicles that
- * will soon be in sensor range are included. The planner uses them only while there is no detected
- * vehicle that they could delay.
+ * Forecasts can be wrong, because vehicles park, turn off or enter from side streets. The announced
+ * vehicles are therefore scaled by the fraction that recently arrived. No vehicles are forecast until
+ * that fraction is known, and only vehicles that will soon arrive are included.
  *
- * Rejected alternative: treating forecast vehicles like detected ones. In SUMO (amber 3 s, seed 1,
- * all vehicles detected), the mean delay rose from 19.2 to 22.5 s in cologne3, from 18.4 to 19.3 s
- * in cologne8 and from 25.4 to 26.0 s in ingolstadt7. Forecast errors are not the cause: sensors
- * with a range of 350 m give 19.4, 19.7 and 25.5 s. Beyond about fifteen seconds, artefacts of the
- * planner's greedy rollout outweigh the traffic information.
+ * *Why a lost or false forecast is harmless.* Announced vehicles are kept apart from detected ones
+ * (`coming`), and only the planner's cost reads them. They place no call, never count as waiting, and
+ * extend no green in a dilemma zone. Maximum greens, long waits and the waiting limit depend only on
+ * the node's own sensors and clock, and rank above the planner. A false forecast can therefore delay
+ * a detected vehicle no longer than real traffic could. Without forecasts, the planner uses the
+ * detected vehicles alone.
+ *
+ * Rejected alternatives: looking further ahead, which added delay and saved hardly any stops; and
+ * ignoring forecasts once a vehicle has waited a minute, which lost much of the gain.
  */
 
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -25,6 +27,7 @@ import {
   FLOW_STEPS_MAX,
   FREE_SPEED_SHARE,
   PLATOON_LOOKAHEAD_S,
+  PLATOON_LOSS_S,
   PLATOON_STEPS_MIN,
 } from '../intersection-model/tuning.ts';
 import { lowDiscrepancyValue } from './lane-track.ts';
@@ -154,11 +157,11 @@ export const expectedFromNeighbours = (
     const rangeS = sensorRangeM(read) / freeMps;
     const pastDepartures = departMs.filter((ms) => ms <= at).length;
     departMs.forEach((ms, k) => {
-      const etaS = (ms - at) / 1000 + link.lengthM / freeMps;
+      const etaS = (ms - at) / 1000 + link.lengthM / freeMps + PLATOON_LOSS_S;
       // The quasi-random value is derived from the vehicle's sequence number, so that a vehicle
       // gets the same value in every sensor update.
       const sample = lowDiscrepancyValue(departed - pastDepartures + k);
-      if (etaS <= rangeS || etaS > rangeS + PLATOON_LOOKAHEAD_S || sample >= arrivalShare) return;
+      if (etaS <= rangeS || etaS > PLATOON_LOOKAHEAD_S || sample >= arrivalShare) return;
       const group = groupAtShare(linkFlows, (sample / arrivalShare) * arrivalsPerS);
       const lane = chooseLane(intersection, group, lanes);
       const existing = lanes.get(lane) ?? { lane, vehicles: [] };

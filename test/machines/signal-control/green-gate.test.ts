@@ -73,14 +73,14 @@ describe('the dilemma zone', () => {
       { speedMps, movements: [{ from: 'A_0', to: 'C_0', direction: 's' }], ...fields },
       rest,
     );
-  const queue = Array.from({ length: 20 }, () => 0);
+  const queue = Array.from({ length: 60 }, () => 0);
   const extensionS = (
     intersection: Intersection,
     etaS: number,
     rest: Partial<TrafficEstimate> = {},
   ) =>
     measureGreenS(intersection, traffic([etaS], queue, rest)) -
-    measureGreenS(intersection, traffic([], queue, rest));
+    measureGreenS({ ...intersection, dilemmaExtensionS: 0 }, traffic([etaS], queue, rest));
   const turn = { movements: [{ from: 'A_0', to: 'C_0', direction: 'l' }] };
 
   test.each([

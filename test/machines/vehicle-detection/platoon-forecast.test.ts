@@ -13,8 +13,12 @@ import {
   type Platoon,
 } from '../../../machines/vehicle-detection/platoon-forecast.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
-import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import {
+  CROSSING_SENSOR_PREFIX,
+  type SensorFrame,
+} from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import { findViolations, SensedIntersection } from '../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
 
 /** Links of 400 m with a speed limit of 36 km/h, which gives a free-flow speed of 9.5 m/s. */
@@ -149,15 +153,15 @@ describe('a vehicle announced by a neighbour', () => {
   const all = withHistory([{ group: 'a', perS: 0.1 }]);
 
   test('is expected from shortly before it enters sensor range until it does', () => {
-    // The trip between stop lines takes 42.1 s, of which the last 5.3 s are within sensor range.
+    // The trip between stop lines takes 45.1 s with its start, of which the last 5.3 s are within sensor range.
     const etas = (later: number) =>
       vehicles(all.at(later, forecast(5))).map(({ etaS }) => Math.round(etaS));
-    expect(etas(30)).not.toContain(17);
-    expect(etas(33)).toContain(14);
+    expect(etas(28)).not.toContain(22);
+    expect(etas(33)).toContain(17);
     for (const later of [10, 20, 30, 40]) {
       for (const etaS of etas(later)) {
         expect(etaS).toBeGreaterThanOrEqual(5);
-        expect(etaS).toBeLessThanOrEqual(16);
+        expect(etaS).toBeLessThanOrEqual(20);
       }
     }
   });
@@ -202,9 +206,57 @@ describe('the planner', () => {
     expect(advised(traffic([], []))).toBeUndefined();
   });
 
-  test('ignores an announced vehicle if serving it could delay a detected vehicle', () => {
-    for (const seen of [traffic([4], []), traffic([0, 0], []), traffic([], [9])]) {
-      expect(advised({ ...seen, coming: coming(4) })).toEqual(advised(seen));
-    }
+  const platoon = [
+    {
+      lane: 'A_0',
+      vehicles: [6, 8, 10, 12, 14].map((etaS) => ({ groups: ['a'], etaS, waitedS: 0 })),
+    },
+  ];
+
+  test('keeps a green for an announced platoon, although a vehicle waits', () => {
+    expect(advised(traffic([], [0]))).toContain('b');
+    expect(advised(traffic([], [0], { coming: platoon }))).toBeUndefined();
+  });
+
+  test('stops a moving vehicle only if that saves more than the cost of a stop', () => {
+    expect(advised(traffic([6], [0, 0, 0]))).toBeUndefined();
+    expect(advised(traffic([6], Array(10).fill(0)))).toContain('b');
+  });
+
+  test('counts no stops against a waiting pedestrian', () => {
+    const { lanes } = traffic([6], [0, 0, 0]);
+    const crossing = lanes.map((row, k) =>
+      k === 0 ? row : { ...row, lane: `${CROSSING_SENSOR_PREFIX}b` },
+    );
+    expect(advised(traffic([], [], { lanes: crossing }))).toContain('b');
+  });
+
+  describe('with a false forecast of a platoon that never arrives', () => {
+    const greenS = (
+      intersection: Intersection,
+      rest: (second: number) => Partial<TrafficEstimate> = () => ({}),
+    ) => {
+      const site = new SensedIntersection('adaptive', intersection).drive(45, (second) =>
+        traffic([], [0], { coming: platoon, ...rest(second) }),
+      );
+      expect(findViolations(site)).toEqual([]);
+      return (
+        ((site.shown.find(({ lamps }) => lamps['a'] === 'amber')?.t ?? Infinity) - 100_000) / 1000
+      );
+    };
+    const groups = junction.groups.map((group) => ({ ...group, maxGreenS: 20 }));
+
+    test('holds the green while no limit is reached', () => {
+      expect(greenS(junction)).toBeGreaterThan(40);
+    });
+
+    test.each([
+      ['the maximum green', { ...junction, groups }, {}],
+      ['the waiting limit', { ...junction, maxWaitS: 25 }, {}],
+      ['a long wait', junction, { overdue: ['b'] }],
+      ['the loss of the forecasts', junction, { coming: [] }],
+    ])('ends it at %s', (_, intersection, later) => {
+      expect(greenS(intersection, (second) => (second < 20 ? {} : later))).toBeLessThan(26);
+    });
   });
 });
