@@ -88,7 +88,7 @@ describe('the dilemma zone', () => {
     [4, 'a file that allows 4 s', road(17.88, {}, { dilemmaExtensionS: 4 }), 5],
     [0, 'a road of 35 mph', road(15.65), 5],
     [0, 'a turn', road(17.88, turn), 5],
-    [0, 'a vehicle that can still stop', road(17.88), 6],
+    [0, 'a vehicle that can still stop', road(17.88), 6.5],
   ])('extends a green by %i s for %s', (expectedS, _, intersection, etaS) => {
     expect(extensionS(intersection, etaS)).toSatisfy(isNear(expectedS));
   });
