@@ -33,8 +33,8 @@ type Update = Pick<TrafficEstimate, 'inside' | 'insideGroups' | 'stepS'> & { rea
 
 /**
  * Delays the next green until the next sensor update because a conflicting vehicle is still inside
- * the intersection. Returns null if no delay is needed, if it is too late to delay the green, or if the
- * maximum delay or the waiting limit has been reached.
+ * the intersection. Returns null if no delay is needed, if it is too late to delay the green, or if
+ * the maximum delay or the waiting limit has been reached.
  */
 export const delayForClearance = (
   state: ControllerState,

@@ -39,7 +39,7 @@ export interface RunningGreen {
   readonly timeChange: (stage: Stage) => StageChange | null;
 }
 
-/** The change that begins now, `dilemma` if a vehicle postpones it, or null if the green continues. */
+/** Returns the change that begins now, `dilemma` if a vehicle postpones it, or else null. */
 export const decideGreen = (green: RunningGreen): StageChange | 'dilemma' | null => {
   const { view, greenMs, dilemmaMs, timeChange } = green;
   const { intersection, expected, history } = view;

@@ -1,4 +1,4 @@
-/** The engineer's limits bind adaptive control: maximum greens, dilemma zones and the stage order. */
+/** The limits of adaptive control: maximum greens, dilemma zones and the stage order. */
 import { describe, expect, test } from 'vitest';
 import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
 import { findGreenLimits } from '../../../machines/signal-control/green-gate.ts';
@@ -154,7 +154,7 @@ interface Situation {
   readonly bus?: string;
 }
 
-/** Returns the time for which the first stage may continue, followed by the stages that may be next. */
+/** Returns how long the first stage may continue, and then the stages that may be next. */
 const limitsOf = (
   intersection: Intersection,
   waiting: readonly string[],

@@ -153,7 +153,7 @@ describe('a vehicle announced by a neighbour', () => {
   const all = withHistory([{ group: 'a', perS: 0.1 }]);
 
   test('is expected from shortly before it enters sensor range until it does', () => {
-    // The trip between stop lines takes 45.1 s with its start, of which the last 5.3 s are within sensor range.
+    // The trip takes 45.1 s with its start, of which the last 5.3 s are within sensor range.
     const etas = (later: number) =>
       vehicles(all.at(later, forecast(5))).map(({ etaS }) => Math.round(etaS));
     expect(etas(28)).not.toContain(22);
