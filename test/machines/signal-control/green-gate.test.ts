@@ -70,7 +70,7 @@ describe('a maximum green', () => {
 describe('the dilemma zone', () => {
   const road = (speedMps: number, fields: Partial<Group> = {}, rest: Partial<Intersection> = {}) =>
     withMain(
-      { speedMps, movements: [{ from: 'A_0', to: 'C_0', direction: 's' }], ...fields },
+      { speedMps, movements: [{ link: 0, from: 'A_0', to: 'C_0', direction: 's' }], ...fields },
       rest,
     );
   const queue = Array.from({ length: 60 }, () => 0);
@@ -81,7 +81,7 @@ describe('the dilemma zone', () => {
   ) =>
     measureGreenS(intersection, traffic([etaS], queue, rest)) -
     measureGreenS({ ...intersection, dilemmaExtensionS: 0 }, traffic([etaS], queue, rest));
-  const turn = { movements: [{ from: 'A_0', to: 'C_0', direction: 'l' }] };
+  const turn = { movements: [{ link: 0, from: 'A_0', to: 'C_0', direction: 'l' }] };
 
   test.each([
     [15, 'a through vehicle at 40 mph', road(17.88), 5],
