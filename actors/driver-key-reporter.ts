@@ -32,6 +32,6 @@ export class DriverKeyReporter {
     // Peers would reject the node's whole report for a malformed digest.
     if (digest === this.#reported || !DIGEST_PATTERN.test(digest)) return;
     this.#reported = digest;
-    this.#deliver({ type: 'keys.driver', digest });
+    this.#deliver({ type: 'lamps.keysStored', digest });
   };
 }

@@ -15,7 +15,7 @@ export const watchRevokedKeys = (
 ): void => {
   const timers = new Map<string, unknown>();
   wiring.watch((event) => {
-    if (event.type !== 'keys.revokedInUse') return;
+    if (event.type !== 'wire.revokedKeyUsed') return;
     const { name, host } = event;
     const reason = `a process at ${host} uses the revoked key of ${name}, and is refused: stop it, or give it a new key`;
     if (timers.has(name)) clock.clearTimeout(timers.get(name));

@@ -167,7 +167,7 @@ export const lampsEvents = [
   'orders.changed',
   'description.checked',
   'reload.requested',
-  'keys.changed',
+  'wire.keysChanged',
 ] as const;
 
 const NO_FALLBACK_REASON = 'the lamp driver does not support a fallback cycle; upgrade it';
@@ -250,7 +250,7 @@ export const lampsActor = (
     receive((event) => {
       try {
         if (event.type === 'membership.settled') isSettled = true;
-        if (event.type === 'keys.changed') keys.pass(port);
+        if (event.type === 'wire.keysChanged') keys.pass(port);
         if (event.type === 'reload.requested') port.allowReload?.();
         if (event.type === 'description.checked') allowsGreen = event.allowsGreen;
         if (event.type === 'orders.checked') {

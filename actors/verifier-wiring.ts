@@ -77,7 +77,7 @@ export const connectVerifier = (
     // The bus also carries messages from other nodes.
     const event = emitted as BusEvent;
     verifier.observe(event);
-    if (event.type === 'keys.changed' && event.status.root !== undefined)
+    if (event.type === 'wire.keysChanged' && event.status.root !== undefined)
       recheckTimer ??= clock.setTimeout(recheck, 0);
   });
   wiring.onStop(() => {

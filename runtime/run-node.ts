@@ -34,7 +34,6 @@ import {
 import { InspectorStream } from './inspector-client.ts';
 import { isSupervised } from './io/supervision.ts';
 import type { Keyring } from './keys/authentication/keyring.ts';
-import { persistRegistry } from './keys/holders/registry-file.ts';
 import {
   assertKeyOfNode,
   INSECURE_WARNING,
@@ -43,6 +42,7 @@ import {
   loadKeyring,
   watchKeyFile,
 } from './keys/keyring.ts';
+import { persistRegistry } from './keys/registry-file.ts';
 import { lampsAt } from './lamp-driver-client.ts';
 import { feedSocket } from './live-feed/feed-address.ts';
 import { serveFeed } from './live-feed/feed-server.ts';

@@ -185,7 +185,7 @@ class Wire {
       onUnknownKey: () => this.#introducer?.introduce({ isAsking: true }),
       onRevokedKey: (name, host) => {
         if (this.#revokedKeyReports.isDue(clock.now()))
-          deliver({ type: 'keys.revokedInUse', name, host });
+          deliver({ type: 'wire.revokedKeyUsed', name, host });
       },
       now: clock.now,
       wallMs: () => options.districtClock?.read().wallMs ?? options.timestamp() * 1000,
@@ -244,7 +244,7 @@ class Wire {
       const { status } = records;
       if (JSON.stringify(status) === reported) return;
       reported = JSON.stringify(status);
-      deliver({ type: 'keys.changed', status });
+      deliver({ type: 'wire.keysChanged', status });
     };
     this.#unwatchRecords = records.onChange(report);
     report();

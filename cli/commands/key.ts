@@ -42,8 +42,9 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
       {
         does: 'Create the root and the first administrator of the bundled district',
         run: 'greenwave key init',
-        prints: `Created root.key: the root, which appoints and revokes administrators; move it to offline storage
-Created admin.key: administrator admin@…`,
+        prints:
+          'Created root.key: the root, which appoints and revokes administrators; move it to offline storage\n' +
+          'Created admin.key: administrator admin@…',
       },
       {
         does: 'Create a key for each of its boards',

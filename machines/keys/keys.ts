@@ -41,7 +41,7 @@ export interface Context extends KeysInput {
 
 export type Events =
   | InboundMessageOf<'keys.report' | 'keys.ask'>
-  | FactOf<'wire.opened' | 'keys.changed' | 'keys.driver'>;
+  | FactOf<'wire.opened' | 'wire.keysChanged' | 'lamps.keysStored'>;
 
 const sourceOf = ({ key, from }: InboundMessageOf<'keys.report'>): string => key ?? from;
 
@@ -75,11 +75,11 @@ export const keysMachine = setup({
       return { address: { host: event.host, port: event.port } };
     }),
     recordStatus: assign(({ event }) => {
-      assertEvent(event, 'keys.changed');
+      assertEvent(event, 'wire.keysChanged');
       return { status: event.status };
     }),
     recordDriver: assign(({ event }) => {
-      assertEvent(event, 'keys.driver');
+      assertEvent(event, 'lamps.keysStored');
       return { driver: event.digest };
     }),
     report: enqueueActions(({ context: { district, address, status, driver }, enqueue }) => {
@@ -117,8 +117,11 @@ export const keysMachine = setup({
           description: 'No root is known, so peers may run a release without these messages.',
           always: { description: 'A root is known.', guard: 'hasRoot', target: 'periodic' },
           on: {
-            'keys.changed': { description: 'Records the new status.', actions: 'recordStatus' },
-            'keys.driver': { description: 'Records the driver’s digest.', actions: 'recordDriver' },
+            'wire.keysChanged': { description: 'Records the new status.', actions: 'recordStatus' },
+            'lamps.keysStored': {
+              description: 'Records the driver’s digest.',
+              actions: 'recordDriver',
+            },
           },
         },
         periodic: {
@@ -133,11 +136,11 @@ export const keysMachine = setup({
             },
           },
           on: {
-            'keys.changed': {
+            'wire.keysChanged': {
               description: 'Reports the new status.',
               actions: ['recordStatus', 'report'],
             },
-            'keys.driver': {
+            'lamps.keysStored': {
               description: 'Reports the driver’s digest.',
               actions: ['recordDriver', 'report'],
             },

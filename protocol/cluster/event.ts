@@ -811,13 +811,13 @@ export const facts = {
     bytes: count,
   }),
   /** This process has learned or stored key records, or has generated its key. */
-  'keys.changed': Type.Object({ status: keyStatusSchema }),
+  'wire.keysChanged': Type.Object({ status: keyStatusSchema }),
   /** The lamp driver has stored the key records with this digest. */
-  'keys.driver': Type.Object({ digest: hashSchema }),
+  'lamps.keysStored': Type.Object({ digest: hashSchema }),
   /** The process at this address has other key records, so the network actor fetches from it. */
   'keys.differ': Type.Object(addressFields),
   /** A message from this host was signed with the revoked key of `name`. */
-  'keys.revokedInUse': Type.Object({ name: text, host: text }),
+  'wire.revokedKeyUsed': Type.Object({ name: text, host: text }),
   /** The write batch with this request id (`ticket`) is durable. */
   'storage.written': Type.Object({ owner: text, ticket: count }),
   /** The store has failed or hangs, so this node can neither vote nor acknowledge entries. */

@@ -5,7 +5,7 @@
  */
 import { AUDIT_CHARS_MAX } from '../../protocol/cluster/audit.ts';
 import type { Keyring } from './authentication/keyring.ts';
-import { persistRegistry } from './holders/registry-file.ts';
+import { persistRegistry } from './registry-file.ts';
 
 export interface GatewayIdentity {
   /** Distinguishes the gateways of one host, such as `city` or `rsmp-x1`. */

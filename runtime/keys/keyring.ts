@@ -8,7 +8,6 @@ import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { type HolderKeySet, Keyring, type KeySet } from './authentication/keyring.ts';
 import { isHolderFile } from './holders/holder-file.ts';
-import { loadStoredRecords } from './holders/registry-file.ts';
 import {
   type AnyKeyFile,
   KEY_FILE_BYTES_MAX,
@@ -16,6 +15,7 @@ import {
   readAnyKeyFile,
   toKeySet,
 } from './key-file.ts';
+import { loadStoredRecords } from './registry-file.ts';
 
 /** Options for authenticating messages. */
 export interface KeyOptions {

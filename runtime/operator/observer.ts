@@ -29,7 +29,6 @@ import type { Contract } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
-import { persistRegistry } from '../keys/holders/registry-file.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
 import {
   assertKeyIsUsable,
@@ -37,6 +36,7 @@ import {
   formatSilenceAdvice,
   loadKeyring,
 } from '../keys/keyring.ts';
+import { persistRegistry } from '../keys/registry-file.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { newStoreId } from '../store/level-store.ts';

@@ -17,19 +17,19 @@ const usual = {
   'keys.ask': {
     type: 'keys.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
   },
-  'keys.changed': {
-    type: 'keys.changed',
-    status: {
-      digest: 'aaaaaaaaaaaaaaaaaaaaaa', stored: 'aaaaaaaaaaaaaaaaaaaaaa',
-      root: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
-    },
-  },
-  'keys.driver': { type: 'keys.driver', digest: 'aaaaaaaaaaaaaaaaaaaaaa' },
   'keys.report': {
     type: 'keys.report', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
     host: '127.0.0.1', port: 6000, digest: 'aaaaaaaaaaaaaaaaaaaaaa',
     root: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
-    key: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
+    key: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA', claim: { proof: 'x', grant: 'x' },
+  },
+  'lamps.keysStored': { type: 'lamps.keysStored', digest: 'aaaaaaaaaaaaaaaaaaaaaa' },
+  'wire.keysChanged': {
+    type: 'wire.keysChanged',
+    status: {
+      digest: 'aaaaaaaaaaaaaaaaaaaaaa', stored: 'aaaaaaaaaaaaaaaaaaaaaa',
+      root: 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA',
+    },
   },
   'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
 };
@@ -37,10 +37,7 @@ const events = {
   ...usual,
   'keys.ask, district other': { ...usual['keys.ask'], district: 'other' },
   'keys.ask, from c': { ...usual['keys.ask'], from: 'c' },
-  'keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb': {
-    ...usual['keys.changed'],
-    status: { digest: 'bbbbbbbbbbbbbbbbbbbbbb', stored: 'bbbbbbbbbbbbbbbbbbbbbb' },
-  },
+  'keys.report, claim x': { ...usual['keys.report'], claim: { proof: 'x' } },
   'keys.report, digest bbbbbbbbbbbbbbbbbbbbbb': {
     ...usual['keys.report'], digest: 'bbbbbbbbbbbbbbbbbbbbbb',
   },
@@ -48,6 +45,10 @@ const events = {
   'keys.report, from c': { ...usual['keys.report'], from: 'c' },
   'keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE': {
     ...usual['keys.report'], key: 'EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE',
+  },
+  'wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb': {
+    ...usual['wire.keysChanged'],
+    status: { digest: 'bbbbbbbbbbbbbbbbbbbbbb', stored: 'bbbbbbbbbbbbbbbbbbbbbb' },
   },
 };
 
@@ -64,18 +65,19 @@ given('a node', `
   keys.ask → stays
   keys.ask, district other → stays
   keys.ask, from c → stays
-  keys.changed → reporting.periodic
+  wire.keysChanged → reporting.periodic
     status = {digest: aaaaaaaaaaaaaaaaaaaaaa, stored: aaaaaaaaaaaaaaaaaaaaaa, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA}
     reportInterval of reporting.periodic in 1537 ms
-  keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
+  wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
     status = {digest: bbbbbbbbbbbbbbbbbbbbbb, stored: bbbbbbbbbbbbbbbbbbbbbb}
-  keys.driver → stays; driver = aaaaaaaaaaaaaaaaaaaaaa
+  lamps.keysStored → stays; driver = aaaaaaaaaaaaaaaaaaaaaa
   keys.report → stays
   keys.report, from c → stays
   keys.report, district other → stays
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+  keys.report, claim x → stays
 `);
 
 given('a node; wire.opened', `
@@ -83,13 +85,13 @@ given('a node; wire.opened', `
   wire.opened → stays
 `);
 
-given('a node; keys.changed', `
+given('a node; wire.keysChanged', `
   in reporting.periodic & fetching.idle
-  keys.changed → stays
-  keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
+  wire.keysChanged → stays
+  wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
     status.digest = bbbbbbbbbbbbbbbbbbbbbb; status.stored = bbbbbbbbbbbbbbbbbbbbbb; status.root =
       null
-  keys.driver → stays; driver = aaaaaaaaaaaaaaaaaaaaaa
+  lamps.keysStored → stays; driver = aaaaaaaaaaaaaaaaaaaaaa
   keys.report → stays; reportInterval of reporting.periodic in 1537 ms
   keys.report, from c → stays; reportInterval of reporting.periodic in 1537 ms
   keys.report, district other → stays; reportInterval of reporting.periodic in 1537 ms
@@ -99,12 +101,13 @@ given('a node; keys.changed', `
     fetchPeriod of fetching.busy in 500 ms
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
     reportInterval of reporting.periodic in 1537 ms
+  keys.report, claim x → stays; reportInterval of reporting.periodic in 1537 ms
   wait → stays; reportInterval of reporting.periodic in 1537 ms
 `);
 
-given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
+given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
   in reporting.silent & fetching.idle
-  keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
+  wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb → stays
   keys.report, from c → fetching.busy
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
@@ -117,22 +120,26 @@ given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', 
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
     fetchPeriod of fetching.busy in 500 ms
+  keys.report, claim x → fetching.busy
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
 `);
 
-given('a node; keys.driver', `
+given('a node; lamps.keysStored', `
   in reporting.silent & fetching.idle
-  keys.driver → stays
+  lamps.keysStored → stays
 `);
 
-given('a node; wire.opened; keys.changed', `
+given('a node; wire.opened; wire.keysChanged', `
   in reporting.periodic & fetching.idle
   keys.ask → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}}
-  keys.changed → stays
+  wire.keysChanged → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, digest: aaaaaaaaaaaaaaaaaaaaaa}}
-  keys.driver → stays
+  lamps.keysStored → stays
     says wire.send {to: *, message: keys.report {district: town, host: 127.0.0.1, port: 6000, root:
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA, driver: aaaaaaaaaaaaaaaaaaaaaa, digest:
       aaaaaaaaaaaaaaaaaaaaaa}}
@@ -143,7 +150,7 @@ given('a node; wire.opened; keys.changed', `
     reportInterval of reporting.periodic in 1537 ms
 `);
 
-given('a node; keys.changed; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
+given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb', `
   in reporting.periodic & fetching.idle
   keys.report, from c → fetching.busy
     says keys.differ {host: 127.0.0.1, port: 6000}
@@ -159,14 +166,18 @@ given('a node; keys.changed; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
     fetchPeriod of fetching.busy in 500 ms
+  keys.report, claim x → fetching.busy
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
+    fetchPeriod of fetching.busy in 500 ms
 `);
 
-given('a node; keys.changed; keys.driver', `
+given('a node; wire.keysChanged; lamps.keysStored', `
   in reporting.periodic & fetching.idle
-  keys.driver → stays
+  lamps.keysStored → stays
 `);
 
-given('a node; keys.changed; keys.report, digest bbbbbbbbbbbbbbbbbbbbbb', `
+given('a node; wire.keysChanged; keys.report, digest bbbbbbbbbbbbbbbbbbbbbb', `
   in reporting.periodic & fetching.busy
   keys.report → stays; reportInterval of reporting.periodic in 1537 ms
   keys.report, from c → stays; reportInterval of reporting.periodic in 1537 ms
@@ -174,10 +185,11 @@ given('a node; keys.changed; keys.report, digest bbbbbbbbbbbbbbbbbbbbbb', `
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
     reportInterval of reporting.periodic in 1537 ms
+  keys.report, claim x → stays; reportInterval of reporting.periodic in 1537 ms
   wait → fetching.idle; sources = []; no fetchPeriod of fetching.busy
 `);
 
-given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
+given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
   in reporting.silent & fetching.busy
   keys.report, from c → stays
   keys.report, district other → stays
@@ -186,9 +198,10 @@ given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; k
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA,
       EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+  keys.report, claim x → stays
 `);
 
-given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
+given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
   in reporting.silent & fetching.busy
   keys.report, from c → stays
     says keys.differ {host: 127.0.0.1, port: 6000}
@@ -199,9 +212,13 @@ given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; k
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+  keys.report, claim x → stays
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
 `);
 
-given('a node; keys.changed; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
+given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report', `
   in reporting.periodic & fetching.busy
   keys.report, from c → stays
   keys.report, district other → stays
@@ -211,9 +228,10 @@ given('a node; keys.changed; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbb
     says keys.differ {host: 127.0.0.1, port: 6000}
     sources = [AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA,
       EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE]
+  keys.report, claim x → stays
 `);
 
-given('a node; keys.changed; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
+given('a node; wire.keysChanged; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE', `
   in reporting.periodic & fetching.busy
   keys.report, from c → stays
     says keys.differ {host: 127.0.0.1, port: 6000}
@@ -224,9 +242,13 @@ given('a node; keys.changed; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbb
     sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
       AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
   keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE → stays
+  keys.report, claim x → stays
+    says keys.differ {host: 127.0.0.1, port: 6000}
+    sources = [EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE,
+      AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA]
 `);
 
-given('a node; keys.changed, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE; keys.changed', `
+given('a node; wire.keysChanged, status bbbbbbbbbbbbbbbbbbbbbb bbbbbbbbbbbbbbbbbb; keys.report, key EEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEEE; wire.keysChanged', `
   in reporting.periodic & fetching.busy
   keys.report, digest bbbbbbbbbbbbbbbbbbbbbb → stays
     says keys.differ {host: 127.0.0.1, port: 6000}

@@ -69,7 +69,8 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     return `${await command.ended(WAIT_MS)} ${command.stdout}${command.stderr}`;
   };
   const expectAlarm = (k: number, name: string) => {
-    const hasAlarm = () => nodes.get(k)?.findFact('keys.revokedInUse', (one) => one.name === name);
+    const hasAlarm = () =>
+      nodes.get(k)?.findFact('wire.revokedKeyUsed', (one) => one.name === name);
     return expect.poll(hasAlarm, POLLING).toBeDefined();
   };
   const cabinets = (...hosts: number[]) =>
@@ -82,7 +83,7 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
       .toMatchObject({ confirmed: cabinets(...running), unconfirmed: cabinets(...off) });
     const times = running.map((k) => {
       const changes = (nodes.get(k)?.lines ?? []).flatMap((line) =>
-        line.kind === 'fact' && line.event.type === 'keys.changed'
+        line.kind === 'fact' && line.event.type === 'wire.keysChanged'
           ? { atMs: line.t, digest: line.event.status.digest }
           : [],
       );
@@ -185,7 +186,7 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     startDriver(3);
     startNode(3);
     const findReturn = () =>
-      nodes.get(1)?.findFact('keys.revokedInUse', ({ name }) => name === 'n3', since);
+      nodes.get(1)?.findFact('wire.revokedKeyUsed', ({ name }) => name === 'n3', since);
     await expect.poll(findReturn, POLLING).toBeDefined();
     const status = (await administer('status --for 2')).json();
     expect(status.groups).toMatchObject([{ view: ['n1', 'n2', 'n5'] }]);

@@ -15,8 +15,8 @@ import { type Command, requestIdOf, type State } from '../../../protocol/cluster
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { persistRegistry } from '../../../runtime/keys/holders/registry-file.ts';
 import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
+import { persistRegistry } from '../../../runtime/keys/registry-file.ts';
 import type {
   ClientOptions,
   Committed,

@@ -6,8 +6,8 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { Keyring } from '../authentication/keyring.ts';
-import { loadStoredRecords, persistRegistry, recordFolder } from '../holders/registry-file.ts';
 import { assertKeyIsUsable, type KeyOptions, loadOptionalKeyring } from '../keyring.ts';
+import { loadStoredRecords, persistRegistry, recordFolder } from '../registry-file.ts';
 import { type Confirmation, computeConfirmation, listDistrictNodes } from './confirmation.ts';
 import { assertValidName, labelOf, listValidHolders, resolveHolder } from './holder-names.ts';
 import {

@@ -39,7 +39,6 @@ import { createLinkKeys } from './link-keys.ts';
 import { type KeySet, SharedKeyring } from './shared-keyring.ts';
 
 export {
-  type DistrictSecret,
   deriveKeyId,
   type KeySet,
   readValidGrant,

@@ -7,11 +7,11 @@ const root = 'A'.repeat(43);
 export const keys: EventDomain = {
   starts: { 'a node': { id: 'b', district: 'town' } },
   values: {
-    'keys.changed status': [
+    'wire.keysChanged status': [
       { digest: ours, stored: ours, root },
       { digest: theirs, stored: theirs },
     ],
-    'keys.driver digest': [ours],
+    'lamps.keysStored digest': [ours],
     'keys.report digest': [ours, theirs],
     'keys.report root': [root],
     'keys.report key': [root, 'E'.repeat(43)],

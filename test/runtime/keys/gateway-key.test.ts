@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
-import { loadStoredRecords, recordFolder } from '../../../runtime/keys/holders/registry-file.ts';
 import { signRecord } from '../../../runtime/keys/holders/signed-record.ts';
+import { loadStoredRecords, recordFolder } from '../../../runtime/keys/registry-file.ts';
 import { createRandom, mutateInput } from '../../../tools/fuzz/byte-mutator.ts';
 import { SampleKeys } from '../../../tools/sample-keys.ts';
 

@@ -149,7 +149,7 @@ class RevocationField extends Field {
     };
     if (line.kind === 'heard') fail(line.peer, `accepted a ${line.type}`);
     if (line.kind !== 'fact') return;
-    if (line.event.type === 'keys.revokedInUse') this.counts.refused += 1;
+    if (line.event.type === 'wire.revokedKeyUsed') this.counts.refused += 1;
     if (line.event.type !== 'orders.changed') return;
     const followed = this.#followed.get(board) ?? new Set();
     this.#followed.set(board, followed);

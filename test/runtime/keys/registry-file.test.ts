@@ -3,13 +3,13 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { Keyring } from '../../../../runtime/keys/authentication/keyring.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import {
   loadStoredRecords,
   persistRegistry,
   recordFolder,
-} from '../../../../runtime/keys/holders/registry-file.ts';
-import { ann, grant, keyringOf, revoke } from './authority.ts';
+} from '../../../runtime/keys/registry-file.ts';
+import { ann, grant, keyringOf, revoke } from './holders/authority.ts';
 
 const n1 = grant(ann, { name: 'n1', role: 'board' });
 const eve = grant(ann, { name: 'eve', role: 'person' });

@@ -8,15 +8,15 @@
  */
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createPrivateFileSync, replaceFile } from '../../../cabinet/durable-file.ts';
-import { digestOf } from '../../../protocol/digest.ts';
-import { OperatorError } from '../../files/operator-error.ts';
-import { stateFolder } from '../../files/state-folder.ts';
-import { describeCause, formatWriteError } from '../../files/system-errors.ts';
-import type { Keyring } from '../authentication/keyring.ts';
-import { newKeyPair, toKeyPair } from './key-pair.ts';
-import type { RecordStorage } from './record-set.ts';
-import { readRecord } from './signed-record.ts';
+import { createPrivateFileSync, replaceFile } from '../../cabinet/durable-file.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { stateFolder } from '../files/state-folder.ts';
+import { describeCause, formatWriteError } from '../files/system-errors.ts';
+import type { Keyring } from './authentication/keyring.ts';
+import { newKeyPair, toKeyPair } from './holders/key-pair.ts';
+import type { RecordStorage } from './holders/record-set.ts';
+import { readRecord } from './holders/signed-record.ts';
 
 const RECORD_SUFFIX = '.jws';
 const RETRY_MS = 5_000;
