@@ -6,7 +6,7 @@
  * `@system-service`, and the filter is applied with libseccomp, which systemd also uses.
  */
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -124,10 +124,17 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
         intersections: [quickCrossing()],
         discovery: { port: discoveryPort(14) },
       };
-      const key = sandbox.start('key', sandbox.path('town.key'));
-      expect(await key.ended()).toBe(0);
+      const file = sandbox.file('town.json', district);
+      const add = 'key add town.json --offline --key-file admin.key';
+      for (const words of [
+        'key init town.json',
+        `${add} --all-boards`,
+        `${add} --person ann --commands clear`,
+      ])
+        expect(await sandbox.start(...words.split(' ')).ended()).toBe(0);
+      renameSync(sandbox.path(`${district.intersections[0]?.node}.key`), sandbox.path('town.key'));
       return {
-        '/etc/greenwave/town.json': sandbox.file('town.json', district),
+        '/etc/greenwave/town.json': file,
         '/etc/greenwave': sandbox.folder,
         '/var/lib/greenwave': sandbox.folder,
         '%i': 'crossing',
