@@ -95,9 +95,13 @@ const findDescriptionFeatures = ({ intersection }: Pick<Member, 'intersection'>)
 };
 
 const usesAdaptiveSettings = (intersection: Intersection): boolean =>
-  [intersection.pedestrianPriority, ...intersection.groups.map((one) => one.assumedMaxGreenS)].some(
-    (value) => value !== undefined,
-  );
+  [
+    intersection.pedestrianPriority,
+    intersection.keepsStageOrder,
+    intersection.dilemmaExtensionS,
+    intersection.limitsRequests,
+    ...intersection.groups.map((one) => one.assumedMaxGreenS),
+  ].some((value) => value !== undefined);
 
 const changesNodes = ({ intersection: to }: Member, members: readonly Member[]): boolean =>
   members.some(({ intersection: from }) => to && from?.id === to.id && !hasSameNodes(from, to));

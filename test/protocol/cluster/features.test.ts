@@ -1,6 +1,7 @@
 /** Tests which commands are refused because a member could not apply them. */
 import { expect, test } from 'vitest';
 import {
+  findUnreadableDescriptions,
   findUnreadableEntries,
   findUnsupported,
   NODE_FEATURES,
@@ -61,4 +62,20 @@ test('an old node is not admitted to a log with new orders, but is to one that i
   expect(admit({ ...flash, requestId: 'r' })).toHaveLength(1);
   expect(admit({ ...preempt, requestId: 'r' })).toEqual([]);
   expect(admit(flash)).toEqual([]);
+});
+
+test.each([
+  { pedestrianPriority: true },
+  { keepsStageOrder: true },
+  { dilemmaExtensionS: 0 },
+  { limitsRequests: true },
+  { groups: crossroads.groups.map((group) => ({ ...group, assumedMaxGreenS: 50 })) },
+])('a setting of adaptive control cannot join a member that would reject it (%#)', (fields) => {
+  const intersection = { ...crossroads, id: 'x3', node: 'n3', ...fields };
+  const joining = { ...member(3, NODE_FEATURES), intersection };
+  const earlier = NODE_FEATURES.filter((feature) => feature !== 'adaptiveSettings');
+  expect(findUnreadableDescriptions(stateWith(earlier), joining)).toEqual([
+    expect.stringContaining('on n2:'),
+  ]);
+  expect(findUnreadableDescriptions(stateWith(NODE_FEATURES), joining)).toEqual([]);
 });
