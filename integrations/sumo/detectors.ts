@@ -8,6 +8,7 @@
  */
 
 import { roundToHundredths } from '../../protocol/arithmetic.ts';
+import { DILEMMA_ZONE } from '../../protocol/district/signal-rules.ts';
 import type { ApproachLane, ApproachSegment } from './approach.ts';
 import { escapeXml } from './program-file.ts';
 
@@ -60,9 +61,8 @@ const STOP_LINE_LOOP_M = 1;
  */
 const BICYCLE_ZONE_M = 10;
 /**
- * Travel time from the advance loop to the stop line. A vehicle that passes the loop at the start
- * of amber can still stop: the indecision zone begins 5.5 s upstream (Signal Timing Manual, 2nd
- * ed., ch. 4).
+ * Travel time from the advance loop to the stop line. On a fast road, the loop lies at the start of
+ * the dilemma zone instead, so that it detects every vehicle in that zone.
  */
 const ADVANCE_TRAVEL_S = 5;
 /**
@@ -216,9 +216,10 @@ const computeAdvanceSetbackM = (approach: ApproachLane): number => {
   );
   const last = merge ?? stretches.at(-1);
   if (!last) return 0;
+  const travelS = speedMps >= DILEMMA_ZONE.fromMps ? DILEMMA_ZONE.untilS : ADVANCE_TRAVEL_S;
   const isLong = last.lane.lengthM > 2 * INSERTION_ZONE_M;
   return Math.min(
-    stopOffsetOf(approach) + ADVANCE_TRAVEL_S * speedMps,
+    stopOffsetOf(approach) + travelS * speedMps,
     reachM,
     startOf(last) - (isLong ? INSERTION_ZONE_M : LANE_START_MARGIN_M),
   );

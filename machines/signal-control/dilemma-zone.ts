@@ -1,18 +1,14 @@
 /**
  * Finds the vehicles that a stage change would catch in the dilemma zone, where some drivers stop at
- * amber and others do not. The zone lies 5.5 to 2.5 s before the stop line (Signal Timing Manual, 2nd
- * ed., ch. 4). Only through traffic on fast roads is protected. Pure helper functions for
- * `green-gate.ts`.
+ * amber and others do not. Only through traffic on fast roads is protected. Pure helper functions
+ * for `green-gate.ts`.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
+import { DILEMMA_ZONE } from '../../protocol/district/signal-rules.ts';
 import { type GreenTimes, openGreenOf } from '../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import type { TrafficView } from './planner-input.ts';
-
-const ZONE_S = { from: 2.5, until: 5.5 };
-/** 40 mph, less a margin for files that round it to 64 km/h. */
-const FAST_MPS = 17.7;
 
 /** The through movements of fast roads. */
 type FastMovements = readonly { readonly lane: string; readonly group: string }[];
@@ -26,7 +22,7 @@ const fastMovementsOf = (intersection: Intersection): FastMovements => {
     intersection.groups.flatMap(({ id, kind, speedMps, movements = [] }) =>
       movements
         .filter(({ direction = 's' }) => kind === 'vehicle' && direction === 's')
-        .filter(({ from }) => (speedMps ?? lanes.get(from)?.speedMps ?? 0) >= FAST_MPS)
+        .filter(({ from }) => (speedMps ?? lanes.get(from)?.speedMps ?? 0) >= DILEMMA_ZONE.fromMps)
         .map(({ from }) => ({ lane: from, group: id })),
     );
   cache.set(intersection, fast);
@@ -47,7 +43,7 @@ export const catchesVehicle = (
 ): boolean => {
   // Counts tell neither a vehicle's turn, nor when it passed the sensor during the last step.
   const isTracked = expected.sensing === 'vehicles';
-  const untilS = ZONE_S.until + (isTracked ? 0 : expected.stepS);
+  const untilS = DILEMMA_ZONE.untilS + (isTracked ? 0 : expected.stepS);
   return fastMovementsOf(intersection).some(({ lane, group }) => {
     const endMs = after[group]?.findLast(({ untilMs }) => untilMs !== null)?.untilMs ?? 0;
     const continues = openGreenOf(after, group)?.fromMs === endMs;
@@ -58,7 +54,7 @@ export const catchesVehicle = (
       // A vehicle that has stopped, or that brakes for a queue, is slow enough to stop.
       if (waitedS > 0 || etaS < queueS || (isTracked && !groups.includes(group))) return false;
       const remainingS = etaS - (endMs - atMs) / 1000;
-      return remainingS >= ZONE_S.from && remainingS <= untilS;
+      return remainingS >= DILEMMA_ZONE.fromS && remainingS <= untilS;
     });
   });
 };

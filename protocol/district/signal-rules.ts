@@ -17,6 +17,11 @@ export type GroupPair = readonly [string, string];
 export const hasPair = (pairs: readonly GroupPair[], first: string, second: string): boolean =>
   pairs.some(([a, b]) => a === first && b === second);
 
+/**
+ * The dilemma zone, in travel time to the stop line (Signal Timing Manual, 2nd ed., ch. 4), and the
+ * speed from which it is protected: 40 mph, less a margin for files that round it to 64 km/h.
+ */
+export const DILEMMA_ZONE = { fromS: 2.5, untilS: 5.5, fromMps: 17.7 };
 /** Default of `dilemmaExtensionS`. */
 export const DEFAULT_DILEMMA_EXTENSION_S = 15;
 

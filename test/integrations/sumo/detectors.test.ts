@@ -138,8 +138,8 @@ describe('loops', () => {
     expect(sites).toMatchObject([
       {
         lane: 'far_0',
-        positionM: 240,
-        distanceM: 100,
+        positionM: 230,
+        distanceM: 110,
         lanes: ['left_0', 'through_0'],
         groups: ['W-l', 'W-s'],
       },
