@@ -26,7 +26,7 @@ const describeRefusals = ({ refusedOrders, refused }: Findings): string | undefi
 const describeRevoked = ({ revoked }: Findings): string | undefined =>
   revoked.length === 0
     ? undefined
-    : 'it is unsigned or its key is revoked, but a crew may rely on it; check it, then replace or end it: ' +
+    : 'it is unsigned or its key is revoked, but it stays in force; check it, then give it again, replace it or end it: ' +
       revoked.map(formatLogCommand).join('; ');
 
 export const connectVerifier = (

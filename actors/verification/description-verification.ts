@@ -51,7 +51,11 @@ export const admitDescription = (
   const same = isSame(known?.intersection, intersection) ? known : undefined;
   const isRelevant =
     intersection.id === cabinet.intersection || nodesOf(intersection).includes(cabinet.node);
-  const candidates = evidence.commands.filter(
+  // A change that no register records, such as one from before an upgrade, counts as a file. No
+  // revocation could list it.
+  const counts = (one: Command) =>
+    evidence.isEnforced || evidence.records.some(({ command }) => command === one);
+  const candidates = evidence.commands.filter(counts).filter(
     (one) => isRelevant && isSame(changeOf(one), intersection) && !ended.includes(idOf(one)),
   );
   // The latest command for the description is the one that a revocation lists.

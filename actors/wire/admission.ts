@@ -71,7 +71,7 @@ export interface AdmissionOptions {
   readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
   /** Called when a message is signed with a key of this district whose grant is unknown. */
   readonly onUnknownKey?: () => void;
-  readonly onRevokedKey?: (name: string, host: string) => void;
+  readonly onRevokedKey?: (holder: Holder, host: string) => void;
 }
 
 /** An accepted message and its sender's message counter. */
@@ -195,7 +195,7 @@ export class Admission {
       return opened;
     }
     if (opened.fault === 'no grant') this.#options.onUnknownKey?.();
-    if (opened.holder) this.#options.onRevokedKey?.(opened.holder.name, source);
+    if (opened.holder) this.#options.onRevokedKey?.(opened.holder, source);
     const detail = () => AUTHENTICATION_FAULT_TEXTS[opened.fault];
     rejections.add({ why: opened.fault, source, detail });
     return undefined;

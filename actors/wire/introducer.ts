@@ -1,16 +1,21 @@
 /**
  * Sends a holder's grants to processes that do not know its key: at start-up, when it meets an
  * unknown key itself, and when another process does. Anyone can provoke that, so it is rate-limited.
+ * It also tells a revoked holder why it gets no response.
  */
+import type { Holder } from '../../protocol/cluster/key-records.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Clock } from '../bus/clock.ts';
 
 const INTERVAL_MS_MIN = 500;
+const NOTICE_INTERVAL_MS_MIN = 2_000;
 
 export class Introducer {
   readonly #seal: MessageAuthenticator;
   readonly #clock: Clock;
   readonly #send: (bytes: Uint8Array) => void;
+  /** When each revoked key was last notified. The number of records bounds it. */
+  readonly #notifiedMs = new Map<string, number>();
   #lastSentMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
   #timer: unknown;
@@ -35,6 +40,14 @@ export class Introducer {
     const delayMs = this.#lastSentMs + INTERVAL_MS_MIN - this.#clock.now();
     if (delayMs <= 0) this.#sendNow();
     else this.#timer = this.#clock.setTimeout(this.#sendNow, delayMs);
+  }
+
+  notifyRevoked(holder: Holder): void {
+    const nowMs = this.#clock.now();
+    const lastMs = this.#notifiedMs.get(holder.key) ?? Number.NEGATIVE_INFINITY;
+    if (nowMs - lastMs < NOTICE_INTERVAL_MS_MIN) return;
+    this.#notifiedMs.set(holder.key, nowMs);
+    for (const bytes of this.#seal.revocationNotices?.(holder) ?? []) this.#send(bytes);
   }
 
   close(): void {

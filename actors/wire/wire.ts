@@ -183,9 +183,10 @@ class Wire {
       keyed,
       onDuplicate,
       onUnknownKey: () => this.#introducer?.introduce({ isAsking: true }),
-      onRevokedKey: (name, host) => {
+      onRevokedKey: (holder, host) => {
+        this.#introducer?.notifyRevoked(holder);
         if (this.#revokedKeyReports.isDue(clock.now()))
-          deliver({ type: 'wire.revokedKeyUsed', name, host });
+          deliver({ type: 'wire.revokedKeyUsed', name: holder.name, host });
       },
       now: clock.now,
       wallMs: () => options.districtClock?.read().wallMs ?? options.timestamp() * 1000,

@@ -76,7 +76,8 @@ export const formatAddition = (
       : []),
     isDelivered
       ? 'The district has stored the grants.'
-      : 'The district was not reached. It learns of each key when that key is first used.',
+      : 'The district was not reached. It learns of each key when that key is first used, ' +
+        'and accepts it unless your own key is revoked.',
     ...(isStored || isDelivered
       ? []
       : [

@@ -33,7 +33,8 @@ export type AuthenticationFault =
   | 'forged'
   | 'revoked'
   | 'no grant'
-  | 'shared key';
+  | 'shared key'
+  | 'holder key';
 
 /**
  * The strings that start and end the MAC field. Between them are the key id, a dot and the
@@ -150,6 +151,8 @@ export interface MessageAuthenticator {
   readonly records?: RecordSet;
   /** Returns the datagrams that carry this holder's grants to processes that lack them. */
   introductions?(isAsking?: boolean): Uint8Array[];
+  /** Returns the datagrams that tell a holder that its key is revoked. */
+  revocationNotices?(holder: Holder): Uint8Array[];
   /** Takes the grant from an introduction. Returns undefined if the bytes are something else. */
   learn?(bytes: Uint8Array): Introduction | undefined;
   /** Returns true for an introduction, and for a message with a holder's signature. */
@@ -168,5 +171,7 @@ export const AUTHENTICATION_FAULT_TEXTS: Record<AuthenticationFault, string> = {
     'invalid MAC or signature: the message belongs to another district, was modified in transit, or is forged',
   revoked: 'the message is signed with a revoked key',
   'no grant': 'the message is signed with a key whose grant has not arrived or is void',
+  'holder key':
+    'the sender has a key of its own, but this process has only a shared key: migrate it, or give it a key file from greenwave key add',
   'shared key': 'the message has only the MAC of a shared key, which this district does not use',
 };

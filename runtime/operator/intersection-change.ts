@@ -104,9 +104,11 @@ export const changeIntersection = async (
   const { client, reports } = session;
   const { next, proposal } = request;
   const isAgreed = proposal.from === proposal.to && !isDisputed(client.state(), next.id);
-  const index = isAgreed ? undefined : await commitChange(session, request);
-  const listWaiting = () => listWaitingNodes(session, next);
   const isAnswering = () => nodesOf(next).every((node) => reports.byNode.has(node));
+  if (isAgreed) await reports.waitUntil(client, isAnswering, PREPARATION_TIMEOUT_MS);
+  const isNeeded = !isAgreed || keepsRevokedCommand(session, next);
+  const index = isNeeded ? await commitChange(session, request) : undefined;
+  const listWaiting = () => listWaitingNodes(session, next);
   if (await reports.waitUntil(client, isAnswering, PREPARATION_TIMEOUT_MS)) {
     const limitMs = CHANGEOVER_TIMEOUT_MS + (findChangeover(client.state(), next.id)?.redMs ?? 0);
     const isOver = () => listWaiting().length === 0 || isStuck(session, next);
@@ -116,6 +118,12 @@ export const changeIntersection = async (
   const outcome = waiting.length === 0 ? 'done' : 'pending';
   return { outcome, ...(index !== undefined && { index }), waiting };
 };
+
+/** The same description, signed with a valid key, ends this alarm without a changeover. */
+const keepsRevokedCommand = ({ reports }: ChangeSession, next: Intersection): boolean =>
+  nodesOf(next).some((node) =>
+    reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'commandRevoked'),
+  );
 
 const commitChange = async (session: ChangeSession, request: ChangeRequest): Promise<number> => {
   const { client, reports } = session;

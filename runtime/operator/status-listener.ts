@@ -37,6 +37,8 @@ const FAULT_TEXTS: Readonly<Record<KeyFault, string>> = {
 const REMEDIES: Readonly<Record<string, string>> = {
   sealed: 'A district was found, but it requires a key: add --key-file FILE.',
   'unknown key': WRONG_KEYS_ADVICE,
+  'holder key':
+    'A district was found, but it does not use this shared key: pass a key from greenwave key add.',
 } satisfies Partial<Record<KeyFault, string>>;
 
 /**

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { emptyStoredState } from '../../actors/storage.ts';
 import { CommandVerifier } from '../../actors/verification/command-verifier.ts';
+import { admitDescription } from '../../actors/verification/description-verification.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
@@ -128,4 +129,19 @@ test('a state that omits the intersection holds a cabinet to its own description
   expect(event.type === 'replica.restored' && findAssignment(event.state, 'n1', 'x1')).toBe(
     intersection,
   );
+});
+
+test('a change that no register records counts as a file, so the migration voids nothing', () => {
+  const intersection = { ...crossing(), id: 'x1' };
+  const cabinet = { node: 'n1', store: 's' };
+  const change = { id: 'old', from: '0123456789abcdef' };
+  const command: Command = { kind: 'district.admit', ...cabinet, intersection, links: [], change };
+  const admit = (isRecorded: boolean) =>
+    admitDescription(intersection, { ...cabinet, intersection: 'x1' }, { orders: [], ended: [] }, {
+      commands: [command],
+      records: isRecorded ? [{ id: 'old', command, writes: [] }] : [],
+      isAuthorised: () => false,
+      isEnforced: false,
+    });
+  expect([admit(false), admit(true)]).toEqual([{ intersection }, { intersection, command }]);
 });

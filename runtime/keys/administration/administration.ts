@@ -1,4 +1,5 @@
 /** Implements the commands that create, list and revoke the keys of holders. */
+import { existsSync } from 'node:fs';
 import { listRetirableNodes } from '../../../machines/replicated-state/roster.ts';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
@@ -15,6 +16,8 @@ import {
   type GrantRequest,
   type IssuedKey,
   issueKeys,
+  keyFileOf,
+  readExistingFile,
   signSharedKeyRevocation,
 } from './key-issuing.ts';
 import {
@@ -59,6 +62,13 @@ export const initialiseKeys = async (
   folder: string,
 ): Promise<IssuedKey[]> => {
   assertValidName(administrator);
+  const file = keyFileOf(folder, administrator);
+  if (readExistingFile(file, name) && !existsSync(keyFileOf(folder, 'root'))) {
+    throw new OperatorError(
+      `${name} already has keys, among them ${file}, and nothing was changed: add holders with ` +
+        'greenwave key add. Only for a new root, which no cabinet knows, choose another --out',
+    );
+  }
   const { content, ...root } = ensureRoot(name, folder, (pair) => [signSharedKeyRevocation(pair)]);
   const keyring = new Keyring(name, content);
   loadStoredRecords(keyring);

@@ -31,6 +31,7 @@ import {
   encodeIntroductions,
   isIntroduction,
   learnIntroduction,
+  listRevocationsOf,
 } from '../holders/introductions.ts';
 import { commandDigest, type KeyPair, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';
@@ -163,6 +164,7 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     const hasMac = hasMacField(bytes);
     const shared = this.#enabledShared;
     if (shared && (hasMac || !field)) return shared.open(bytes);
+    if (field && this.registry.root === undefined) return { fault: 'holder key' };
     if (field) return { fault: field.rootId === this.#holders.rootId ? 'no grant' : 'unknown key' };
     return { fault: hasMac ? 'shared key' : 'unsealed' };
   }
@@ -170,6 +172,11 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
   introductions(isAsking = false): Uint8Array[] {
     const { holder } = this;
     return holder ? encodeIntroductions(this.#holders.rootId ?? '', holder.chain, isAsking) : [];
+  }
+
+  revocationNotices(holder: Holder): Uint8Array[] {
+    const records = listRevocationsOf(holder, this.registry);
+    return encodeIntroductions(this.#holders.rootId ?? '', records, false);
   }
 
   learn(bytes: Uint8Array): Introduction | undefined {

@@ -2,8 +2,9 @@
  * Encodes the datagrams with which a holder introduces itself to processes that do not know its key.
  * Each is one line: a prefix that no message starts with, the id of the root, `?` if the receivers
  * should introduce themselves too or else `!`, and a grant. A grant certifies itself, so the line
- * needs no signature.
+ * needs no signature. The same line carries a revocation to its holder, whom nobody else answers.
  */
+import { GRANT_CHARS_MAX, type Holder } from '../../../protocol/cluster/key-records.ts';
 import {
   type Introduction,
   ROOT_ID_CHARS,
@@ -25,7 +26,14 @@ export const encodeIntroductions = (
     Buffer.from(`${PREFIX}${rootId}${isAsking ? '?' : '!'}${grant}`),
   );
 
-/** Adds the grant of an introduction. Returns undefined if the bytes are something else. */
+/** Returns the records that show a holder that its key is revoked, if they fit in datagrams. */
+export const listRevocationsOf = ({ key, issuer }: Holder, registry: KeyRegistry): string[] =>
+  registry.records
+    .filter(({ content }) => content.kind === 'revocation' && [key, issuer].includes(content.key))
+    .filter(({ text }) => text.length <= GRANT_CHARS_MAX)
+    .flatMap(({ text, content }) => [...(registry.find(content.issuer)?.chain ?? []), text]);
+
+/** Adds the record of an introduction. Returns undefined if the bytes are something else. */
 export const learnIntroduction = (
   bytes: Uint8Array,
   registry: KeyRegistry,
@@ -34,6 +42,6 @@ export const learnIntroduction = (
   const line = Buffer.from(bytes.subarray(PREFIX.length)).toString('latin1');
   if (line.slice(0, ROOT_ID_CHARS) !== registry.root?.slice(0, ROOT_ID_CHARS))
     return { isAsking: false };
-  registry.addGrants([line.slice(ROOT_ID_CHARS + 1)]);
+  registry.addFromAnyone(line.slice(ROOT_ID_CHARS + 1));
   return { isAsking: line[ROOT_ID_CHARS] === '?' };
 };

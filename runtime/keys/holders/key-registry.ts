@@ -87,6 +87,14 @@ export class KeyRegistry {
     });
   }
 
+  /**
+   * Like `addGrants`, but also takes a revocation. Its issuer is valid here, and so could have
+   * delivered it itself.
+   */
+  addFromAnyone(text: string): SignedRecord[] {
+    return this.#addIf([text], ({ content }) => this.find(content.issuer)?.isRevoked === false);
+  }
+
   /** Calls `listener` with the new records after each change. Returns a function that ends this. */
   onChange(listener: (added: readonly SignedRecord[]) => void): () => void {
     this.#listeners.add(listener);

@@ -55,6 +55,12 @@ describe('adding keys', () => {
     expect(read()).toEqual(before);
   });
 
+  test('a second root is not created beside the keys of the first', async () => {
+    rmSync(fileOf('root'));
+    await expect(initialiseKeys(district, 'admin', folder)).rejects.toThrow('already has keys');
+    expect(() => readFileSync(fileOf('root'))).toThrow('ENOENT');
+  });
+
   test('all boards are those without a valid key', async () => {
     await add([{ name: 'n1', role: 'board' }]);
     expect(await add('all boards')).toMatchObject({

@@ -66,6 +66,7 @@ test('a command needs a key that has the permission, has not expired and is not 
   expect(await eve.isAccepted(flash)).toBe(false);
   await wait(3_000);
   for (const id of town.ids) expect(listAlarms(id)).toContain('revokedKey');
+  expect(eve.keyring.holder?.isRevoked).toBe(true);
 });
 
 test('a revocation spreads without a majority, and to nodes that were off', async () => {

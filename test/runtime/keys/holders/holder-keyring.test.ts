@@ -71,6 +71,7 @@ test('a migrated node talks to both kinds of key until a record disables the sha
       [node, person],
     ].map(([from, to]) => from && to && 'by' in to.open(from.seal(message, 'node')));
   expect(listAccepted()).toEqual([true, true, true, true]);
+  expect(old.open(person.seal(message, 'node'))).toEqual({ fault: 'holder key' });
   const last = { kind: 'revocation' as const, key: 'shared', grants: [], commands: [] };
   node.registry.add([signRecord(last, ann.pair)]);
   expect(listAccepted()).toEqual([false, false, true, true]);

@@ -87,10 +87,16 @@ test('the root cannot be revoked, and appoints a successor to the last administr
   expect(registry.find(carl.pair.public)?.isRevoked).toBe(false);
 });
 
-test('an unknown sender can deliver grants, but no revocation', () => {
+test('the certificate of a signed text can deliver grants, but no revocation', () => {
   const registry = new KeyRegistry({ root: root.pair.public });
   expect(registry.addGrants([revoke(ann, n1), ...n1.chain.toReversed()])).toHaveLength(2);
   expect(listRevoked(registry)).toEqual([]);
+});
+
+test('anyone can deliver a revocation, unless its administrator is revoked', () => {
+  const registry = registryOf();
+  for (const record of [revoke(ann, bob), revoke(bob, n1)]) registry.addFromAnyone(record);
+  expect(listRevoked(registry)).toEqual(['bob']);
 });
 
 test('only the operator key introduces a root, and only the first', () => {
