@@ -55,9 +55,11 @@ export const admitDescription = (
   // revocation could list it.
   const counts = (one: Command) =>
     evidence.isEnforced || evidence.records.some(({ command }) => command === one);
-  const candidates = evidence.commands.filter(counts).filter(
-    (one) => isRelevant && isSame(changeOf(one), intersection) && !ended.includes(idOf(one)),
-  );
+  const candidates = evidence.commands
+    .filter(counts)
+    .filter(
+      (one) => isRelevant && isSame(changeOf(one), intersection) && !ended.includes(idOf(one)),
+    );
   // The latest command for the description is the one that a revocation lists.
   const command =
     candidates.find(evidence.isAuthorised) ?? selectCommand(candidates, same?.command, evidence);

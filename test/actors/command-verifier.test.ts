@@ -137,11 +137,16 @@ test('a change that no register records counts as a file, so the migration voids
   const change = { id: 'old', from: '0123456789abcdef' };
   const command: Command = { kind: 'district.admit', ...cabinet, intersection, links: [], change };
   const admit = (isRecorded: boolean) =>
-    admitDescription(intersection, { ...cabinet, intersection: 'x1' }, { orders: [], ended: [] }, {
-      commands: [command],
-      records: isRecorded ? [{ id: 'old', command, writes: [] }] : [],
-      isAuthorised: () => false,
-      isEnforced: false,
-    });
+    admitDescription(
+      intersection,
+      { ...cabinet, intersection: 'x1' },
+      { orders: [], ended: [] },
+      {
+        commands: [command],
+        records: isRecorded ? [{ id: 'old', command, writes: [] }] : [],
+        isAuthorised: () => false,
+        isEnforced: false,
+      },
+    );
   expect([admit(false), admit(true)]).toEqual([{ intersection }, { intersection, command }]);
 });
