@@ -34,7 +34,7 @@ export const HEADWAY_PRIOR_VEHICLES = 10;
 /** Weight of a transit vehicle with priority. One that outweighs every queue causes gridlock. */
 export const PRIORITY_WEIGHT = 30;
 /** Weight of a called crossing at an intersection with `pedestrianPriority`. */
-export const PEDESTRIAN_WEIGHT = 5;
+export const PEDESTRIAN_WEIGHT = 3;
 /** A transit vehicle that has not checked out is at least this far away from the stop line. */
 export const TRANSIT_ETA_S_MIN = 2;
 
