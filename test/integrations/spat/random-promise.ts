@@ -3,6 +3,7 @@
  * None of these releases the sender from its promise.
  */
 import { lampIn } from '../../../machines/intersection-model/green-times.ts';
+import type { Context } from '../../../machines/signal-control/phases.ts';
 import { withoutUncalled } from '../../../machines/signal-control/stage-change.ts';
 import type { Control, Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -60,9 +61,12 @@ export const judgeRandomRun = ({ seed, control, lengthS, preemptedS }: RandomOpt
   } as const;
   const [fromS, untilS] = preemptedS ?? [Infinity, Infinity];
   const dependent = findCallDependentGroups(intersection);
+  const isBlind = () =>
+    (cabinet.phases()?.context as Context | undefined)?.mode.report.reason === 'noDetections';
   let shown = 0;
   for (let second = 0; second < lengthS; second += 1) {
     const { frame, pressed } = traffic.step(cabinet.driver.lamps());
+    const wasBlind = isBlind();
     if (hasSensors) cabinet.send({ type: 'sensors.read', ...frame });
     for (const group of pressed)
       cabinet.send({ type: 'lamps.input', input: 'call', group, active: true });
@@ -74,7 +78,8 @@ export const judgeRandomRun = ({ seed, control, lengthS, preemptedS }: RandomOpt
     const isExcused = second < START_UP_S || (second >= fromS && second <= untilS);
     for (let tenth = 0; tenth < 10; tenth += 1) {
       clock.run(second * 1000 + tenth * 100 + 37);
-      if (isExcused) sender.judge.excuse();
+      // The first detection after a silence is a return of the sensors, which releases the sender.
+      if (isExcused || (wasBlind && !isBlind())) sender.judge.excuse();
       for (const { atMs, lamps } of cabinet.changes.slice(shown)) sender.show(atMs, lamps);
       shown = cabinet.changes.length;
       const isFixed = control === 'fixed' && !isExcused;
