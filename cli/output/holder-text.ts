@@ -183,6 +183,9 @@ export const formatRevocation = (revocation: Revocation, timeZone: TimeZone): st
             'command once one node has it. Check with greenwave key list.',
         ]
       : []),
+    ...(confirmation?.confirmed.length === 0
+      ? ['Only this computer has the revocation: run greenwave key list on the district’s network.']
+      : []),
     ...(revocation.acceptsSharedKeys ? [SHARED_KEYS_WARNING] : []),
   ].join('\n');
 };
