@@ -67,7 +67,7 @@ test('with a key, commands find the nodes, and Ctrl-C retires one', {
   const keyless = start('node');
   await agree([leader, follower], /members n1, n2;/);
   expect(await keyless.ended()).toBe(2);
-  await keyless.until('the remedy', () => keyless.stderr.includes('the same --key-file'));
+  await keyless.until('the remedy', () => keyless.stderr.includes('give each a --key-file'));
 
   const status = start('status', '--for', '1', ...key);
   const watch = start('watch', '--json', '--page-port', '0', ...key);

@@ -106,7 +106,8 @@ export const expectFloodToBeHarmless = async ({ mode, source, port, createDistri
   const lines = nodes.flatMap((node, k) => node.lines.slice(marks[k]));
   const facts = lines.flatMap((line) => (line.kind === 'fact' ? [line.event] : []));
   expect(facts.filter(({ type }) => /^(election|membership)\./.test(type))).toEqual([]);
-  expect(lines.filter(({ kind }) => kind === 'mode')).toEqual([]);
+  // A node reports its mode again when it stops waiting for sensors.
+  expect(lines.filter((line) => line.kind === 'mode' && line.mode !== 'coordinated')).toEqual([]);
   const refusals = JSON.stringify(lines.filter(({ kind }) => kind === 'refused'));
   expect(refusals).toContain('invalid MAC or signature');
   const checker = createSafetyChecker(district.intersections);
