@@ -264,7 +264,6 @@ class Wire {
     if (!records || !this.#port) return;
     if (received.type === 'keys.report' && holder) received.key = holder.key;
     if (received.type === 'keys.ask') records.createKey();
-    if (received.type === 'keys.records') records.add(received.records);
     if (received.type !== 'keys.fetch') return;
     const sender = { district: this.#node.district, address: this.#port.address };
     for (const message of answerFetch(records, received, sender))
@@ -380,6 +379,8 @@ class Wire {
     this.#verifyCommands(received);
     this.#exchangeRecords(received, author);
     this.#options.deliver(received);
+    // The records may revoke their own sender, so the journal shows the message first.
+    if (received.type === 'keys.records') seal?.records?.add(received.records);
     // Record the timestamp afterwards, because an announcement may add its sender to the members.
     if (timestamp !== undefined) districtClock?.record(message.from, timestamp, at);
   }
