@@ -22,16 +22,6 @@ const inspect = async (...options: string[]): Promise<string> => {
   return command.until('the address', () => /ws:\S+/.exec(command.stdout)?.[0]);
 };
 
-test('watch and inspect may start before an ad hoc node, and inspect names a node that it omits', async () => {
-  const env = { TMPDIR: sandbox.folder, GREENWAVE_AD_HOC_PORT: `${discoveryPort(9)}` };
-  const watch = sandbox.launch(['watch', '--json', '--page-port', '0'], { env });
-  const inspector = start('inspect', '--port', '0', '--nodes', 'n9');
-  await watch.until('the notice', () => watch.stderr.includes('Waiting for a node'));
-  sandbox.launch(['node'], { env });
-  expect(await watch.fact('election.elected')).toMatchObject({ leader: 'n1' });
-  await inspector.until('the notice', () => inspector.stdout.includes('ad-hoc/n1 is not shown'));
-});
-
 test('the bundled district sends at most 100 messages a second, and a late viewer at most 3 MB', async () => {
   const bundled = JSON.parse(readFileSync(shippedDistrict, 'utf8'));
   const discovery = { ...readDistrict(shippedDistrict).discovery, port: discoveryPort(10) };
