@@ -1,4 +1,5 @@
 /** Records when and why intersections fell back from an external controller to adaptive control. */
+import { roundToHundredths } from '../../protocol/arithmetic.ts';
 import type { ControllerFailure, FallbackReason } from './controller-protocol.ts';
 
 /** The number of fallback periods that are listed and announced. Later ones are only counted. */
@@ -23,8 +24,6 @@ export interface ControllerSummary {
   /** The number of stages that started although the controller had requested another one. */
   readonly overruledCount: number;
 }
-
-const round = (value: number): number => Math.round(value * 100) / 100;
 
 export class FallbackLog {
   readonly #onNotice: ((message: string) => void) | undefined;
@@ -58,20 +57,21 @@ export class FallbackLog {
     this.#weightedS += stepS * share;
     if (!isListed) return;
     const period = (!hasChanged && this.#periods.pop()) || { ...failure, atS: timeS, durationS: 0 };
-    this.#periods.push({ ...period, durationS: round(period.durationS + stepS) });
+    this.#periods.push({ ...period, durationS: roundToHundredths(period.durationS + stepS) });
   }
 
   summarise(): Omit<ControllerSummary, 'overruledCount'> {
     const { late, invalid, omitted, exited } = this.#secondsByReason;
     return {
-      fallbackS: round(late + invalid + omitted + exited),
+      fallbackS: roundToHundredths(late + invalid + omitted + exited),
       fallbackSByReason: {
-        late: round(late),
-        invalid: round(invalid),
-        omitted: round(omitted),
-        exited: round(exited),
+        late: roundToHundredths(late),
+        invalid: roundToHundredths(invalid),
+        omitted: roundToHundredths(omitted),
+        exited: roundToHundredths(exited),
       },
-      fallbackPercent: this.#timeS > 0 ? round((100 * this.#weightedS) / this.#timeS) : 0,
+      fallbackPercent:
+        this.#timeS > 0 ? roundToHundredths((100 * this.#weightedS) / this.#timeS) : 0,
       fallbackCount: this.#count,
       fallbacks: this.#periods,
     };

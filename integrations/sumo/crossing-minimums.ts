@@ -5,7 +5,7 @@
  * gives it a signal group.
  */
 
-import { roundToMs } from '../synchro/cycle-time.ts';
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import { findShortestGreenS, listRuns, measureRunS } from './phase-runs.ts';
 import type { SumoProgram } from './signal-programs.ts';
 import type { StatedCrossing } from './stated-times.ts';

@@ -2,6 +2,7 @@
  * Reads the saved state from which a scenario starts (`load-state`). The state determines the begin
  * time, unless the configuration has one, and the position of each signal program in its cycle.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import { type Element, readNumberAttribute, readTextAttribute } from './element.ts';
 import { orderPhases, type SumoProgram } from './signal-programs.ts';
 
@@ -53,7 +54,5 @@ export const resumePrograms = (
     const cycleS = sum(phases);
     const positionS =
       sum(phases.slice(0, phases.indexOf(current))) + Math.min(saved.elapsedS, current.durationS);
-    return cycleS > 0
-      ? { ...program, offsetS: (((beginS - positionS) % cycleS) + cycleS) % cycleS }
-      : program;
+    return cycleS > 0 ? { ...program, offsetS: mod(beginS - positionS, cycleS) } : program;
   });

@@ -2,8 +2,9 @@
  * Derives the relations between signal groups from rings and barriers: conflicts, yielding,
  * opposing traffic and intergreens.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
+import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import { isOncoming, isOpposite } from './movements.ts';
 import { canOverlap, changeOf, type Phase } from './phases.ts';
 import { type PhasedGroup, timingPhasesOf } from './signal-groups.ts';

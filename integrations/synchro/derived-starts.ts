@@ -2,9 +2,10 @@
  * Derives the start of each phase for a file that has only what a timing sheet states: the order of
  * the phases, their splits, and the point to which the offset refers.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Cells } from './cells.ts';
 import type { Controller } from './controllers.ts';
-import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
+import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import { findReferencePointS } from './offset-reference.ts';
 import { groupByBarrier, type Phase } from './phases.ts';
 

@@ -2,6 +2,7 @@
  * Converts a controller into an intersection, and each of its timing plans into the intersection's
  * part of a district plan. The safety rules are stated, so that the lamp driver enforces them.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import {
   type Intersection,
   type NumberedIntersection,
@@ -23,7 +24,7 @@ import { checkTimetable, findLateWalks } from '../../protocol/district/timetable
 import { addFlashFields, UNITED_STATES_FLASH } from '../intersection-design/national-flash.ts';
 import { computeConflicts, computeIntergreens } from './conflicts.ts';
 import type { Controller } from './controllers.ts';
-import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
+import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import { enforceMinimumSplits } from './minimum-splits.ts';
 import { changeOf, groupByBarrier, type Phase, selectPhases } from './phases.ts';
 import type { PhasedGroup } from './signal-groups.ts';

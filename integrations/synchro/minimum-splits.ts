@@ -3,7 +3,8 @@
  * interval. Synchro allows such splits, but a controller never cuts a minimum green. Crossings are
  * left alone, because a crossing that is longer than its split runs on call.
  */
-import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
+import { roundToMs } from '../../protocol/arithmetic.ts';
+import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import { findRuns, type Timeline } from './timeline.ts';
 import { computeEnding } from './timetable.ts';

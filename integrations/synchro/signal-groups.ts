@@ -2,12 +2,13 @@
  * Builds the signal groups of a controller: one for the movements of an approach that always show
  * the same indication, one for each crossing, and one for each dummy phase that holds all traffic.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../protocol/district/signal-rules.ts';
 import { RED_S_MIN } from '../../protocol/district/timetable.ts';
 import { numberDuplicates } from '../../runtime/import/group-names.ts';
 import type { Controller } from './controllers.ts';
-import { roundToMs, sumSplits } from './cycle-time.ts';
+import { sumSplits } from './cycle-time.ts';
 import { groupMovements, type MovementSet } from './movement-sets.ts';
 import { defaultExitOf, HEADINGS, type Movement } from './movements.ts';
 import { changeOf, type Phase, RECALL, selectPhases } from './phases.ts';

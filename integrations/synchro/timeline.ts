@@ -3,8 +3,9 @@
  * whenever a phase of any ring ends, so lead-lag phases are paired by time and not by their
  * position in the ring. Each interval becomes a stage.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Controller } from './controllers.ts';
-import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
+import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import { areConcurrent, type Phase } from './phases.ts';
 
 export interface Interval {

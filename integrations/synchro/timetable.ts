@@ -1,7 +1,8 @@
 /** Converts a controller's timeline into the timetable of a fixed-time program. */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Group, Timetable } from '../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../protocol/district/signal-rules.ts';
-import { roundToMs, sumSplits, wrapToCycle } from './cycle-time.ts';
+import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import { changeOf } from './phases.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import { findRuns, type Run, type Timeline } from './timeline.ts';

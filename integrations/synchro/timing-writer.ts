@@ -2,8 +2,9 @@
  * Writes new cycles, splits, offsets and phase orders into the text of a UTDF file. Only their cells
  * change, so that the file keeps its layout and everything that Greenwave does not read.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Controller } from './controllers.ts';
-import { roundToMs, wrapToCycle } from './cycle-time.ts';
+import { wrapToCycle } from './cycle-time.ts';
 import { changeOf, type Phase } from './phases.ts';
 import { type Row, SynchroError, type Tables } from './tables.ts';
 

@@ -14,6 +14,7 @@
  * for any number of intersections. A test compares the result with an exhaustive search over all
  * offsets.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 
 /** A green interval, in seconds from the start of its intersection's cycle. */
 export interface GreenWindow {
@@ -93,7 +94,7 @@ const idealInboundOffset = ({ back, backS }: TwoWayStop, passS: number) =>
 
 /** Returns the shortest signed distance from `a` to `b`, modulo the cycle length. */
 const cyclicDistance = (a: number, b: number, cycleS: number): number => {
-  const forwards = (((b - a) % cycleS) + cycleS) % cycleS;
+  const forwards = mod(b - a, cycleS);
   return forwards > cycleS / 2 ? forwards - cycleS : forwards;
 };
 
@@ -174,7 +175,7 @@ const computeOffsets = (
     return outIdealS + cyclicDistance(outIdealS, backIdealS, cycleS) * share;
   });
   return {
-    offsetsS: offsetsS.map((s) => ((s % cycleS) + cycleS) % cycleS),
+    offsetsS: offsetsS.map((s) => mod(s, cycleS)),
     outS: out,
     backS: back,
   };

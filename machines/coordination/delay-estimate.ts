@@ -8,7 +8,7 @@
  * Intersections whose cycles do not fit each other get evenly spread arrivals.
  */
 
-import { sumOf } from '../../protocol/arithmetic.ts';
+import { mod, sumOf } from '../../protocol/arithmetic.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -16,7 +16,6 @@ import { streetOf } from '../../protocol/district/queries.ts';
 import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import { listTimings, type SignalTiming } from '../signal-control/filed-timing.ts';
-import { mod } from '../signal-control/splits.ts';
 import {
   computeGreenShare,
   computeOverflowDelayS,

@@ -5,6 +5,7 @@
  * Sources: Robertson, "TRANSYT: a traffic network study tool" (1969) for the profiles. Highway
  * Capacity Manual 2000, equation 16-12, for the delay of residual queues.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { resolvePlanStages } from '../../protocol/district/plan-windows.ts';
 import {
@@ -15,7 +16,6 @@ import {
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
 import { findFiledTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
-import { mod } from '../signal-control/splits.ts';
 import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 

@@ -6,6 +6,7 @@
  * All corridors share one cycle length. With a cycle length per corridor, an intersection on two
  * corridors could not match both.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf, streetOf } from '../../protocol/district/queries.ts';
@@ -58,10 +59,7 @@ export const computePlanOffsets = (
     const first = others.reduce((a, b) => (b < a ? b : a));
     for (const id of others) {
       const fromS = (offsets.get(id) ?? 0) - (offsets.get(first) ?? 0);
-      normalisedOffsets.set(
-        id,
-        (Math.round((((fromS % cycleS) + cycleS) % cycleS) * 10) / 10) % cycleS,
-      );
+      normalisedOffsets.set(id, (Math.round(mod(fromS, cycleS) * 10) / 10) % cycleS);
     }
   }
   return normalisedOffsets;

@@ -11,6 +11,7 @@
  * valid only near the timing under which they were taken, one common cycle suits few intersections,
  * and new offsets everywhere cost minutes of transition.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
@@ -23,7 +24,6 @@ import {
   type SignalTiming,
   wrapOffsetS,
 } from '../signal-control/filed-timing.ts';
-import { mod } from '../signal-control/splits.ts';
 import { isAdjustable } from './adjustable.ts';
 import {
   countVehicles,

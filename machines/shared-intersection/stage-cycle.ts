@@ -6,6 +6,7 @@
  * earlier, so a pedestrian clearance runs during the parallel green. The end of a short stage may
  * precede its start, because minimum greens count per signal group.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { timePlannedChange } from '../intersection-model/planned-change.ts';
@@ -16,7 +17,6 @@ import {
   cycleSlack,
   findPlan,
   greenBounds,
-  mod,
   type Split,
   splitsOf,
   synchronisedLengthMs,

@@ -7,13 +7,12 @@
  * earlier release would drop, and an operator's edit would have to clear.
  */
 
-import { roundToMs } from '../../protocol/arithmetic.ts';
+import { mod, roundToMs } from '../../protocol/arithmetic.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Timetable } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { findShortWindows } from '../../protocol/district/plan-windows.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { mod } from './splits.ts';
 
 /** The range of cycle lengths that a plan can state. */
 export const PLAN_CYCLE_S = { min: 5, max: 600 };

@@ -10,6 +10,7 @@
  * A step can be shorter than the minimum green of its signal groups, because their greens start
  * before it or continue after it. Such a step is only ever lengthened.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Program, Stage, Timetable } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
@@ -28,7 +29,6 @@ import {
   type Edge,
   type GreenBounds,
   greenBounds,
-  mod,
   type OwnProgram,
   type Step,
   sumSlack,

@@ -7,6 +7,7 @@
  * crashes again has done no harm. The adopted greens include the last one of every signal group, so
  * intergreens and waiting times carry over.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
@@ -25,7 +26,7 @@ import {
   timingTableOf,
 } from '../intersection-model/timing-table.ts';
 import { hasVehicleGreen } from '../intersection-model/walks.ts';
-import { type ControllerState, mod } from './splits.ts';
+import type { ControllerState } from './splits.ts';
 import { STAGE_MS_MIN } from './stage-change.ts';
 
 /** The first sequence must reach the lamp driver within this time of the driver's report. */

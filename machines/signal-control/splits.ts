@@ -7,6 +7,7 @@
  * planned duration plus `TIMER_MARGIN_MS` is always allowed. Without that margin, a node that is
  * slightly early could only synchronise by shifting a whole cycle.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { GreenLamp } from '../intersection-model/green-times.ts';
@@ -281,5 +282,3 @@ export const coordinatedGreenMs = (
   const waitMs = mod(forceOffMs - (startMs + bounds.min + offsetMs), cycleMs);
   return synchronisedLengthMs(bounds, { waitMs, cycleMs }, cycleSlack(intersection, splits));
 };
-
-export const mod = (value: number, modulus: number) => ((value % modulus) + modulus) % modulus;

@@ -2,7 +2,7 @@
 import type { Controller } from '../../integrations/synchro/controllers.ts';
 import type { Streets } from '../../integrations/synchro/streets.ts';
 import { findCommonCycleS } from '../../machines/coordination/own-cycle.ts';
-import { mod } from '../../machines/signal-control/splits.ts';
+import { mod } from '../../protocol/arithmetic.ts';
 import { runsFree, type SignalLink } from './analysis/network.ts';
 
 export interface LostCoordination {

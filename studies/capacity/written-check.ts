@@ -1,7 +1,8 @@
 /** The last check before anything is written. It judges the new file as it was parsed again. */
 import type { Controller } from '../../integrations/synchro/controllers.ts';
-import { roundToMs, sumSplits } from '../../integrations/synchro/cycle-time.ts';
+import { sumSplits } from '../../integrations/synchro/cycle-time.ts';
 import { groupByBarrier, type Phase } from '../../integrations/synchro/phases.ts';
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { listUnmetLimits } from './search/requirements.ts';
 import type { SignalStudy } from './signal-study.ts';

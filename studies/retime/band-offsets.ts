@@ -8,10 +8,11 @@ import {
   type GreenWindow,
   maximiseBandwidth,
 } from '../../machines/coordination/bandwidth.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { isGreen } from './phase-limits.ts';
 import type { Leg, Movement, QueueNetwork } from './queue-network.ts';
-import { cycleOf, type LightTiming, shiftOffset, sumOf, type Timing } from './timing.ts';
+import { cycleOf, type LightTiming, shiftOffset, type Timing } from './timing.ts';
 
 /** The vehicles that pass one signalised movement and then another. */
 interface Stream {

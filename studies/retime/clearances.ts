@@ -5,13 +5,13 @@
  */
 import type { ConvertedLight } from '../../integrations/sumo/import/convert-light.ts';
 import { findStatedIntergreenS } from '../../integrations/sumo/import/intergreens.ts';
-import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { intergreenS } from '../../protocol/district/signal-rules.ts';
 import type { ClearingTime } from './clearing-time.ts';
 import { classifyPhases, WALK_MPS } from './phase-limits.ts';
-import { sumOf } from './timing.ts';
 
 const listGaps = ({ course, description }: ConvertedLight, ending: Group) =>
   course.shown
@@ -54,7 +54,7 @@ export const relaxIntergreens = (
     minS < (durationsS[k] ?? 0) ? [sumOf(durationsS.slice(0, k))] : [],
   );
   const spansStage = ({ fromS, gapS }: { fromS: number; gapS: number }) =>
-    stageStartsS.some((atS) => mod(atS - fromS, course.cycleS) < gapS);
+    stageStartsS.some((atS) => modToMs(atS - fromS, course.cycleS) < gapS);
   const findNeededS = (ending: Group, to: string): number => {
     const all = listGaps(light, ending);
     const gaps = all.filter((gap) => gap.to === to);

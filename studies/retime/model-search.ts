@@ -6,6 +6,7 @@
  * lights. The changes are kept only if the delay of the whole network falls too. The effort is
  * counted in estimates, not in time, so that a search can be repeated exactly.
  */
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Random } from '../../simulation/district/random.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { alignOffsets, findLightPairs, type LightPair } from './band-offsets.ts';
@@ -20,7 +21,6 @@ import {
   moveGreen,
   scaleToCycle,
   shiftOffset,
-  sumOf,
   type Timing,
 } from './timing.ts';
 import { estimateWebsterDelay, listWebsterTimings, measureLaneFlows } from './webster-timing.ts';

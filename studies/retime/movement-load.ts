@@ -5,9 +5,9 @@
  */
 import { listRuns } from '../../integrations/sumo/phase-runs.ts';
 import type { SumoPhase } from '../../integrations/sumo/signal-programs.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import { isGreen } from './phase-limits.ts';
 import type { Exit, Queue } from './queue-network.ts';
-import { sumOf } from './timing.ts';
 
 export interface MovementFlow {
   readonly perSecond: number;

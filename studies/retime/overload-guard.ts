@@ -4,6 +4,7 @@
  * Its volume-to-capacity ratios, which do not depend on the length of the run, must be within their
  * limits. And SUMO, which also has spillback, must not leave a queue that no longer clears.
  */
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Period } from '../comparison/short-period.ts';
 import { listPassages, type Passage } from './calibration.ts';
 import type { FiledLight } from './filed-lights.ts';
@@ -11,7 +12,7 @@ import type { MeasuredTrip } from './measured-trips.ts';
 import { computeLoads, type MovementFlow } from './movement-load.ts';
 import { computeHeadwayS, type QueueModel } from './queue-model.ts';
 import type { Leg, Movement, QueueNetwork } from './queue-network.ts';
-import { type LightTiming, sumOf, type Timing } from './timing.ts';
+import type { LightTiming, Timing } from './timing.ts';
 
 /** A ratio may rise to this value, which leaves a margin for the error of the estimate. */
 const LOAD_MAX = 0.9;

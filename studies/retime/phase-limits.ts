@@ -6,15 +6,15 @@
  * phase that only lets traffic clear. The signal timing rules then have the last word.
  */
 
-import { roundToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { listRuns } from '../../integrations/sumo/phase-runs.ts';
 import {
   type SumoPhase,
   type SumoProgram,
   withOffAsGreen,
 } from '../../integrations/sumo/signal-programs.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
-import { type PhaseLimits, sumOf } from './timing.ts';
+import type { PhaseLimits } from './timing.ts';
 
 /** The minimum green of a phase without `minDur`. A shorter phase is part of a stage change. */
 export const MIN_GREEN_S = 5;

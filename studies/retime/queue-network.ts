@@ -7,8 +7,8 @@ import type {
   SumoLane,
   SumoNetwork,
 } from '../../integrations/sumo/sumo-network.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
-import { sumOf } from './timing.ts';
 
 /** A first-in, first-out queue: a lane, a waiting position inside a junction, or an entry. */
 export interface Queue {

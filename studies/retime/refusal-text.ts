@@ -1,8 +1,8 @@
 /** Says where a program breaks a timing rule, and what to do about it. */
 import type { ConvertedLight } from '../../integrations/sumo/import/convert-light.ts';
-import { mod } from '../../integrations/sumo/import/program-greens.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import { sumOf } from './timing.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 
 /** Phases count from 0 as in SUMO, and as in the warnings of the import. */
 export const namePhase = (index: number, state = ''): string => `phase ${index} (${state})`;
@@ -24,7 +24,7 @@ export const describeBrokenRule = (
   const green = own.find(({ isCut }) => isCut) ?? own[0];
   if (!green)
     return `it breaks a timing rule: ${problem}; greenwave import --as-filed lists its faults`;
-  const endS = mod(green.parts.at(-1)?.untilS ?? 0, course.cycleS) || course.cycleS;
+  const endS = modToMs(green.parts.at(-1)?.untilS ?? 0, course.cycleS) || course.cycleS;
   const durationsS = phases.map(({ durationS }) => durationS);
   const index = durationsS.findIndex((_, k) => sumOf(durationsS.slice(0, k + 1)) >= endS - 1e-3);
   const phase = namePhase(index, phases[index]?.state);

@@ -6,8 +6,9 @@
  */
 
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import { assert } from '../../protocol/assert.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import {
@@ -20,7 +21,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { defaultDistrictName, validateImport } from '../../runtime/import/import-result.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { isRetimed, RETIMED_ID } from './retimed-programs.ts';
-import { sumOf, type Timing } from './timing.ts';
+import type { Timing } from './timing.ts';
 
 /**
  * Imports the district of the existing programs, whose intersections are in the order of the
@@ -96,7 +97,7 @@ const buildPlan = (intersections: readonly Intersection[]): Plan | undefined => 
       const splits = (program?.steps ?? []).map(({ stage, splitS = 0 }) => ({ stage, splitS }));
       const cycleS = roundToMs(sumOf(splits.map(({ splitS }) => splitS)));
       if (!program || cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return [];
-      const entry = { id, cycleS, offsetS: mod(program.offsetS, cycleS), splits };
+      const entry = { id, cycleS, offsetS: modToMs(program.offsetS, cycleS), splits };
       const problems = checkPlan({ id: RETIMED_ID, cycleS, intersections: [entry] }, [
         intersection,
       ]);

@@ -16,12 +16,13 @@ import {
   listRingIntervals,
   sumRing,
 } from '../../integrations/sumo/dual-ring.ts';
-import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { findShortestGreenS } from '../../integrations/sumo/phase-runs.ts';
 import type { SumoPhase, SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { computeWalkS, isGreen, linksOf, MIN_GREEN_S } from './phase-limits.ts';
-import { cycleOf, type LightTiming, type PhaseLimits, sumOf } from './timing.ts';
+import { cycleOf, type LightTiming, type PhaseLimits } from './timing.ts';
 
 export interface RingTiming extends PhaseLimits {
   readonly rings: DualRing & { readonly minSplitsS: readonly number[] };
@@ -67,9 +68,12 @@ export const createRingTiming = (
       ),
     );
   const durationsS = [...fixedS, ...pairs.map(({ durationS }) => durationS)];
-  const offsetS = mod(source.offsetS - findReferenceS(rings, existingS), cycleOf({ durationsS }));
+  const offsetS = modToMs(
+    source.offsetS - findReferenceS(rings, existingS),
+    cycleOf({ durationsS }),
+  );
   const filed = { durationsS, offsetS };
-  const fractionS = mod(-sumOf(fixedS), 1);
+  const fractionS = modToMs(-sumOf(fixedS), 1);
   const added = pairs.map(({ durationS, phases: pair }) => ({
     durationS,
     state: combineStates(pair.map((k) => phases[k]?.state ?? '')),
@@ -108,7 +112,7 @@ export const createRingTiming = (
       return {
         ...source,
         ...(isCoordinated && {
-          offsetS: mod(timing.offsetS + findReferenceS(rings, splitsS), cycleS),
+          offsetS: modToMs(timing.offsetS + findReferenceS(rings, splitsS), cycleS),
         }),
         params: new Map(source.params).set('total-cycle-length', `${cycleS}`),
         phases: phases.map((phase, k) => {

@@ -7,6 +7,7 @@
 import { SumoError } from '../../integrations/sumo/error.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import type { Period } from '../comparison/short-period.ts';
 import { computeMean } from '../comparison/statistics.ts';
@@ -20,7 +21,7 @@ import { QueueModel } from './queue-model.ts';
 import { buildQueueNetwork } from './queue-network.ts';
 import { formatRetimedPrograms } from './retimed-programs.ts';
 import { BudgetExhausted, type RunBudget } from './run-budget.ts';
-import { type CycleRange, type LightTiming, sumOf, type Timing } from './timing.ts';
+import type { CycleRange, LightTiming, Timing } from './timing.ts';
 import { scoreRun } from './verdict.ts';
 
 export interface SearchOptions {

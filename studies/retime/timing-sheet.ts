@@ -6,9 +6,10 @@
 
 import { joinStreets, withStreet } from '../../integrations/sumo/approach-names.ts';
 import { linkMinimumOf } from '../../integrations/sumo/import/phase-minimums.ts';
-import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { measureRunS } from '../../integrations/sumo/phase-runs.ts';
 import type { SumoPhase } from '../../integrations/sumo/signal-programs.ts';
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
 import { computeGreenRuns } from '../../protocol/district/timetable.ts';
@@ -302,7 +303,7 @@ const listGreens = (group: Group, { programs }: Intersection, { offsetS }: Light
   if (!timetable) return [];
   return computeGreenRuns(timetable, group)
     .map(({ fromS, untilS }) => ({
-      startS: mod(fromS + stageOffsetS - offsetS, timetable.cycleS),
+      startS: modToMs(fromS + stageOffsetS - offsetS, timetable.cycleS),
       lengthS: roundToMs(untilS - fromS),
     }))
     .sort((a, b) => a.startS - b.startS);

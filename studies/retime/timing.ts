@@ -2,8 +2,9 @@
  * The variables of a retiming: the phase durations and the offset of each traffic light. Every
  * operation here changes only adjustable phases, and never takes one below its minimum.
  */
-import { mod, roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 
 export interface LightTiming {
   readonly durationsS: readonly number[];
@@ -26,9 +27,6 @@ export interface CycleRange {
   readonly maxS: number;
 }
 
-export const sumOf = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0);
-
 export const cycleOf = ({ durationsS }: Pick<LightTiming, 'durationsS'>): number =>
   roundToMs(sumOf(durationsS));
 
@@ -36,7 +34,7 @@ export const minCycleOf = ({ minimumsS }: PhaseLimits): number => roundToMs(sumO
 
 export const timingOf = ({ phases, offsetS }: SumoProgram): LightTiming => {
   const durationsS = phases.map(({ durationS }) => durationS);
-  return { durationsS, offsetS: mod(offsetS, cycleOf({ durationsS }) || 1) };
+  return { durationsS, offsetS: modToMs(offsetS, cycleOf({ durationsS }) || 1) };
 };
 
 export const isSameTiming = (a: LightTiming, b: LightTiming): boolean =>
@@ -64,7 +62,7 @@ export const applyTiming = (program: SumoProgram, timing: LightTiming): SumoProg
 
 export const shiftOffset = (timing: LightTiming, byS: number): LightTiming => ({
   ...timing,
-  offsetS: mod(timing.offsetS + byS, cycleOf(timing)),
+  offsetS: modToMs(timing.offsetS + byS, cycleOf(timing)),
 });
 
 /**
@@ -99,5 +97,5 @@ export const scaleToCycle = (
   }
   const scaledS = cycleOf({ durationsS });
   const offsetS = Math.round((timing.offsetS * scaledS) / cycleOf(timing));
-  return { durationsS, offsetS: mod(offsetS, scaledS) };
+  return { durationsS, offsetS: modToMs(offsetS, scaledS) };
 };

@@ -7,11 +7,11 @@
  * turns do not have. This module therefore minimises his delay formula directly, in the form of the
  * Highway Capacity Manual 2000 (equations 16-11 and 16-12), which also holds above capacity.
  */
-import { roundToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { computeHeadwayS, type QueueModel } from './queue-model.ts';
 import { CAR_SPACING_M, type Queue } from './queue-network.ts';
-import { type LightTiming, minCycleOf, sumOf } from './timing.ts';
+import { type LightTiming, minCycleOf } from './timing.ts';
 
 /** The traffic of one lane that obeys one signal. */
 interface Stream {

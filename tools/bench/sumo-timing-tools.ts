@@ -21,6 +21,7 @@ import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { mergePrograms, type SumoProgram } from '../../integrations/sumo/signal-programs.ts';
 import { readSumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { type FiledLight, listFiledLights } from '../../studies/retime/filed-lights.ts';
@@ -32,7 +33,6 @@ import {
   cycleOf,
   type LightTiming,
   scaleToCycle,
-  sumOf,
 } from '../../studies/retime/timing.ts';
 
 interface ToolOptions {

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { importSynchro } from '../../integrations/synchro/import-synchro.ts';
+import { computeMean } from '../../studies/comparison/statistics.ts';
 import { readFiledControllers } from '../synchro/utdf-reader.ts';
 import { CONTROLS, type Control, compareDelays } from './delay-comparison.ts';
 
@@ -38,9 +39,8 @@ const candidates = readFiledControllers(readFileSync(utdf, 'utf8'))
   .filter(({ phases, movements }) => phases.length === 8 && movements.some((m) => m.volumePerHour))
   .map(({ id }) => id);
 
-const mean = (values: readonly number[] = []) => values.reduce((a, b) => a + b, 0) / values.length;
 const formatDelays = (values: readonly number[]) =>
-  `${mean(values).toFixed(1)} (${Math.min(...values).toFixed(1)}–${Math.max(...values).toFixed(1)})`;
+  `${computeMean(values).toFixed(1)} (${Math.min(...values).toFixed(1)}–${Math.max(...values).toFixed(1)})`;
 
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-ntcip-'));
 try {
@@ -53,7 +53,9 @@ try {
     const delaysS = await compareDelays(id, options);
     if (!delaysS) continue;
     console.log(`| ${[id, ...[...delaysS.values()].map(formatDelays)].join(' | ')} |`);
-    improved.push(mean(delaysS.get('adaptive')) < mean(delaysS.get('nema')));
+    improved.push(
+      computeMean(delaysS.get('adaptive') ?? []) < computeMean(delaysS.get('nema') ?? []),
+    );
   }
   if (!only && improved.filter(Boolean).length < IMPROVED_SIGNALS_MIN) process.exitCode = 1;
 } finally {

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { importSynchro } from '../../integrations/synchro/import-synchro.ts';
+import { computeMean } from '../../studies/comparison/statistics.ts';
 import { compareWithNema, type PhaseGreens } from './nema-comparison.ts';
 import { readFiledControllers } from './utdf-reader.ts';
 
@@ -27,13 +28,12 @@ const { only, seeds, cycles } = command.opts<{ only: string[]; seeds: number; cy
 const [utdf = ''] = command.args;
 const { district } = await importSynchro(utdf);
 
-const mean = (values: readonly number[]) => values.reduce((a, b) => a + b, 0) / values.length;
-const meanGreenS = (runs: readonly PhaseGreens[]) => mean(runs.map(({ meanS }) => meanS));
+const meanGreenS = (runs: readonly PhaseGreens[]) => computeMean(runs.map(({ meanS }) => meanS));
 
 const formatGreens = (runs: readonly PhaseGreens[]): string => {
   const greensS = runs.map(({ meanS }) => meanS);
   const range = `${Math.min(...greensS).toFixed(1)}–${Math.max(...greensS).toFixed(1)}`;
-  const served = Math.round(100 * mean(runs.map(({ servedShare }) => servedShare)));
+  const served = Math.round(100 * computeMean(runs.map(({ servedShare }) => servedShare)));
   return `${meanGreenS(runs).toFixed(1)} (${range}) | ${served}`;
 };
 

@@ -1,4 +1,5 @@
 /** Splits the cycle of a timetable into intervals with constant lamp states. */
+import { mod } from '../../../protocol/arithmetic.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Group, Timetable } from '../../../protocol/district/district.ts';
 import { computeGreenRuns } from '../../../protocol/district/timetable.ts';
@@ -64,4 +65,4 @@ const toMs = (seconds: number): number => Math.round(seconds * 1000);
 const wrapToCycle =
   (cycleMs: number) =>
   (atMs: number): number =>
-    ((atMs % cycleMs) + cycleMs) % cycleMs;
+    mod(atMs, cycleMs);

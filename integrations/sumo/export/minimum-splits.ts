@@ -2,11 +2,11 @@
  * States Synchro's `MinSplit` as a minimum green where it exceeds the other times of its phase,
  * because it may then protect something that the file does not describe.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { ActuatedController } from '../../synchro/actuation.ts';
 import { changeOf } from '../../synchro/phases.ts';
 import { buildSignalGroups, type PhasedGroup } from '../../synchro/signal-groups.ts';
 import { measureGreenS } from '../crossing-minimums.ts';
-import { roundToMs } from '../import/program-greens.ts';
 import type { SumoProgram } from '../signal-programs.ts';
 import type { FittedLight } from './fit-district.ts';
 

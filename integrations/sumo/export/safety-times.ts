@@ -1,9 +1,9 @@
 /** Lists the safety times of an intersection that the phases of its exported program do not show. */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS, statedIntergreenS } from '../../../protocol/district/signal-rules.ts';
-import { roundToMs } from '../import/program-greens.ts';
 import { findShortestGreenS, listRuns, measureRunS } from '../phase-runs.ts';
 import type { SumoPhase } from '../signal-programs.ts';
 import type { StatedCrossing, StatedTimes } from '../stated-times.ts';

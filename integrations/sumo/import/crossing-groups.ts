@@ -3,13 +3,14 @@
  * pedestrian signal group without movements. Its position is unknown, so it conflicts with all
  * traffic that is red throughout its phases. The timing of that traffic does not change.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection, Timetable } from '../../../protocol/district/district.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/timetable.ts';
 import { listRuns, measureRunS } from '../phase-runs.ts';
 import type { StatedCrossing } from '../stated-times.ts';
 import { toUniqueIds } from './ids.ts';
 import type { CheckedPhase } from './phases.ts';
-import { mod, roundToMs } from './program-greens.ts';
+import { modToMs } from './program-greens.ts';
 import type { Pair, SignalGroup } from './signal-groups.ts';
 import { BUFFER_S, RED_CLEARANCE_S_MAX } from './signal-times.ts';
 import type { GroupedLight } from './stages.ts';
@@ -147,7 +148,7 @@ const timeCrossing = (window: CrossingWindow, timing: Timing) => {
   const minGreenS = limitS(stated.walkS, roomS - amberS);
   const bufferS = Math.max(0, Math.min(stated.neededS - delayS, roomS) - minGreenS - amberS);
   const walkS = roundToMs(Math.max(minGreenS, roomS - amberS - bufferS));
-  const startS = mod(fromS + delayS, timing.timetable.cycleS);
+  const startS = modToMs(fromS + delayS, timing.timetable.cycleS);
   const group: Group = {
     id,
     kind: 'pedestrian',
@@ -180,8 +181,8 @@ const listFoeGaps = (
           .map((part) => ({
             foe,
             amberS,
-            beforeS: mod(fromS - part.untilS, timetable.cycleS),
-            afterS: mod(part.fromS - fromS - lengthS, timetable.cycleS) - (foe.redAmberS ?? 0),
+            beforeS: modToMs(fromS - part.untilS, timetable.cycleS),
+            afterS: modToMs(part.fromS - fromS - lengthS, timetable.cycleS) - (foe.redAmberS ?? 0),
           })),
       ),
     );

@@ -7,10 +7,11 @@
  * whichever is longer. An assumed conflict always keeps the whole gap, because it may be the travel
  * time between two junctions. For an actuated program, that is the gap with its stages at `minDur`.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS } from '../../../protocol/district/signal-rules.ts';
 import type { StatedTimes } from '../stated-times.ts';
-import { type Gap, type ProgramGreens, roundToMs } from './program-greens.ts';
+import type { Gap, ProgramGreens } from './program-greens.ts';
 import type { TimingOverrides } from './signal-times.ts';
 
 const INTERGREEN_S_MAX = 660;

@@ -2,6 +2,7 @@
  * Extracts the green intervals of each signal group from the phases of a SUMO program, and the gaps
  * between conflicting greens.
  */
+import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import type { GreenPart } from '../../../protocol/district/timetable.ts';
@@ -67,7 +68,7 @@ export const extractGreens = (
   const listFoeStarts = (group: string, permissive: boolean, atS: number) =>
     starts
       .filter((start) => !table.allows(group, permissive, start.group, start.permissive))
-      .map((start) => ({ ...start, gapS: mod(start.atS - atS, cycleS) }))
+      .map((start) => ({ ...start, gapS: modToMs(start.atS - atS, cycleS) }))
       .sort((a, b) => a.gapS - b.gapS);
   const nextFoeS: NextFoe = (group, permissive, atS) =>
     listFoeStarts(group, permissive, atS)[0]?.gapS ?? cycleS;
@@ -81,11 +82,11 @@ export const extractGreens = (
         to,
         gapS,
         extensionS: extensions
-          .filter(({ atS }) => mod(atS - untilS, cycleS) < gapS)
+          .filter(({ atS }) => modToMs(atS - untilS, cycleS) < gapS)
           .reduce((sum, { seconds }) => sum + seconds, 0),
         isAssumed: hasPair(pairs.assumed, group, to) || hasPair(pairs.assumed, to, group),
         hasStage: starts.some((start) => {
-          const earlierS = gapS - mod(start.atS - untilS, cycleS);
+          const earlierS = gapS - modToMs(start.atS - untilS, cycleS);
           const isFoe = !table.allows(start.group, start.permissive, to, isPermissive);
           return earlierS >= EARLIER_STAGE_S || (earlierS > 0 && isFoe);
         }),
@@ -215,7 +216,6 @@ export const clipParts = (
   return clipped;
 };
 
-export const roundToMs = (seconds: number): number => Math.round(seconds * 1000) / 1000;
-
-export const mod = (value: number, modulus: number): number =>
-  roundToMs(((roundToMs(value) % modulus) + modulus) % modulus) % modulus;
+/** Like `mod`, for times in seconds, but rounds the value and the result to milliseconds. */
+export const modToMs = (value: number, modulus: number): number =>
+  roundToMs(mod(roundToMs(value), modulus)) % modulus;

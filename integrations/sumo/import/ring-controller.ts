@@ -3,6 +3,7 @@
  * actuation of each signal group, and its coordination. The signals alone hide a stage that begins
  * during the amber of the other ring, so the stages come from the splits.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
@@ -17,7 +18,6 @@ import {
 } from '../dual-ring.ts';
 import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
 import type { CheckedPhase } from './phases.ts';
-import { roundToMs } from './program-greens.ts';
 import type { GroupedLight } from './stages.ts';
 
 export type Coordination = Pick<IntersectionPlan, 'coordinated' | 'fixedForceOffs'>;

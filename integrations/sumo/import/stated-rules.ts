@@ -3,6 +3,7 @@
  * pairs, minimum reds and leading intervals. Each rule is stated as far as the existing program
  * keeps it, so that the program still runs and no control mode does worse.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type {
   Group,
   Intersection,
@@ -18,7 +19,7 @@ import {
 } from '../../../protocol/district/signal-rules.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/timetable.ts';
 import { turnOf } from './lights.ts';
-import { mod, roundToMs } from './program-greens.ts';
+import { modToMs } from './program-greens.ts';
 import type { Pair } from './signal-groups.ts';
 import type { GroupedLight } from './stages.ts';
 
@@ -83,7 +84,7 @@ export const findMaxWait = (
 const listWaitsS = (group: Group, timetable: Timetable) =>
   computeGreenRuns(timetable, group).flatMap((run, k, runs) => {
     const before = runs.at(k - 1) ?? run;
-    const waitS = mod(run.fromS - before.untilS, timetable.cycleS);
+    const waitS = modToMs(run.fromS - before.untilS, timetable.cycleS);
     return run.isEndless ? [] : [{ waitS, redS: roundToMs(waitS - before.amberS - run.redAmberS) }];
   });
 
@@ -100,7 +101,7 @@ const findLeadingIntervalS = (
   const greens = turns.flatMap((turn) => computeGreenRuns(timetable, turn));
   const starts = computeGreenRuns(timetable, crossing).flatMap((walk) =>
     greens.map((green) => {
-      const leadS = mod(green.fromS - walk.fromS, cycleS);
+      const leadS = modToMs(green.fromS - walk.fromS, cycleS);
       const isLit = leadS > 0 && cycleS - leadS < green.untilS + green.amberS - green.fromS;
       return {
         leadS,

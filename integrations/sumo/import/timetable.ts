@@ -5,6 +5,7 @@
  * green, so the cycle length and all other greens are unchanged. A green is not shortened if the
  * red after it is long enough to hold the interval.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Problem } from '../../../protocol/assert.ts';
 import type {
   Group,
@@ -24,9 +25,8 @@ import {
   clipParts,
   type Gap,
   type GreenInterval,
-  mod,
+  modToMs,
   type ProgramGreens,
-  roundToMs,
 } from './program-greens.ts';
 import { lowerMinGreen, type TimingOverrides } from './signal-times.ts';
 
@@ -169,7 +169,7 @@ const buildTimetable = (course: ProgramGreens, options: TimetableOptions): Timet
   for (const group of options.rules.groups) {
     const rows = fitGreens(course, group, options).flatMap(({ parts, amberS }) =>
       parts.map(({ permissive, fromS, untilS }, k) => {
-        const startS = mod(fromS - options.leadS, cycleS);
+        const startS = modToMs(fromS - options.leadS, cycleS);
         return {
           fromS: startS,
           untilS: roundToMs(startS + untilS - fromS),

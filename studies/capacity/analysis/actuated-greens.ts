@@ -9,7 +9,7 @@
  */
 import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
 import { changeOf, type Phase, RECALL } from '../../../integrations/synchro/phases.ts';
-import { sumOf } from '../../retime/timing.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Timing } from './capacity-profiles.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 

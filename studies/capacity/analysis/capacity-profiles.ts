@@ -13,8 +13,7 @@ import {
   type Discharge,
   dischargeQueue,
 } from '../../../machines/coordination/lane-service.ts';
-import { mod } from '../../../machines/signal-control/splits.ts';
-import { sumOf } from '../../retime/timing.ts';
+import { mod, sumOf } from '../../../protocol/arithmetic.ts';
 import { estimateActuatedTiming, type RunningTiming, runFullSplits } from './actuated-greens.ts';
 import { isLeft, isRight, type LaneGroup, sumFlows } from './lane-groups.ts';
 import { groupsOf, isActuated, type Signal } from './network.ts';

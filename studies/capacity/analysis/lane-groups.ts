@@ -8,7 +8,7 @@ import type { Controller } from '../../../integrations/synchro/controllers.ts';
 import { type LaneColumn, STANDARD_LANE_WIDTH_M } from '../../../integrations/synchro/lanes.ts';
 import { ALL_HEADINGS } from '../../../integrations/synchro/movements.ts';
 import { changeOf, selectPhases } from '../../../integrations/synchro/phases.ts';
-import { sumOf } from '../../retime/timing.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 
 /** The traffic of one movement in one lane group, in the busiest quarter of the hour. */
 export interface Stream {

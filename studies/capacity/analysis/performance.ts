@@ -11,8 +11,8 @@ import {
   computeIncrementalDelayS,
   PERIOD_H,
 } from '../../../machines/coordination/lane-service.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
-import { sumOf } from '../../retime/timing.ts';
 import { isUnsignalised, phaseNumbersOf, type Service } from './capacity-profiles.ts';
 import { type LaneGroup, sumFlows } from './lane-groups.ts';
 import type { Approach, Signal } from './network.ts';

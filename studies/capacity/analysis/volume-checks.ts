@@ -1,5 +1,5 @@
 /** Finds volumes that are probably mistakes. A count measures throughput, so it has physical limits. */
-import { sumOf } from '../../retime/timing.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { type LaneGroup, sumFlows } from './lane-groups.ts';
 import { type Approach, groupsOf, type Signal } from './network.ts';
 import type { GroupPerformance } from './performance.ts';

@@ -4,7 +4,7 @@ import { normaliseStreet } from '../../../integrations/synchro/signal-selection.
 import { readUnits } from '../../../integrations/synchro/streets.ts';
 import { buildTimeline } from '../../../integrations/synchro/timeline.ts';
 import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
-import { mod } from '../../../machines/signal-control/splits.ts';
+import { mod } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { buildShownStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import {

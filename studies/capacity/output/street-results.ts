@@ -1,6 +1,6 @@
 /** What a driver meets who travels along a whole street, in each direction. */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { DirectionData } from '../../diagrams/time-space-diagram.ts';
-import { sumOf } from '../../retime/timing.ts';
 import { assessSignal } from '../analysis/performance.ts';
 import type { Traffic } from '../analysis/platoons.ts';
 import type { UtdfRetiming } from '../retime-utdf.ts';

@@ -4,8 +4,9 @@
  * platoons. Fewer violations of the requirements always beat a lower cost. Nothing is random,
  * so the same input gives the same result.
  */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { DEFAULT_CYCLES } from '../../retime/retime.ts';
-import { type CycleRange, sumOf } from '../../retime/timing.ts';
+import type { CycleRange } from '../../retime/timing.ts';
 import { hasCloseNeighbour } from '../analysis/link-storage.ts';
 import { HillClimb, type SignalSystem, type Timings } from './hill-climb.ts';
 import {

@@ -2,8 +2,8 @@
  * Improves the offsets and splits of a system step by step, as TRANSYT does. A step is judged on the
  * approaches near it, so the work grows only in proportion to the number of signals.
  */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
-import { sumOf } from '../../retime/timing.ts';
 import type { ServedTiming } from '../analysis/capacity-profiles.ts';
 import type { Approach, Signal } from '../analysis/network.ts';
 import { computeTraffic, dischargeApproach, type Traffic } from '../analysis/platoons.ts';

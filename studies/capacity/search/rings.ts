@@ -1,7 +1,7 @@
 /** Lays out splits in the rings and barriers of a controller. */
-import { roundToMs, wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
+import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
 import { combinePhases, groupByBarrier, type Phase } from '../../../integrations/synchro/phases.ts';
-import { sumOf } from '../../retime/timing.ts';
+import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import type { Timing } from '../analysis/capacity-profiles.ts';
 
 /** One time in seconds for each phase, in the order of the controller's phases. */

@@ -1,6 +1,5 @@
 /** Determines the minimum split of each phase, and how far the search may shorten it. */
 import type { Warn } from '../../../integrations/synchro/cells.ts';
-import { roundToMs } from '../../../integrations/synchro/cycle-time.ts';
 import {
   changeOf,
   hasPhaseStarts,
@@ -10,6 +9,7 @@ import {
 } from '../../../integrations/synchro/phases.ts';
 import { buildSignalGroups, timingPhasesOf } from '../../../integrations/synchro/signal-groups.ts';
 import type { Tables } from '../../../integrations/synchro/tables.ts';
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
 import { isActuated, type Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';

@@ -1,6 +1,5 @@
 /** Finds the splits of one signal for a given cycle, by moving time between its phases. */
-import { roundToMs } from '../../../integrations/synchro/cycle-time.ts';
-import { sumOf } from '../../retime/timing.ts';
+import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import {
   createServiceModel,
   type ServedTiming,

@@ -12,6 +12,7 @@ import { formatProgramFile } from '../../../integrations/sumo/program-file.ts';
 import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import { readActuatedControllers } from '../../../integrations/synchro/actuation.ts';
 import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';
@@ -23,7 +24,7 @@ import {
   importFiledDistrict,
 } from '../../../studies/retime/retimed-district.ts';
 import { splitOf } from '../../../studies/retime/ring-timing.ts';
-import { cycleOf, type LightTiming, sumOf } from '../../../studies/retime/timing.ts';
+import { cycleOf, type LightTiming } from '../../../studies/retime/timing.ts';
 import { buildTimingSheet } from '../../../studies/retime/timing-sheet.ts';
 import { buildNetwork } from '../../integrations/sumo/import/network-sketch.ts';
 
