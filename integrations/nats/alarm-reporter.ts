@@ -6,6 +6,7 @@
  * An alarm ends only when its node says so or has left the district. The alarms of a node that is
  * merely unreachable are unknown, and remain as last reported.
  */
+import { listAlarmChanges } from '../../protocol/alarm-reports.ts';
 import type { Alarm, DistrictAlarm } from '../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { alarmToEvent, type ReportHeader } from './district-report.ts';
@@ -25,8 +26,6 @@ interface ReporterOptions {
 
 /** The id of the event that ends the alarm which this event raised. */
 const endIdOf = ({ id }: CityEvent): string => id.replace(/^raised /, 'ended ');
-
-const keyOf = ({ alarm, about, sinceMs }: Alarm): string => JSON.stringify([alarm, about, sinceMs]);
 
 /** Returns the events that raised an alarm which none of the events ends. */
 export const findUnendedAlarms = (events: readonly CityEvent[]): CityEvent[] => {
@@ -103,24 +102,15 @@ export class AlarmReporter {
   }
 
   #emitChanges(
-    { from: node, alarms, ended = [] }: Report,
+    report: Report,
     before: (Report & { readonly receivedMs: number }) | undefined,
   ): void {
-    const toKeys = (list: readonly Alarm[] = []) => new Set(list.map(keyOf));
-    const [wasActive, hadEnded] = [toKeys(before?.alarms), toKeys(before?.ended)];
-    const listed = toKeys([...alarms, ...ended]);
-    const emit = (kind: 'raised' | 'ended', alarm: Alarm, atMs: number) =>
-      this.#emit(kind, { ...alarm, node }, { atMs, notBeforeMs: before?.receivedMs ?? 0 });
-    // A node that has restarted or runs an earlier release does not say when an alarm ended.
-    for (const alarm of before?.alarms ?? [])
-      if (!listed.has(keyOf(alarm))) emit('ended', alarm, Number.POSITIVE_INFINITY);
-    for (const alarm of ended) {
-      if (before ? hadEnded.has(keyOf(alarm)) : alarm.untilMs < (this.#sinceMs ?? 0)) continue;
-      if (!wasActive.has(keyOf(alarm))) emit('raised', alarm, alarm.sinceMs);
-      emit('ended', alarm, alarm.untilMs);
+    const notBeforeMs = before?.receivedMs ?? 0;
+    const changes = listAlarmChanges(before, report, this.#sinceMs ?? 0);
+    for (const { standing, alarm, atMs = Number.POSITIVE_INFINITY } of changes) {
+      if (standing === 'acknowledged') continue;
+      this.#emit(standing, { ...alarm, node: report.from }, { atMs, notBeforeMs });
     }
-    for (const alarm of alarms)
-      if (!wasActive.has(keyOf(alarm))) emit('raised', alarm, alarm.sinceMs);
   }
 
   /**
