@@ -1,14 +1,8 @@
 /** The HTTP server for the Prometheus metrics and health checks of one host. */
 
-import { createServer } from 'node:http';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import {
-  checkRequest,
-  listenOnFreePort,
-  requestTimeouts,
-  sendRejection,
-} from '../../runtime/http/local-http.ts';
+import { checkRequest, sendRejection, startLocalServer } from '../../runtime/http/local-http.ts';
 import { createMetricsHandler } from './endpoints.ts';
 
 /**
@@ -37,16 +31,13 @@ export const serveMetrics = async (
   { nodes, host, port }: MetricsServerOptions,
 ): Promise<MetricsServer> => {
   const handle = createMetricsHandler(district, nodes);
-  const server = createServer(requestTimeouts);
-  server.maxConnections = CONNECTIONS_MAX;
-  const boundPort = await listenOnFreePort(server, host, { first: port, tries: 1 });
-  if (boundPort === undefined)
-    throw new OperatorError(`port ${port} is in use; choose another port with --port`);
+  const http = await startLocalServer({ host, port, connectionsMax: CONNECTIONS_MAX });
+  if (!http) throw new OperatorError(`port ${port} is in use; choose another port with --port`);
   const allowedHosts = [
-    `${host}:${boundPort}`,
-    ...(host === '127.0.0.1' ? [`localhost:${boundPort}`] : []),
+    `${host}:${http.port}`,
+    ...(host === '127.0.0.1' ? [`localhost:${http.port}`] : []),
   ];
-  server.on('request', (request, response) => {
+  http.server.on('request', (request, response) => {
     const rejection = checkRequest(request, allowedHosts);
     const path = (request.url ?? '/').split('?', 1)[0] ?? '/';
     if (rejection) sendRejection(response, ...rejection);
@@ -54,9 +45,6 @@ export const serveMetrics = async (
   });
   return {
     url: `http://${allowedHosts[0]}/metrics`,
-    close: () => {
-      server.close();
-      server.closeAllConnections();
-    },
+    close: http.close,
   };
 };

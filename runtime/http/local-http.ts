@@ -3,7 +3,7 @@
  * validate the `Host` header and time out slow requests. Even error responses carry headers that
  * prevent framing and MIME sniffing.
  */
-import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 
 /** Maximum time for a client to send its request. */
@@ -23,15 +23,33 @@ const HEADERS = {
   'cache-control': 'no-store',
 };
 
-/**
- * Listens on the first free port among `tries` consecutive ports starting at `first`. Returns the
- * port, or undefined if all are in use.
- */
-export const listenOnFreePort = async (
-  server: Server,
-  host: string,
-  { first, tries }: { readonly first: number; readonly tries: number },
-): Promise<number | undefined> => {
+interface ListenOptions {
+  readonly host: string;
+  /** The first port to try. 0 selects a free port. */
+  readonly port: number;
+  /** Number of consecutive ports to try. Default: 1. */
+  readonly tries?: number;
+  readonly connectionsMax: number;
+}
+
+interface LocalServer {
+  readonly server: Server;
+  readonly port: number;
+  /** Stops listening, and closes all connections. */
+  readonly close: () => void;
+}
+
+/** Starts a server on the first free port. Returns undefined if all ports are in use. */
+export const startLocalServer = async (
+  options: ListenOptions,
+): Promise<LocalServer | undefined> => {
+  const { host, port: first, tries = 1, connectionsMax } = options;
+  const server = createServer(requestTimeouts);
+  server.maxConnections = connectionsMax;
+  const close = () => {
+    server.close();
+    server.closeAllConnections();
+  };
   for (let port = first; port < first + tries; port += 1) {
     const isListening = await new Promise<boolean>((resolve, reject) => {
       server.once('error', (error: NodeJS.ErrnoException) =>
@@ -41,7 +59,8 @@ export const listenOnFreePort = async (
     });
     server.removeAllListeners('error');
     const address = server.address();
-    if (isListening && typeof address === 'object' && address) return address.port;
+    if (isListening && typeof address === 'object' && address)
+      return { server, port: address.port, close };
   }
   return undefined;
 };

@@ -9,7 +9,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { extname, join, relative, sep } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
@@ -17,10 +17,9 @@ import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   checkRequest,
-  listenOnFreePort,
   rejectUpgrade,
-  requestTimeouts,
   sendRejection,
+  startLocalServer,
 } from '../../runtime/http/local-http.ts';
 import { CLIENT_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
 
@@ -71,20 +70,23 @@ export const servePage = async (
 ): Promise<PageServer> => {
   const files = loadPageFiles(index);
   if (!files) throw new OperatorError('the web UI has not been built: run npm run build:page');
-  const server = createServer(requestTimeouts);
-  server.maxConnections = CONNECTIONS_MAX;
   const first = port ?? PAGE_PORT;
   const tries = port === undefined ? PORT_ATTEMPTS : 1;
-  const boundPort = await listenOnFreePort(server, HOST, { first, tries });
-  if (boundPort === undefined) {
+  const http = await startLocalServer({
+    host: HOST,
+    port: first,
+    tries,
+    connectionsMax: CONNECTIONS_MAX,
+  });
+  if (!http) {
     const reason =
       tries === 1 ? `port ${first} is in use` : `all ports tried from ${first} upwards are in use`;
     throw new OperatorError(
       `cannot serve the web UI: ${reason}; specify another port with --page-port`,
     );
   }
-  const hosts = [`${HOST}:${boundPort}`, `localhost:${boundPort}`];
-  server.on('request', (request, response) =>
+  const hosts = [`${HOST}:${http.port}`, `localhost:${http.port}`];
+  http.server.on('request', (request, response) =>
     handleRequest({ request, response, files, hosts, beside }),
   );
   const sockets = new WebSocketServer({
@@ -92,7 +94,7 @@ export const servePage = async (
     maxPayload: CLIENT_MESSAGE_BYTES_MAX,
     perMessageDeflate: false,
   });
-  server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+  http.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
     const refusal = checkUpgrade(request, hosts);
     if (refusal !== undefined) {
@@ -106,8 +108,7 @@ export const servePage = async (
     url: `http://${hosts[0]}/${hash}`,
     close: () => {
       stream.close();
-      server.close();
-      server.closeAllConnections();
+      http.close();
     },
   };
 };

@@ -3,16 +3,11 @@
  * poll it. Any web page can send requests to 127.0.0.1, so the server rejects requests for other
  * host names.
  */
-import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import {
-  checkRequest,
-  listenOnFreePort,
-  requestTimeouts,
-  sendRejection,
-} from '../../../runtime/http/local-http.ts';
+import { checkRequest, sendRejection, startLocalServer } from '../../../runtime/http/local-http.ts';
 import { parseTimestamp } from '../formats/timestamp-text.ts';
 import { LATE_MS_MAX } from '../recording/merge-records.ts';
 import { formatMaxtimeEvents, MAXTIME_BEGIN, MAXTIME_END } from '../writing/maxtime-text.ts';
@@ -29,22 +24,16 @@ export interface EventLogServer {
 
 /** Starts the event log server. Throws `OperatorError` if the port is in use. */
 export const serveEventLog = async (log: CabinetLog, port: number): Promise<EventLogServer> => {
-  const server = createServer(requestTimeouts);
-  server.maxConnections = CONNECTIONS_MAX;
-  const boundPort = await listenOnFreePort(server, HOST, { first: port, tries: 1 });
-  if (boundPort === undefined)
-    throw new OperatorError(`port ${port} is in use; choose another port with --serve`);
-  const hosts = [`${HOST}:${boundPort}`, `localhost:${boundPort}`];
-  server.on(
+  const http = await startLocalServer({ host: HOST, port, connectionsMax: CONNECTIONS_MAX });
+  if (!http) throw new OperatorError(`port ${port} is in use; choose another port with --serve`);
+  const hosts = [`${HOST}:${http.port}`, `localhost:${http.port}`];
+  http.server.on(
     'request',
     (request, response) => void handleRequest({ request, response, log, hosts }),
   );
   return {
-    url: `http://${HOST}:${boundPort}${PATH}`,
-    close: () => {
-      server.close();
-      server.closeAllConnections();
-    },
+    url: `http://${HOST}:${http.port}${PATH}`,
+    close: http.close,
   };
 };
 

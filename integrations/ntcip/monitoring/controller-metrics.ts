@@ -1,14 +1,12 @@
 /** Serves the status of one controller, and counts of its events, as Prometheus metrics. */
-import { createServer } from 'node:http';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { Alarm } from '../../../protocol/alarms.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import {
   checkRequest,
-  listenOnFreePort,
-  requestTimeouts,
   sendRejection,
   sendText,
+  startLocalServer,
 } from '../../../runtime/http/local-http.ts';
 import * as codes from '../../event-log/event-codes.ts';
 import type { CabinetEvent } from '../../event-log/recording/cabinet-event.ts';
@@ -130,14 +128,12 @@ export const serveControllerMetrics = async (
 ): Promise<ControllerMetrics> => {
   const { host, port } = options;
   const { registry, ...counters } = createRegistry(options);
-  const server = createServer(requestTimeouts);
-  server.maxConnections = CONNECTIONS_MAX;
-  const boundPort = await listenOnFreePort(server, host, { first: port, tries: 1 });
-  if (boundPort === undefined) {
+  const http = await startLocalServer({ host, port, connectionsMax: CONNECTIONS_MAX });
+  if (!http) {
     throw new OperatorError(`port ${port} is in use; choose another port with --metrics-port`);
   }
-  const hosts = [`${host}:${boundPort}`, `localhost:${boundPort}`];
-  server.on('request', (request, response) => {
+  const hosts = [`${host}:${http.port}`, `localhost:${http.port}`];
+  http.server.on('request', (request, response) => {
     const rejection = checkRequest(request, hosts);
     if (rejection) return sendRejection(response, ...rejection);
     if (request.url?.split('?', 1)[0] !== '/metrics') {
@@ -161,9 +157,6 @@ export const serveControllerMetrics = async (
       counters.polls.inc({ result: failure?.error ?? 'ok' });
       if (!failure) counters.pollSeconds.inc(durationMs / 1000);
     },
-    close: () => {
-      server.close();
-      server.closeAllConnections();
-    },
+    close: http.close,
   };
 };
