@@ -147,13 +147,18 @@ export const listGroupsInside = (
  * other until the intersection is gridlocked. A queue of yielding vehicles can need longer. Up to
  * 3 s more were tried in SUMO's cologne3 scenario: they added 2 to 4 s of delay, and did not prevent
  * gridlock.
+ *
+ * A turn can also wait with its rear on the stop-line loop, and leave it only as the green ends. It
+ * starts from rest, so it needs the whole clearance time even if its signal is red by then.
  */
 export const trackClearance = (
   track: LaneTrack,
-  { hasOncoming, stepS }: { hasOncoming: boolean; stepS: number },
+  { previous, stepS, hasOncoming }: Pick<LaneStep, 'previous' | 'stepS'> & { hasOncoming: boolean },
 ): LaneTrack => {
   const isHeld = hasOncoming && track.yields && mayBeInside(track);
-  const clearingS = isHeld ? PERMISSIVE_CLEAR_S : Math.max(0, (track.clearingS ?? 0) - stepS);
+  const startsFromRest = previous.yields && previous.isStopped && track.noDepartureS === 0;
+  const clearingS =
+    isHeld || startsFromRest ? PERMISSIVE_CLEAR_S : Math.max(0, (track.clearingS ?? 0) - stepS);
   return clearingS === (track.clearingS ?? 0) ? track : { ...track, clearingS };
 };
 

@@ -43,14 +43,14 @@ export const trackByLoops = (
   );
   const found = new Map(tracks.map((track) => [track.lane, track]));
   const departing = tracks.filter(({ noDepartureS }) => noDepartureS === 0);
-  return steps.flatMap(({ lane, groups, approachOf, yields, stepS }) => {
+  return steps.flatMap(({ lane, groups, previous, approachOf, yields, stepS }) => {
     const track = found.get(lane);
     const hasOncoming = departing.some(
       (other) =>
         approachOf(other.lane) !== approachOf(lane) &&
         groups.some((turn) => other.groups.some((group) => yields(turn, group))),
     );
-    return track ? [trackClearance(track, { hasOncoming, stepS })] : [];
+    return track ? [trackClearance(track, { previous, hasOncoming, stepS })] : [];
   });
 };
 
