@@ -60,8 +60,6 @@ export const LONG_QUEUE = { fromShare: 0.7, untilVehicles: 2 };
 export const QUEUE_GROWTH_S = 70;
 /** Spillback is reported when a queue fills this share of a link. */
 export const FULL_SHARE = 0.9;
-/** Time for which approaches take turns after their exit was blocked: two long cycles downstream. */
-export const SHARED_EXIT_S = 300;
 
 // Parked vehicles
 

@@ -2,8 +2,7 @@
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 
 /** Lists the signal groups for which green is useless or harmful. A group may occur twice. */
-export const listBlockedGroups = ({
-  stuck,
-  spillback = [],
-  competing = [],
-}: TrafficEstimate): string[] => [...stuck, ...spillback, ...competing];
+export const listBlockedGroups = ({ stuck, spillback = [] }: TrafficEstimate): string[] => [
+  ...stuck,
+  ...spillback,
+];

@@ -57,7 +57,6 @@ import {
 } from './platoon-forecast.ts';
 import { findRecallCalls, lacksVehicleSensors } from './recall.ts';
 import { crossingSensor, diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
-import { initialSharedExits } from './shared-exits.ts';
 import { applyFullStreets, type FullStreet, findFullStreets } from './spillback.ts';
 import { initialStandingQueues } from './standing-queues.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
@@ -294,7 +293,6 @@ export const arrivalsMachine = setup({
     resetEstimate: assign(({ context: { intersection } }) => ({
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       standing: initialStandingQueues,
-      exits: initialSharedExits,
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
       flowsReportedMs: null,
       hasEstimate: false,
@@ -334,7 +332,6 @@ export const arrivalsMachine = setup({
     forecastSentMs: null,
     emptyForecastSentMs: null,
     linkUse: [],
-    exits: initialSharedExits,
     standing: initialStandingQueues,
   }),
   initial: 'blind',

@@ -11,7 +11,6 @@ import { pedestrianLanes } from './pedestrian-demand.ts';
 import { expectedFromNeighbours, type Neighbourhood, type Platoon } from './platoon-forecast.ts';
 import { addStorageRatios } from './queue-storage.ts';
 import { recallVehicles } from './recall.ts';
-import { findCompetingGroups, type SharedExits, updateSharedExits } from './shared-exits.ts';
 import { type FullStreet, findBlockedGroups } from './spillback.ts';
 import {
   addQueueMeasurements,
@@ -25,7 +24,6 @@ import { describeDetection, estimateUnseenDemand, type UnseenDemand } from './un
 export interface CompletionState {
   readonly unseen: UnseenDemand;
   readonly standing: StandingQueues;
-  readonly exits: SharedExits;
 }
 
 /** What one sensor update has established. */
@@ -72,20 +70,17 @@ export const completeEstimate = (
     unfed,
   });
   const { unseen } = completed;
-  const tracks = estimator.lanes;
-  const standing = updateStandingQueues(previous.standing, {
+  const standing = updateStandingQueues(intersection, previous.standing, {
     read,
     lamps,
     lanes: expected.lanes,
-    tracks,
+    tracks: estimator.lanes,
   });
-  const exits = updateSharedExits(intersection, previous.exits, { read, tracks, lamps });
   const lanes = [
     ...addStorageRatios(addQueueMeasurements(completed.lanes, standing), neighbourhood),
     ...crossings,
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
-  const competing = findCompetingGroups(intersection, exits);
   const spillback = findBlockedGroups(observation.fullStreets, neighbourhood, at);
   const estimate: TrafficEstimate = {
     ...expected,
@@ -96,8 +91,7 @@ export const completeEstimate = (
     ),
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
-    ...(competing.length > 0 && { competing }),
     ...describeDetection(unseen),
   };
-  return { estimate, state: { unseen, standing, exits } };
+  return { estimate, state: { unseen, standing } };
 };

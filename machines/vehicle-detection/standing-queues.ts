@@ -12,7 +12,9 @@ import type {
   SensorFrame,
   VehicleReading,
 } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
+import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import {
   COUNT_DECAY_S,
   HEADWAY_PRIOR_VEHICLES,
@@ -64,6 +66,7 @@ interface QueueUpdate {
 
 /** Returns the state after one sensor update. */
 export const updateStandingQueues = (
+  intersection: Intersection,
   previous: StandingQueues,
   { read: { readings, stepS }, lamps, lanes, tracks }: QueueUpdate,
 ): StandingQueues => {
@@ -101,7 +104,10 @@ export const updateStandingQueues = (
       lane,
       groups,
       isQueued,
-      ageS: track && isBeyondLoops(track, loops, ageS > 0) ? ageS + stepS : 0,
+      ageS:
+        track && isBeyondLoops(track, loops, ageS > 0)
+          ? findApproachAgeS(intersection, previous, lane) + stepS
+          : 0,
       idleS: hasDeparture ? 0 : queue.idleS + stepS,
       first: first?.vehicle ?? null,
       yields,
@@ -109,6 +115,20 @@ export const updateStandingQueues = (
       onProtected: measure(queue.onProtected, queue.isQueued && !yields),
     };
   });
+};
+
+/**
+ * Returns the age of the oldest queue on a lane's approach. Beyond the loops, its lanes share one
+ * queue. If they branch from a single lane, each has gaps at green although that queue continues.
+ */
+const findApproachAgeS = (
+  intersection: Intersection,
+  queues: StandingQueues,
+  lane: string,
+): number => {
+  const approachOf = (id: string) => lanesByIdOf(intersection).get(id)?.approach ?? id;
+  const shared = queues.filter((one) => approachOf(one.lane) === approachOf(lane));
+  return Math.max(0, ...shared.map(({ ageS }) => ageS));
 };
 
 /** True if the loops of a lane cannot see the end of its queue. */

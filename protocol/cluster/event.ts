@@ -960,7 +960,7 @@ export const facts = {
     due: Type.Optional(Type.Array(Type.Object({ group: text, inS: Type.Number() }))),
     /** The signal groups that lead only into full links. */
     spillback: Type.Optional(Type.Array(text)),
-    /** The signal groups that fill an exit for which another approach has waited for minutes. */
+    /** Accepted for compatibility, and ignored. */
     competing: Type.Optional(Type.Array(text)),
     flows: Type.Array(Type.Object({ group: text, perS: Type.Number() })),
     inside: count,

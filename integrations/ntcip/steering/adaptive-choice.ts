@@ -152,7 +152,6 @@ const runPlanner = (
     // A moving queue keeps a presence detector occupied, just as a blocked one does.
     stuck: listBlockedGroups(estimate).filter((id) => !hasPresenceOnly(id)),
     spillback: [],
-    competing: [],
     overdue: estimate.overdue.filter(canBeDue),
     due: estimate.due?.filter(({ group }) => canBeDue(group)) ?? [],
   };

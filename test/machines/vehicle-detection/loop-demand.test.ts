@@ -197,3 +197,35 @@ describe('a vehicle that entered on a permissive green', () => {
     expect(insideAfter((second) => (second < 6 ? EMPTY : stream(second, 2)))).toBe(0);
   });
 });
+
+test.each([
+  ['has waited on the loop at a permissive green', 'greenPermissive', OCCUPIED, 1],
+  ['has waited on the loop at a protected green', 'green', OCCUPIED, 0],
+  ['has not stopped', 'greenPermissive', EMPTY, 0],
+] as const)(
+  'only a turn from rest is inside 3 s after amber: the last vehicle %s',
+  (_, a, before, inside) => {
+    const street = new Street()
+      .run(10, { a, b: 'red' }, () => [loop('a', before)])
+      .run(2, { a: 'amber', b: 'red' }, () => [loop('a', before)])
+      .run(1, { a: 'amber', b: 'red' }, () => [loop('a', stream(0, 2))])
+      .run(3, { a: 'red', b: 'red' }, () => [loop('a', EMPTY)]);
+    expect(street.expected.inside).toBe(inside);
+  },
+);
+
+test.each([
+  ['its own approach', 'north', 120],
+  ['another approach', 'south', 20],
+])('a new queue beside an old one on %s (%s) has an age of %i s', (_, approach, ageS) => {
+  const lanes = [
+    { id: 'a', speedMps: 13.9, approach: 'north' },
+    { id: 'b', speedMps: 13.9, approach },
+  ];
+  const red: Lamps = { a: 'red', b: 'red' };
+  const street = new Street({ ...junction, lanes })
+    .run(100, red, () => [loop('a', OCCUPIED), loop('b', EMPTY)])
+    .run(20, red, () => [loop('a', OCCUPIED), loop('b', OCCUPIED)]);
+  const ages = street.expected.lanes.map(({ lane, queueAgeS }) => [lane, queueAgeS]);
+  expect(Object.fromEntries(ages)).toEqual({ a: 120, b: ageS });
+});
