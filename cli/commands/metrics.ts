@@ -35,7 +35,7 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
       'Run one exporter on each host, under the same user account and with the same TMPDIR ' +
         'as the nodes. `/metrics` is the Prometheus endpoint. `/healthz` succeeds while this ' +
         'process is running, and `/readyz` succeeds while all nodes and lamp drivers on this ' +
-        'host are running. `greenwave up` serves the same endpoints alongside its web UI. See ' +
+        'host are running and each node has a leader. `greenwave up` serves the same endpoints alongside its web UI. See ' +
         'docs/operate/monitoring.md for all metrics, alert rules and a dashboard.',
     ],
     examples: [

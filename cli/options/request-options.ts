@@ -27,7 +27,7 @@ export const requestOptions = (): Option[] => [
   ).argParser(parseTimeout),
   new Option(
     '--limit-requests',
-    'give your own controller or max-pressure the limits of adaptive control: maximum greens, stage order and dilemma zones',
+    'give your own controller or max-pressure the limits of adaptive control: stage order, dilemma zones, and only those maximum greens that an import has not assumed',
   ),
   new Option('--priority', 'let buses and trams call transit priority'),
   new Option('--preemption', 'let emergency vehicles call preemption'),

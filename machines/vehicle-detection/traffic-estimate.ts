@@ -358,7 +358,7 @@ const compareByPosition = (a: VehicleReading, b: VehicleReading): number =>
 
 /** Returns a vehicle's unimpeded travel time to the stop line, in seconds. */
 const estimateArrivalS = ({ distanceM, speedMps }: VehicleReading, freeMps: number): number =>
-  speedMps < STOPPED_MPS && distanceM < QUEUE_M ? 0 : distanceM / freeMps;
+  speedMps < STOPPED_MPS && distanceM < QUEUE_M ? 0 : distanceM / Math.max(freeMps, speedMps);
 
 type GroupTimers = Pick<
   GroupState,

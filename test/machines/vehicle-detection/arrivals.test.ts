@@ -59,6 +59,12 @@ describe('the traffic estimate', () => {
     expect(far?.etaS).toBeCloseTo(150 / (13.9 * 0.95), 0);
   });
 
+  test('expects a vehicle above the speed limit at its own speed', () => {
+    const runner = startNode();
+    steps(runner, 1, car('fast', 100, { speedMps: 20 }));
+    expect(expected(runner)?.lanes[0]?.vehicles[0]?.etaS).toBe(5);
+  });
+
   test('includes the total stopped time of each waiting vehicle', () => {
     const runner = startNode();
     steps(runner, 7, car('x', 5));
