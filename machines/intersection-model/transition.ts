@@ -9,7 +9,7 @@
  *     end[turn]   ≥ end[oncoming]            for a permissive turn (no yellow trap)
  *     end[turn]   ≤ end[through] + amber     for a permissive turn without a flashing yellow arrow
  *
- * Every group starts as early as these rules allow. Every group then ends as late as it can without
+ * Every group starts as early as these rules allow, except as `holdWalks` states. Every group then ends as late as it can without
  * delaying a start. That is why a pedestrian clearance runs during the parallel vehicle green, and
  * why phases with different clearances reach a barrier together.
  *
@@ -83,6 +83,7 @@ export const transition = (
   const earliestEnds = computeEarliestEnds(change);
   const starts = computeStarts(change, earliestEnds);
   const lastStartMs = Math.max(options.atMs, options.startMs ?? options.atMs, ...starts.values());
+  if (options.startMs === undefined) holdWalks(change, starts);
   holdTurns(change, starts);
   const ends = computeLatestEnds(change, { earliestEnds, starts, lastStartMs });
   const outlasting = findOutlastingTurns(change, ends, starts);
@@ -288,6 +289,23 @@ const mayOverlap = (
     ((isSwitch && !losesPriority) || isScheduledWalk) &&
     table.conflicts.allows(id, green.lamp === 'greenPermissive', starting, isPermissive)
   );
+};
+
+/**
+ * Holds each starting walk that would cut a vehicle green short while the change waits for the
+ * clearance of a resting walk. It then starts with the last vehicle green, less its leading interval.
+ */
+const holdWalks = ({ table, ending }: Change, starts: Instants): void => {
+  const timingOf = (id: string) => table.groups.get(id) as GroupTiming;
+  const isCrossing = (id: string) => timingOf(id).isCrossing;
+  if (![...ending].some(isCrossing)) return;
+  const endingVehicles = [...ending].filter((id) => !isCrossing(id)).map(timingOf);
+  const vehiclesMs = Math.max(...[...starts].flatMap(([id, ms]) => (isCrossing(id) ? [] : ms)));
+  for (const id of [...starts.keys()].filter(isCrossing)) {
+    const { leadingIntervalS = 0 } = timingOf(id).group;
+    if (endingVehicles.some(({ intergreensMs }) => intergreensMs.has(id)))
+      raise(starts, id, vehiclesMs - leadingIntervalS * 1000);
+  }
 };
 
 /**
