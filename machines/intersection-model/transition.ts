@@ -9,9 +9,9 @@
  *     end[turn]   ≥ end[oncoming]            for a permissive turn (no yellow trap)
  *     end[turn]   ≤ end[through] + amber     for a permissive turn without a flashing yellow arrow
  *
- * Every group starts as early as these rules allow, except as `holdWalks` states. Every group then ends as late as it can without
- * delaying a start. That is why a pedestrian clearance runs during the parallel vehicle green, and
- * why phases with different clearances reach a barrier together.
+ * Every group starts as early as these rules allow, except as `holdWalks` states. Every group then
+ * ends as late as it can without delaying a start. That is why a pedestrian clearance runs during
+ * the parallel vehicle green, and why phases with different clearances reach a barrier together.
  *
  * A change may begin before the previous one is complete, as the changes of two rings do.
  */

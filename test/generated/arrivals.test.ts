@@ -68,7 +68,7 @@ given('a node', `
       {group: r, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}], lanes: [],
       steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs = null;
       platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse =
-      []; exits = {stopped: [], blocked: []}; standing = []
+      []; standing = []
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -84,7 +84,7 @@ given('a node without lamps', `
       sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator = {waits: [],
       waitsInside: [], groups: [], lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []};
       leader = null; flowsReportedMs = null; platoons = []; fullStreets = []; forecastSentMs = null;
-      emptyForecastSentMs = null; linkUse = []; exits = {stopped: [], blocked: []}; standing = []
+      emptyForecastSentMs = null; linkUse = []; standing = []
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);
