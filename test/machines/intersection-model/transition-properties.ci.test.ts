@@ -120,7 +120,7 @@ const isSeparated = (intersection: Intersection, ending: string, starting: strin
 /**
  * Returns the signal groups whose start no rule explains. A start must coincide with the end of an
  * intergreen, minimum red or leading interval, and the green before that must itself have ended as
- * early as it could.
+ * early as it could. While a resting walk clears, a walk may also wait for a vehicle group's start.
  */
 const findLateStarts = (intersection: Intersection, { atMs, before, after }: Step): string[] => {
   const { groups, yields } = intersection;
@@ -154,7 +154,7 @@ const findLateStarts = (intersection: Intersection, { atMs, before, after }: Ste
       return untilMs === null || (wasOpen && untilMs > earliestEndMs(group, [])) ? [] : [untilMs];
     });
   const startMsOf = (id: string) => lastGreenOf(after, id)?.fromMs ?? Number.NEGATIVE_INFINITY;
-  const boundsMsOf = (group: Group): number[] => {
+  const clearedMsOf = (group: Group): number[] => {
     const { id, amberS, minRedS = 1, redAmberS = 0 } = group;
     const others = groups.filter((other) => other !== group);
     return [
@@ -166,7 +166,22 @@ const findLateStarts = (intersection: Intersection, { atMs, before, after }: Ste
         .flatMap((other) =>
           endsMsOf(other).map((ms) => ms + requiredIntergreenMs(intersection, other, group)),
         ),
-      ...others
+    ];
+  };
+  const starting = groups.filter(
+    ({ id }) => startMsOf(id) > (lastGreenOf(before, id)?.fromMs ?? 0),
+  );
+  const endsRestingWalk = groups.some(
+    ({ id, kind }) => kind === 'pedestrian' && openGreenOf(before, id) && !openGreenOf(after, id),
+  );
+  const boundsMsOf = (group: Group): number[] => {
+    const { id, kind, redAmberS = 0, leadingIntervalS = 0 } = group;
+    return [
+      ...clearedMsOf(group),
+      ...starting
+        .filter((other) => endsRestingWalk && kind === 'pedestrian' && other.kind !== 'pedestrian')
+        .flatMap((other) => clearedMsOf(other).map((ms) => ms - leadingIntervalS * 1000)),
+      ...groups
         .filter((other) => other.kind === 'pedestrian' && hasPair(yields, id, other.id))
         .map((crossing) => startMsOf(crossing.id) + (crossing.leadingIntervalS ?? 0) * 1000),
       ...adjacentPairsOf(intersection)
@@ -177,8 +192,7 @@ const findLateStarts = (intersection: Intersection, { atMs, before, after }: Ste
         }),
     ];
   };
-  return groups
-    .filter(({ id }) => startMsOf(id) > (lastGreenOf(before, id)?.fromMs ?? 0))
+  return starting
     .filter((group) => !boundsMsOf(group).some((ms) => isAt(ms, startMsOf(group.id))))
     .map(({ id }) => `late start: ${id} at ${formatTime(startMsOf(id))}`);
 };
