@@ -195,15 +195,22 @@ const longestChangeMs = ({ groups }: Intersection, stage: Stage): number => {
   return Math.max(0, ...ending.map(({ amberS, redClearanceS }) => (amberS + redClearanceS) * 1000));
 };
 
-/** Returns the stages that dominate each stage. Of two equivalent stages, the first dominates. */
+/**
+ * Returns the stages that dominate each stage. Of two equivalent stages, the first dominates. A stage
+ * that all others include, such as the far side of a T-junction alone, is their all-red. It serves
+ * nobody who waits, so its shorter times do not count.
+ */
 const findDominators = (
   serves: readonly Uint8Array[],
   times: readonly (readonly number[])[],
 ): number[][] => {
-  const dominates = (one: number, other: number) =>
-    (serves[one] ?? []).every((level, group) => level >= (serves[other]?.[group] ?? NOT_SERVED)) &&
-    (times[one] ?? []).every((ms, k) => ms <= (times[other]?.[k] ?? 0));
   const indices = serves.map((_, index) => index);
+  const includes = (one: number, other: number) =>
+    (serves[one] ?? []).every((level, group) => level >= (serves[other]?.[group] ?? NOT_SERVED));
+  const isAllRed = indices.map((index) => indices.every((other) => includes(other, index)));
+  const dominates = (one: number, other: number) =>
+    includes(one, other) &&
+    (isAllRed[other] || (times[one] ?? []).every((ms, k) => ms <= (times[other]?.[k] ?? 0)));
   return indices.map((index) =>
     indices.filter(
       (other) =>

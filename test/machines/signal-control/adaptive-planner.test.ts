@@ -6,7 +6,8 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
 import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import type { Stage } from '../../../protocol/district/district.ts';
+import { stageTableOf } from '../../../machines/signal-control/stage-table.ts';
+import type { Group, Stage } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';
 import { junction, traffic } from './traffic-estimates.ts';
@@ -104,4 +105,15 @@ describe.each([
       ),
     );
   });
+});
+
+test('a green that never ends is no stage of its own, although it has a shorter amber', () => {
+  const [first] = junction.groups;
+  const groups = [...junction.groups, { ...(first as Group), id: 'far', amberS: 1 }];
+  const stages = [
+    { id: 'A', green: ['a', 'far'] },
+    { id: 'between', green: ['far'] },
+    { id: 'B', green: ['b', 'far'] },
+  ];
+  expect(stageTableOf({ ...junction, groups, stages }).choices).toEqual([0, 2]);
 });
