@@ -21,7 +21,10 @@ export const WAIT_WEIGHT_PER_S = 0.05;
 export const STOP_COST_S = 12;
 /** A vehicle that loses `fromS` only slows down, and one that loses `fullS` comes to a stop. */
 export const STOP_DELAY = { fromS: 2, fullS: 6 };
-/** Cost of each second that a plan takes, in vehicles: it delays those that are not detected yet. */
+/**
+ * Cost of each second that a plan takes, in vehicles: it delays those that are not detected yet.
+ * Without it, short runs of SUMO's cologne8 and ingolstadt1 scenarios had 3 to 8 % more delay.
+ */
 export const BUSY_COST = 1;
 /** Time that a plan allows for the change to a signal group whose wait has reached a limit. */
 export const FORCED_CHANGE_S = 20;

@@ -5,7 +5,10 @@
  * A queue that fills a link also stops the traffic upstream, and four such queues around a block
  * never move again. The planner therefore gives them more weight (`vehicle-weights.ts`). Excess
  * traffic then waits on long links and at the edge of the district, where it blocks no other signal.
- * The rule needs no messages, so it also works if the neighbour has failed.
+ * The rule needs no messages, so it also works if the neighbour has failed. It also covers the lanes
+ * between the junctions of one intersection: without that, a run of SUMO's pasubio scenario jammed.
+ *
+ * Rejected alternative: letting approaches take turns at a congested exit, which showed no gain.
  */
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import { QUEUE_GROWTH_S, STORAGE_M_MIN, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
