@@ -140,7 +140,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
-  .option('--no-forecasts', 'ignore the arrival forecasts from neighbouring nodes')
+  .option('--no-forecasts', 'ignore the neighbours’ arrival forecasts and reports of full links')
   .addOption(
     new RenamedOption(
       '--max-intersections <count>',

@@ -35,7 +35,7 @@ export type OrderKind = (typeof ORDER_KINDS)[number];
 
 const kindSchema = Type.Enum(ORDER_KINDS, {
   description:
-    '`flash`: all signals switch to yellow flash. `dark`: all lamps are switched off. `stage`: one stage stays green until the next override (manual control). `fixed`: the intersection uses fixed-time control. `sensor`, `input`, `output`: the target is forced on or off. `sensitivity`: sets the sensitivity of a loop detector, to be applied by the software that reads the detector’s amplifier.',
+    '`flash`: the signals flash, each as its signal group’s `flash` states. `dark`: all lamps are switched off. `stage`: one stage stays green until the next override (manual control). `fixed`: the intersection uses fixed-time control. `sensor`, `input`, `output`: the target is forced on or off. `sensitivity`: sets the sensitivity of a loop detector, to be applied by the software that reads the detector’s amplifier.',
 });
 
 const targetSchema = Type.String({

@@ -488,7 +488,7 @@ export const intersectionSchema = Type.Object(
     forecasts: Type.Optional(
       Type.Boolean({
         description:
-          'True if the intersection uses its neighbours’ forecasts of arriving vehicles. Default: true.',
+          'True if the intersection uses its neighbours’ forecasts of arriving vehicles, and their reports of full links. Default: true.',
       }),
     ),
     keepsStageOrder: Type.Optional(

@@ -18,7 +18,11 @@ const options = {
 
 export const laneSchema = Type.Object(
   {
-    id: Type.String({ minLength: 1, maxLength: 200 }),
+    id: Type.String({
+      minLength: 1,
+      maxLength: 200,
+      description: 'Name by which movements and sensor readings refer to the lane.',
+    }),
     speedMps: Type.Number({
       exclusiveMinimum: 0,
       maximum: 100,

@@ -10,7 +10,11 @@ const name = Type.String({ minLength: 1, maxLength: 200 });
 
 export const planSchema = Type.Object(
   {
-    id: Type.String({ minLength: 1, maxLength: 64 }),
+    id: Type.String({
+      minLength: 1,
+      maxLength: 64,
+      description: 'Name by which commands and timetables refer to the plan.',
+    }),
     cycleS: Type.Number({
       minimum: 5,
       maximum: 600,

@@ -12,6 +12,7 @@ export interface Schema {
   readonly anyOf?: readonly Schema[];
   readonly items?: Schema | readonly Schema[];
   readonly properties?: Readonly<Record<string, Schema>>;
+  readonly patternProperties?: Readonly<Record<string, Schema>>;
   readonly required?: readonly string[];
   readonly minimum?: number;
   readonly maximum?: number;
@@ -51,7 +52,7 @@ export const formatType = (schema: Schema, name = ''): string => {
   if (schema.enum) return schema.enum.map((value) => `\`${value}\``).join(' or ');
   if (schema.anyOf) return schema.anyOf.map((one) => formatType(one, name)).join(' or ');
   if (schema.type === 'array') return formatArray(schema);
-  if (schema.type === 'object') return formatObject(schema);
+  if (schema.type === 'object') return formatObject(schema, name);
   if (schema.type === 'integer' || schema.type === 'number') return formatNumber(schema, name);
   if (schema.type === 'string') return formatString(schema);
   return schema.type ?? 'any';
@@ -71,7 +72,9 @@ const formatTuple = (items: readonly Schema[]): string => {
   return `tuple (${types.join('; ')})`;
 };
 
-const formatObject = (schema: Schema): string => {
+const formatObject = (schema: Schema, objectName: string): string => {
+  const [values] = Object.values(schema.patternProperties ?? {});
+  if (values) return `map of ${formatType(values, objectName)}`;
   const inner = fieldsOf(schema).map(
     ({ name, isOptional, schema: field }) =>
       `\`${name}\`${isOptional ? '?' : ''}: ${formatType(field, name)}`,
