@@ -54,14 +54,14 @@ describe.each(SUBJECTS)('the %s machine', (machine) => {
       ({ name }) => alive.indexOf(name) % SURVIVOR_SAMPLE_INTERVAL === 0,
     );
     const [tests = []] = roundsOf('byHand', machine);
-    const survived = await findSurvivors({ machine, mutations: sample, tests, jobs: 1 });
+    const survived = await findSurvivors({ mutations: sample, tests, jobs: 1 });
     expect(survived.map(({ name }) => name)).toEqual(sample.map(({ name }) => name));
   });
 
   test('has generated tests that kill all sampled mutants except the listed survivors', async () => {
     const sample = mutations.filter((_, k) => k % MUTANT_SAMPLE_INTERVAL === 0);
     const [tests = []] = roundsOf('generated', machine);
-    const survived = await findSurvivors({ machine, mutations: sample, tests, jobs: 1 });
+    const survived = await findSurvivors({ mutations: sample, tests, jobs: 1 });
     const { alive } = listSurvivors(survivors[machine].generated);
     const expected = sample.filter(({ name }) => alive.includes(name));
     expect(survived.map(({ name }) => name)).toEqual(expected.map(({ name }) => name));

@@ -6,7 +6,6 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import type { Mutation } from './mutations.ts';
 import { ROOT } from './subjects.ts';
 import type { MutantJob } from './suite.ts';
@@ -33,7 +32,6 @@ const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const runner = `${ROOT}dist/tools/mutation/run.js`;
 
 export interface MutationRun {
-  readonly machine: string;
   readonly mutations: readonly Mutation[];
   readonly tests: readonly string[];
   /** Number of parallel processes. */
@@ -68,16 +66,15 @@ export const findSurvivors = async (mutationRun: MutationRun): Promise<readonly 
   return mutationRun.mutations.filter(({ name }) => survivorNames.has(name));
 };
 
-const testBatch = async ({ machine, tests }: MutationRun, batch: readonly Mutation[]) => {
+const testBatch = async ({ tests }: MutationRun, batch: readonly Mutation[]) => {
   mkdirSync('.greenwave', { recursive: true });
   const folder = mkdtempSync(resolve('.greenwave', 'mutants-'));
   try {
     const journal = join(folder, 'journal');
     const job: MutantJob = {
-      replaced: fileOfMachine(machine),
       mutants: {
-        ...Object.fromEntries(batch.map(({ source }, k) => [k, source])),
-        [CONTROL]: readFileSync(fileOfMachine(machine), 'utf8'),
+        ...Object.fromEntries(batch.map(({ file, source }, k) => [k, { file, source }])),
+        [CONTROL]: null,
       },
       tests: tests.map((path) => resolve(path)),
       journal,

@@ -5,7 +5,6 @@
  */
 import { Command } from 'commander';
 import { integerInRange } from '../../cli/options/options.ts';
-import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { findSurvivors } from './batch-runner.ts';
 import type { Mutation } from './mutations.ts';
 import {
@@ -33,7 +32,7 @@ const program = new Command('mutants')
         const mutations = generateMutations(machine);
         let alive = mutations;
         for (const tests of roundsOf(suite, machine)) {
-          alive = await findSurvivors({ machine, mutations: alive, tests, jobs: options.jobs });
+          alive = await findSurvivors({ mutations: alive, tests, jobs: options.jobs });
           process.stderr.write(
             `${machine}: ${alive.length} mutants survived ${tests.join(', ')}\n`,
           );
@@ -55,9 +54,9 @@ const report = (machine: Subject, suite: TestSuite, { mutations, alive }: Result
   const percent = ((100 * killed) / mutations.length).toFixed(1);
   print(`${machine}, ${suite}: ${killed} of ${mutations.length} killed (${percent} %)`);
   const expected = new Set(listSurvivors(survivors[machine][suite]).alive);
-  for (const { line, name } of alive) {
+  for (const { file, line, name } of alive) {
     const isNew = !expected.delete(name);
-    print(`  survived: ${fileOfMachine(machine)}:${line} ${name}${isNew ? ' (unexpected)' : ''}`);
+    print(`  survived: ${file}:${line} ${name}${isNew ? ' (unexpected)' : ''}`);
     if (isNew) process.exitCode = 1;
   }
   for (const name of expected) {

@@ -8,6 +8,7 @@ export type MutationKind = 'guard' | 'target' | 'assignment';
 
 export interface Mutation {
   readonly kind: MutationKind;
+  readonly file: string;
   readonly line: number;
   /**
    * The mutant's name, which describes the location and the change. It is unique within a machine.
@@ -75,7 +76,9 @@ const MUTATED_OPERATORS: Readonly<Record<string, string>> = {
 };
 
 export class Mutations {
-  readonly #text: string;
+  /** The path and the text of the file that is being visited. */
+  #file = '';
+  #text = '';
   /** State ids that a mutated transition can target. */
   readonly #states: readonly string[];
   readonly #mutations: Mutation[] = [];
@@ -83,14 +86,18 @@ export class Mutations {
   /** The AST node that is being visited, preceded by its ancestors. */
   #path: readonly Node[] = [];
 
-  constructor(text: string, states: readonly string[]) {
-    this.#text = text;
+  constructor(states: readonly string[]) {
     this.#states = states;
   }
 
-  all(): readonly Mutation[] {
-    const program = parseAst(this.#text, { lang: 'ts' }) as unknown as Node;
-    walk(program, [], (node, ancestors) => this.#visit(node, ancestors));
+  /** Returns the mutants of a machine's source files, whose texts are keyed by path. */
+  all(texts: Readonly<Record<string, string>>): readonly Mutation[] {
+    for (const [file, text] of Object.entries(texts)) {
+      this.#file = file;
+      this.#text = text;
+      const program = parseAst(text, { lang: 'ts' }) as unknown as Node;
+      walk(program, [], (node, ancestors) => this.#visit(node, ancestors));
+    }
     return this.#mutations;
   }
 
@@ -226,7 +233,8 @@ export class Mutations {
     const name = `${nameLocation(this.#path)}: ${description}`;
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
-    this.#mutations.push({ kind, line, name: count === 1 ? name : `${name} (${count})`, source });
+    const uniqueName = count === 1 ? name : `${name} (${count})`;
+    this.#mutations.push({ kind, file: this.#file, line, name: uniqueName, source });
   }
 
   #textOf({ start, end }: Node): string {

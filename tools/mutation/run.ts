@@ -48,8 +48,10 @@ const vitest = await startVitest(
           const mutant = parseMutantId(id);
           if (mutant === undefined) return undefined;
           const file = id.replace(/\?.*$/, '');
-          const isReplaced = file.endsWith(`/${job.replaced}`);
-          return isReplaced ? job.mutants[mutant] : readFileSync(file, 'utf8');
+          const replaced = job.mutants[mutant];
+          return replaced && file.endsWith(`/${replaced.file}`)
+            ? replaced.source
+            : readFileSync(file, 'utf8');
         },
       },
     ],

@@ -1,6 +1,7 @@
 /** Lists the machines under mutation testing and the test suites that run against their mutants. */
 
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { listStateNodes } from '../../simulation/test-generator/chart-elements.ts';
 import { allMachines } from '../../simulation/test-generator/event-domains/all-machines.ts';
@@ -40,7 +41,7 @@ const HAND_WRITTEN_TESTS = {
     signalControl('phases'),
     ...[
       'push-button',
-      'phases-sensing',
+      'phases-sensing.ci',
       'phases-calls',
       'phases-in-step.ci',
       'preemption',
@@ -60,11 +61,18 @@ export const SUBJECTS = Object.keys(HAND_WRITTEN_TESTS) as readonly Subject[];
 export const roundsOf = (suite: TestSuite, machine: Subject): readonly (readonly string[])[] =>
   suite === 'generated' ? [[`test/generated/${machine}.test.ts`]] : HAND_WRITTEN_TESTS[machine];
 
+/** Reads the file of a machine and its parts, such as `phases-setup.ts` beside `phases.ts`. */
+const readSources = (name: Subject): Readonly<Record<string, string>> => {
+  const folder = dirname(fileOfMachine(name));
+  const parts = readdirSync(`${ROOT}${folder}`).filter((file) => file.startsWith(`${name}-`));
+  const files = [...parts.sort().map((file) => `${folder}/${file}`), fileOfMachine(name)];
+  return Object.fromEntries(files.map((file) => [file, readFileSync(`${ROOT}${file}`, 'utf8')]));
+};
+
 export const generateMutations = (name: Subject): readonly Mutation[] => {
   const { machine } = allMachines.find((one) => one.name === name) ?? {};
   if (!machine) throw new Error(`unknown machine ${name}`);
   const states = listStateNodes(machine.root).filter(({ type }) => type === 'atomic');
-  const text = readFileSync(`${ROOT}${fileOfMachine(name)}`, 'utf8');
   const ids = states.map(({ id }) => id);
-  return new Mutations(text, ids).all();
+  return new Mutations(ids).all(readSources(name));
 };

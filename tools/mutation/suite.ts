@@ -8,9 +8,10 @@ import { afterAll, beforeAll, beforeEach, describe, inject, test } from 'vitest'
 
 /** Input for one batch of mutation tests. */
 export interface MutantJob {
-  /** The source file to replace, and the source of each mutant by its id. */
-  readonly replaced: string;
-  readonly mutants: Readonly<Record<string, string>>;
+  /** The file that each mutant replaces and its new source, by mutant id. `null` replaces none. */
+  readonly mutants: Readonly<
+    Record<string, { readonly file: string; readonly source: string } | null>
+  >;
   /** Paths of the test files. */
   readonly tests: readonly string[];
   /**
