@@ -1,6 +1,7 @@
 /** Fits text and tables into a terminal of 100 columns, by wrapping instead of cutting them. */
 import { stripVTControlCharacters } from 'node:util';
 import Table from 'cli-table3';
+import widthOf from 'string-width';
 import { wrapText } from '../../visualizer/views/statecharts/text-size.ts';
 
 const LINE_CHARS_MAX = 100;
@@ -11,16 +12,29 @@ const CELL_FRAME_CHARS = 3;
 export const fitText = (text: string): string =>
   text
     .split('\n')
-    .flatMap((line) => (line.length > LINE_CHARS_MAX ? wrapText(line, LINE_CHARS_MAX, '  ') : line))
+    .flatMap((line) =>
+      widthOf(line) > LINE_CHARS_MAX ? wrapText(line, LINE_CHARS_MAX, '  ', widthOf) : line,
+    )
     .join('\n');
 
-const widthOf = (cell: string): number => stripVTControlCharacters(cell).length;
+const breakLine = (line: string, width: number): string[] => {
+  const parts: string[] = [];
+  let part = '';
+  for (const char of line) {
+    if (part !== '' && widthOf(part + char) > width) {
+      parts.push(part);
+      part = '';
+    }
+    part += char;
+  }
+  return [...parts, part];
+};
 
 const fitCell = (cell: string, width: number): string =>
   widthOf(cell) <= width
     ? cell
-    : wrapText(stripVTControlCharacters(cell), width)
-        .flatMap((line) => line.match(new RegExp(`.{1,${width}}`, 'gu')) ?? '')
+    : wrapText(stripVTControlCharacters(cell), width, '', widthOf)
+        .flatMap((line) => breakLine(line, width))
         .join('\n');
 
 /**

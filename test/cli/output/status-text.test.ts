@@ -25,7 +25,8 @@ const format = (shown: typeof status) =>
   stripVTControlCharacters(
     formatStatusLines(shown, { district: town.district, isRejected: false }).join('\n'),
   );
-const widthOf = (text: string) => Math.max(...text.split('\n').map(({ length }) => length));
+const widthOf = (text: string) =>
+  Math.max(...text.split('\n').map((line) => line.replaceAll('東', 'xx').length));
 
 test('status marks a retired node, and keeps its role in JSON', () => {
   expect(status.nodes.map(({ isRetired }) => isRetired)).toEqual([undefined, undefined, true]);
@@ -42,8 +43,13 @@ test('status gives no advice to restore a cluster in which only retired nodes ru
   expect(listWarnings(status.nodes)).toEqual([expect.stringContaining('greenwave recover')]);
 });
 
-test.each([2, 12, 64])('status fits 100 columns with names of %i characters', (chars) => {
-  const name = 'w'.repeat(chars);
+test.each([
+  [2, 'w'],
+  [12, 'w'],
+  [64, 'w'],
+  [40, '東'],
+])('status fits 100 columns with names of %i times %s', (chars, char) => {
+  const name = char.repeat(chars);
   const names = Array.from({ length: 10 }, (_, k) => `${k}${name}`.slice(0, 64));
   const reasons = ['z'.repeat(chars * 4), 'zzzz '.repeat(60), 'zzz'];
   const [node] = status.nodes;

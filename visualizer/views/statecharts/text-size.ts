@@ -28,12 +28,17 @@ export const estimateNameWidth = ({ length }: string): number =>
   Math.ceil(length * NAME_FONT_PX * CHAR_WIDTH_RATIO);
 
 /** Wraps text at spaces into lines of at most `maxChars` characters. Longer words are not split. */
-export const wrapText = (text: string, maxChars: number, indent = ''): string[] => {
+export const wrapText = (
+  text: string,
+  maxChars: number,
+  indent = '',
+  measure = ({ length }: string) => length,
+): string[] => {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
     const extended = line === '' ? word : `${line} ${word}`;
-    if (line.trim() === '' || extended.length <= maxChars) line = extended;
+    if (line.trim() === '' || measure(extended) <= maxChars) line = extended;
     else {
       lines.push(line);
       line = indent + word;
