@@ -171,7 +171,8 @@ export const lampsEvents = [
 ] as const;
 
 const NO_FALLBACK_REASON = 'the lamp driver does not support a fallback cycle; upgrade it';
-const BLOCKED_REASON = 'the description of the intersection is not the one that the district has';
+const BLOCKED_REASON =
+  'greens are withheld: the district has another description of the intersection, awaits a changeover, or has retired this node';
 
 export const lampsActor = (
   open: OpenLamps,

@@ -7,7 +7,7 @@ import { intersectionsOf } from '../machines/replicated-state/apply-command.ts';
 import { ALARMS_MAX } from '../protocol/alarms.ts';
 import { describeFallback, hasFallbackCycle } from '../protocol/cabinet/fallback-notice.ts';
 import type { Emitted } from '../protocol/cluster/event.ts';
-import { isRetired } from '../protocol/cluster/roster.ts';
+import { isRetired, isVacant } from '../protocol/cluster/roster.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
@@ -23,6 +23,11 @@ const ABSENCE_ALARMS_MAX = ALARMS_MAX / 2;
 const RETIRED_REASON =
   'an operator has removed this node from the district; stop its services, or start it with an empty data directory to add it again';
 
+/** True if a board with this node id has been retired, and none has replaced it. */
+const hasRetired = (state: RosterView['state'], id: string): boolean =>
+  state.retired?.some(({ node }) => node === id) === true &&
+  state.members.every((member) => member.node !== id || isVacant(member));
+
 /** Returns the reason for an alarm, by the id of each absent node. */
 const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView): Map<string, string> => {
   const absent = new Map<string, string>();
@@ -35,7 +40,10 @@ const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView): Map<string
       const store = liveStoreOf(node);
       if (store !== undefined && !isRetired(state, { node, store })) continue;
       const { id } = intersection;
-      absent.set(node, `${id} has no live node ${node}; start or replace it, or retire ${id}`);
+      const remedy = hasRetired(state, node)
+        ? ', which is retired; replace its board'
+        : '; start or replace it';
+      absent.set(node, `${id} has no live node ${node}${remedy}, or retire ${id}`);
     }
   }
   return absent;
@@ -46,17 +54,22 @@ const updateFallbackAlarms = (
   district: ResolvedNodeOptions['district'],
   alarms: AlarmTracker,
 ): void => {
-  const ids = intersectionsOf(state)
+  const orphaned = intersectionsOf(state)
     .filter((one) => hasFallbackCycle(district, one))
-    .filter((one) => nodesOf(one).every((node) => liveStoreOf(node) === undefined))
-    .map(({ id }) => id);
+    .filter((one) => nodesOf(one).every((node) => liveStoreOf(node) === undefined));
+  const ids = orphaned.map(({ id }) => id);
   for (const { alarm, about = '' } of alarms.standing()) {
     if (alarm === 'fallbackActive' && !ids.includes(about)) alarms.end(alarm, about);
   }
-  for (const id of ids.slice(0, ABSENCE_ALARMS_MAX / 2)) {
+  for (const intersection of orphaned.slice(0, ABSENCE_ALARMS_MAX / 2)) {
+    const { id } = intersection;
+    // A node that learns of its retirement makes the signals flash.
+    const condition = nodesOf(intersection).some((node) => hasRetired(state, node))
+      ? 'if its node was down when it was retired, '
+      : '';
     alarms.raise(
       'fallbackActive',
-      `orders and preemption cannot reach ${id}; its ${describeFallback(id)}`,
+      `orders and preemption cannot reach ${id}; ${condition}its ${describeFallback(id)}`,
       id,
     );
   }
@@ -84,8 +97,9 @@ export const watchRoster = (
       alarms.raise('nodeRetired', RETIRED_REASON, id);
     } else alarms.end('nodeRetired', id);
     const absent = findAbsentNodes(view);
-    for (const { alarm, about = '' } of alarms.standing()) {
-      if (alarm === 'nodeLost' && !absent.has(about)) alarms.end(alarm, about);
+    for (const { alarm, about = '', reason = '' } of alarms.standing()) {
+      // An alarm whose remedy has changed is raised again. A stored reason may be truncated.
+      if (alarm === 'nodeLost' && !absent.get(about)?.startsWith(reason)) alarms.end(alarm, about);
     }
     for (const [node, reason] of [...absent].slice(0, ABSENCE_ALARMS_MAX)) {
       alarms.raise('nodeLost', reason, node);

@@ -43,10 +43,12 @@ const hasGreen = (lamps: Lamps): boolean =>
 
 /**
  * Creates a function that returns true for the lines to print. Of the lamp changes, it selects
- * those from the start, or from flashing or dark, up to and including the next green.
+ * those from the start, or from flashing or dark, up to and including the next green. A
+ * refusal of the lamps, which a node provokes again with each retry, is printed once until a green.
  */
 export const createQuietFilter = (): ((line: JournalLine) => boolean) => {
   const cyclingIntersections = new Set<string>();
+  const refusalByNode = new Map<string, string>();
   return (line) => {
     switch (line.kind) {
       case 'error':
@@ -55,6 +57,12 @@ export const createQuietFilter = (): ((line: JournalLine) => boolean) => {
       case 'alarm':
         return true;
       case 'fact':
+        if (line.event.type === 'lamps.shown' && hasGreen(line.event.lamps))
+          refusalByNode.delete(line.node);
+        if (line.event.type === 'lamps.refused') {
+          if (refusalByNode.get(line.node) === line.event.reason) return false;
+          refusalByNode.set(line.node, line.event.reason);
+        }
         return isNotableFact(line.event);
       case 'lamps': {
         const { intersection, lamps } = line;

@@ -115,12 +115,35 @@ describe('retiring', () => {
     await retire('n1');
     expect(state()).toMatchObject({ plan, orders, voters: [{ node: leader().id }] });
     expect(descriptionOf(state(), 'x1')).toEqual(SINGLE.before);
-    expect(leader().alarms).toEqual([expect.stringMatching(/^nodeLost/)]);
+    expect(leader().alarms).toEqual([
+      expect.stringMatching(/^nodeLost.* n1, which is retired; replace its board/),
+    ]);
     await retire('x1');
     expect(state().plan?.intersections.map(({ id }) => id)).toEqual(['x2', 'x3']);
     expect([state().orders, leader().alarms]).toEqual([undefined, []]);
   });
 });
+
+test.each([
+  [false, /which is retired/, /if its node was down when it was retired, its signals still cycle/],
+  [true, /start or replace it/, /x3; its signals still cycle/],
+] as const)(
+  'the alarms about a lost node depend on whether its retired board was replaced: %s',
+  async (isReplaced, lost, fallback) => {
+    const file = { ...threeNodes, fallbackCycle: true };
+    const { district, leader, retire } = await start(file);
+    await retire('n3');
+    if (isReplaced) {
+      district.host('n3').powerOff();
+      district.replaceHost('n3', 'n3', file).powerOn();
+      await district.pass(20_000);
+    }
+    district.host('n3').powerOff();
+    await district.pass(10_000);
+    expect(leader().alarms).toContainEqual(expect.stringMatching(lost));
+    expect(leader().alarms).toContainEqual(expect.stringMatching(fallback));
+  },
+);
 
 test('a shared intersection loses a node and regains it, without a violation', async () => {
   const { district, state, commit } = await start(districtWith(SHARED.before));

@@ -42,3 +42,21 @@ test('lamp changes are printed from flashing or dark up to the next green', () =
   const results = changes.map(([a, b]) => [a, b, isPrinted({ ...common, lamps: { a, b } })]);
   expect(results).toEqual(changes);
 });
+
+test('a refusal is printed again only with another reason, or after a green', () => {
+  const isPrinted = createQuietFilter();
+  const refusal = (reason: string) => ({ type: 'lamps.refused', reason }) as const;
+  const shown = (a: Lamp) => ({ type: 'lamps.shown', lamps: { a } }) as const;
+  const events = [
+    refusal('one'),
+    shown('red'),
+    refusal('one'),
+    refusal('two'),
+    shown('green'),
+    refusal('two'),
+  ];
+  const printed = events.filter((event) =>
+    isPrinted({ t: 0, node: 'n1', kind: 'fact', event } as JournalLine),
+  );
+  expect(printed).toEqual([refusal('one'), refusal('two'), refusal('two')]);
+});
