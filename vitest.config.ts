@@ -47,7 +47,7 @@ const NEEDS = [
     need: 'programs',
     paths: [
       'test/{programs,e2e/command-line}/**',
-      'test/{integrations/sumo,studies}/**/*-process.*',
+      'test/{integrations/sumo,studies}/**/*-process.*test.ts',
     ],
     options: { maxWorkers: 2 },
   },
@@ -56,9 +56,9 @@ const NEEDS = [
     need: 'processes',
     paths: [
       'test/e2e/**',
-      'test/**/*-process.*',
-      'test/{cabinet,runtime}/**/*.ci.*',
-      'test/transport/udp-tcp*',
+      'test/**/*-process.*test.ts',
+      'test/{cabinet,runtime}/**/*.ci.test.ts',
+      'test/transport/udp-tcp*.test.ts',
     ],
     options: { maxWorkers: 5 },
   },

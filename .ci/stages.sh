@@ -63,11 +63,18 @@ await_started() {
   rm "$logs"/*.background
 }
 
+list_stages() { compgen -A function stage_ | cut -c7- | xargs; }
+
 # Runs the stages that the user named, on the installed checkout.
 run_selected() {
+  if [ "$1" = --help ] || [ "$1" = -h ]; then
+    sed -n '2,3s/^# //p' ".ci/${0##*/}"
+    echo "The stages are: $(list_stages)"
+    exit 0
+  fi
   for stage in "$@"; do
     if ! declare -F "stage_$stage" >/dev/null; then
-      echo "Unknown stage $stage. The stages are: $(compgen -A function stage_ | cut -c7- | xargs)" >&2
+      echo "Unknown stage $stage. The stages are: $(list_stages)" >&2
       exit 2
     fi
   done

@@ -57,9 +57,16 @@ export const CLUSTER_MACHINES = [
   'machines/keys/keys.ts',
 ];
 
+/** These files declare all events, log commands and permissions, including those about traffic. */
+export const EVENT_SCHEMAS = [
+  'protocol/cluster/event.ts',
+  'protocol/cluster/key-records.ts',
+  'protocol/cluster/log-commands.ts',
+];
+
 /**
- * What those machines may import, directly or through other files of `machines/`. The schemas in
- * `protocol/cluster/` declare every event, and `timing.ts` holds the cluster's timeouts.
+ * What those machines may import, directly or through any file but `EVENT_SCHEMAS`. `timing.ts`
+ * holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|consensus|keys|membership)\/|protocol\/(digest|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|timing-change))\.ts$)/;
+  /^(machines\/(collections|consensus|keys|membership)\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|timing-change))\.ts$)/;

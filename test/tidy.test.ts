@@ -10,7 +10,13 @@ import { storageEvents } from '../actors/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
 import { facts, messages } from '../protocol/cluster/event.ts';
-import { CLUSTER_IMPORTS, CLUSTER_MACHINES, INTEGRATION_IMPORTS, LAYERS } from './layers.ts';
+import {
+  CLUSTER_IMPORTS,
+  CLUSTER_MACHINES,
+  EVENT_SCHEMAS,
+  INTEGRATION_IMPORTS,
+  LAYERS,
+} from './layers.ts';
 import { importsOf, ROOT, readFolder, type Source } from './source-text.ts';
 
 /**
@@ -105,7 +111,7 @@ describe('the layers', () => {
     const reached = new Set([machine]);
     // A set also visits the elements that are added during the iteration.
     for (const file of reached) {
-      if (!file.startsWith('machines/')) continue;
+      if (EVENT_SCHEMAS.includes(file)) continue;
       for (const { from, to, isLocal } of imports) if (from === file && isLocal) reached.add(to);
     }
     expect(reached.size).toBeGreaterThan(1);

@@ -1,8 +1,9 @@
-/** Checks that no test project is left out by the commands that run the tiers. */
-import { readFileSync } from 'node:fs';
+/** Checks that no test project and no test file is left out by the commands that run the tiers. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { projects } from '../vitest.config.ts';
+import { LAYERS } from './layers.ts';
 import { ROOT } from './source-text.ts';
 
 test.each([
@@ -12,4 +13,17 @@ test.each([
   const named = readFileSync(join(ROOT, script), 'utf8').match(/(?<=--project )[\w:]+/g);
   const names = projects.map((project) => project.test.name);
   expect(new Set(named)).toEqual(new Set(names.filter((name) => name.startsWith(tier))));
+});
+
+test('every test file lies under test/ and ends in .test.ts, because no other is run', () => {
+  const folders = ['test', ...Object.keys(LAYERS)];
+  const paths = folders.flatMap((folder) =>
+    readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map(
+      (path) => `${folder}/${path}`,
+    ),
+  );
+  const tests = [...readdirSync(ROOT), ...paths].filter((path) =>
+    /\.(test|spec)\.[cm]?[jt]sx?$/.test(path),
+  );
+  expect(tests.filter((path) => !/^test\/.*\.test\.ts$/.test(path))).toEqual([]);
 });

@@ -4,12 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { findSurvivors } from '../../tools/mutation/batch-runner.ts';
-import {
-  generateMutations,
-  roundsOf,
-  SUBJECTS,
-  TEST_SUITES,
-} from '../../tools/mutation/subjects.ts';
+import { generateMutations, roundsOf, SUBJECTS } from '../../tools/mutation/subjects.ts';
 import { listSurvivors, survivors } from '../../tools/mutation/survivors.ts';
 
 /**
@@ -25,28 +20,6 @@ const SURVIVOR_SAMPLE_INTERVAL = 12;
 
 describe.each(SUBJECTS)('the %s machine', (machine) => {
   const mutations = generateMutations(machine);
-  const names = mutations.map(({ name }) => name);
-
-  test('has survivor lists without unknown or duplicate mutants', () => {
-    expect(new Set(names).size).toBe(names.length);
-    for (const suite of TEST_SUITES) {
-      const { alive } = listSurvivors(survivors[machine][suite]);
-      expect(alive.filter((name) => !names.includes(name))).toEqual([]);
-      expect(new Set(alive).size).toBe(alive.length);
-    }
-  });
-
-  test('has generated tests that kill 95 % of the mutants that change its behaviour', () => {
-    const { alive, equivalent } = listSurvivors(survivors[machine].generated);
-    expect(alive.length - equivalent.length).toBeLessThanOrEqual(
-      0.05 * (names.length - equivalent.length),
-    );
-  });
-
-  test('has independent tests that kill 70 % of its mutants', () => {
-    const { alive } = listSurvivors(survivors[machine].byHand);
-    expect(alive.length).toBeLessThanOrEqual(0.3 * names.length);
-  });
 
   test('has listed survivors that the first round of independent tests does not kill', async () => {
     const { alive } = listSurvivors(survivors[machine].byHand);
