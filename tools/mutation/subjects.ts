@@ -35,6 +35,7 @@ const HAND_WRITTEN_TESTS = {
       'replica-follower',
       'learner',
       'draining',
+      'lost-entries',
     ),
   ],
   phases: [

@@ -74,6 +74,12 @@ describe('a follower', () => {
       emits: [appended(3, 1, 1), acked('c', 2, 1)],
     },
     {
+      proves: 'acknowledges no entry that replaces a stored one until it is persisted (thesis 3.8)',
+      given: [...REPLICATED, elected('c', 2), prepare('c', 2, [1, 2], [entry(2, 'c')])],
+      when: prepare('c', 2, [1, 2], [entry(2, 'c')]),
+      emits: [acked('c', 2, 2)],
+    },
+    {
       proves: 'requests the entries after its last index when it detects a gap (section 5.3)',
       given: REPLICATED,
       when: prepare('a', 1, [1, 5], [entry(1)]),
