@@ -4,6 +4,8 @@
  * over days of virtual time.
  */
 import { expect, test } from 'vitest';
+import { PREEMPTIONS_MAX } from '../../../protocol/cluster/log-commands.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   measureContextSizes,
   startSoakSimulation,
@@ -13,6 +15,17 @@ const MINUTE = 60_000;
 
 test('no machine’s context grows between minutes 8 and 20 of plans, preemptions and crashes', async () => {
   const city = startSoakSimulation(51, 3, 1_000);
+  // The registers remember a limited number of ended preemptions. The first series of calls
+  // reaches that limit, and the second would double it.
+  const { id: intersection, groups } = city.district.intersections[0] as Intersection;
+  for (const startMs of [MINUTE / 2, 11 * MINUTE]) {
+    for (let k = 0; k < PREEMPTIONS_MAX; k += 1) {
+      const call = { id: `${startMs}.${k}`, intersection, group: groups[0]?.id ?? '', forS: 1 };
+      city.at(startMs + k * 1_000, () =>
+        city.node('n1').propose({ kind: 'preempt.call', ...call }),
+      );
+    }
+  }
   const most = new Map<string, number>();
   const measureUntil = async (untilMinute: number) => {
     most.clear();

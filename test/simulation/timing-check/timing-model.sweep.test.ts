@@ -27,7 +27,7 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   ],
   [
     'a turn is trapped on the way into flash',
-    edit('cabinet/green-cut.ts', 'vehicles.some(isPermissive)', 'false'),
+    edit('cabinet/green-cut.ts', 'tied.includes(green)', 'false'),
     'tJunction',
     /^yellow trap/,
   ],
