@@ -15,7 +15,7 @@ const BLOCK_SIZE = 300;
 /** A block holds its lock and the nodes' TCP ports, then `discoveryPort`'s, then `nextPort`'s. */
 const INDEXED_OFFSET = 60;
 const NEXT_OFFSET = 120;
-/** Nodes on one host take consecutive TCP ports, so `nextPort` leaves room after each port. */
+/** Nodes on one host take consecutive TCP ports, so `nextPort` leaves three free after each port. */
 const STRIDE = 4;
 const NEXT_COUNT = (BLOCK_SIZE - NEXT_OFFSET) / STRIDE;
 

@@ -33,7 +33,8 @@ export class ConfiguredCity {
 
   /** Writes the configuration and starts both servers. */
   static async open(sandbox: Sandbox, options: ConfigOptions = {}): Promise<ConfiguredCity> {
-    const [hub, leafPort, leaf] = [nextPort(), nextPort(), nextPort()];
+    const hub = nextPort();
+    const [leafPort, leaf] = [hub + 1, hub + 2];
     const city = new ConfiguredCity(sandbox.path(`city-${hub}`), { hub, leaf }, options.tlsCa);
     const files = ['north', 'south'].map((name) =>
       sandbox.file(`${name}-${hub}.json`, crossroads(1, 5007, name)),

@@ -61,18 +61,19 @@ const FAULTS = {
 
 const CASES: [keyof typeof FAULTS, gateway: Release, centre: Release, 'events' | 'alarm'][] = [
   ['repeated event', 'current', 'current', 'events'],
-  ['repeated event', '0.2.0', 'current', 'events'],
-  ['repeated event', 'current', '0.2.0', 'events'],
+  ['repeated event', '0.1.0', 'current', 'events'],
+  ['repeated event', 'current', '0.1.0', 'events'],
   ['leaf store lost', 'current', 'current', 'events'],
-  ['leaf store lost', '0.2.0', 'current', 'alarm'],
-  ['leaf store lost', 'current', '0.2.0', 'events'],
+  ['leaf store lost', '0.1.0', 'current', 'alarm'],
+  ['leaf store lost', 'current', '0.1.0', 'events'],
+  ['leaf store lost', '0.2.0', 'current', 'events'],
   ['leaf store lost', '0.3.0', 'current', 'events'],
   ['leaf store lost', 'current', '0.3.0', 'events'],
   ['leaf store lost, gateway restarted', 'current', 'current', 'events'],
-  ['leaf store lost, gateway restarted', '0.2.0', 'current', 'events'],
+  ['leaf store lost, gateway restarted', '0.1.0', 'current', 'events'],
   ['hub store lost', 'current', 'current', 'events'],
-  ['hub store lost, centre restarted', '0.2.0', 'current', 'events'],
-  ['misspelt domain', '0.2.0', 'current', 'alarm'],
+  ['hub store lost, centre restarted', '0.1.0', 'current', 'events'],
+  ['misspelt domain', '0.1.0', 'current', 'alarm'],
   ['no domain', 'current', 'current', 'alarm'],
   ['the hub’s domain', 'current', 'current', 'alarm'],
   ['--keep changed', 'current', 'current', 'events'],
@@ -109,8 +110,8 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
     async ([fault, gatewayRelease, centreRelease, outcome], context) => {
       const { expect, onTestFinished, skip, task } = context;
       skip(![gatewayRelease, centreRelease].every(hasRelease));
-      // Release 0.2.0 cannot log in with a password.
-      const isOpen = centreRelease === '0.2.0';
+      // Release 0.1.0 cannot log in with a password.
+      const isOpen = centreRelease === '0.1.0';
       const city = await ConfiguredCity.open(sandbox);
       if (isOpen) await city.start('hub', (text) => `${text}no_auth_user: centre\n`);
       const hub = isOpen ? ['--nats', city.optionsFor('hub').nats] : city.argumentsFor('hub');
