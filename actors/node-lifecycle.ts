@@ -81,6 +81,7 @@ export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions
     if (event.type === 'description.outdated')
       defer(() => (options.onConfigurationChanged ?? options.redescribed)?.());
     if (event.type === 'merge.yielded') defer(() => options.yielded?.(event.group));
-    if (event.type === 'membership.outlived') defer(() => options.outlived?.(event.by));
+    if (event.type === 'membership.outlived')
+      defer(() => options.outlived?.(event.by, event.outbids));
   });
 };

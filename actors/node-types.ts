@@ -117,11 +117,12 @@ export interface NodeOptions {
    * incarnation greater than `by`.
    *
    * @param by The newer incarnation.
+   * @param outbids The option `outbids` for the new node.
    */
-  readonly outlived?: (by: number) => void;
+  readonly outlived?: (by: number, outbids?: number) => void;
   /**
-   * Number of times that this process has already restarted the node because peers had seen a newer
-   * incarnation of it (see the `outlived` callback). Defaults to 0.
+   * Number of times that this process has restarted the node in succession because peers had seen a
+   * newer incarnation of it (see the `outlived` callback). Defaults to 0.
    */
   readonly outbids?: number;
   /**

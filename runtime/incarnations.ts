@@ -56,12 +56,12 @@ export interface RestartOptions {
    */
   readonly yielded: (group: string) => void;
   /**
-   * The node calls this function when peers have seen a newer incarnation of it. The argument is
-   * the number of that incarnation.
+   * The node calls this function when peers have seen a newer incarnation of it. The arguments
+   * are the number of that incarnation, and `outbids` for the next one.
    */
-  readonly outlived: (by: number) => void;
+  readonly outlived: (by: number, outbids?: number) => void;
   /**
-   * The number of times the node has restarted because peers had seen a newer incarnation of it.
+   * The number of successive restarts because peers had seen a newer incarnation of the node.
    */
   readonly outbids: number;
   /** The node calls this function when it must run another description of its intersection. */
@@ -109,7 +109,7 @@ export const runIncarnations = (
     };
     const node = create(store, {
       yielded: (group) => restart({ group }, outbids),
-      outlived: (supersededBy) => restart({ supersededBy }, outbids + 1),
+      outlived: (supersededBy, count = outbids + 1) => restart({ supersededBy }, count),
       onConfigurationChanged: () => restart({ isRedescribed: true }, outbids),
       outbids,
       ...(agreed && { agreed }),

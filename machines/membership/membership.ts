@@ -30,7 +30,10 @@ import {
   type FactOf,
   type InboundMessageOf,
 } from '../../protocol/cluster/event.ts';
-import { INCARNATION_BUMPS_MAX } from '../../protocol/cluster/incarnation.ts';
+import {
+  INCARNATION_BUMPS_MAX,
+  INCARNATION_STABLE_MS,
+} from '../../protocol/cluster/incarnation.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
 import { valueAt } from '../collections/immutable-map.ts';
 import {
@@ -126,6 +129,7 @@ export const membershipMachine = setup({
       Math.max(1, Math.max(sizeOf(context), context.announcementsReceived) / ALL_TO_ALL_MAX),
     challenge: ({ context }) => context.timing.probeTimeoutMs,
     handover: ({ context }) => context.timing.probeTimeoutMs,
+    stable: INCARNATION_STABLE_MS,
     repeat: ({ context }) => context.timing.joinAnnounceMs / 5,
   },
   guards: {
@@ -259,6 +263,7 @@ export const membershipMachine = setup({
     reportSuperseded: emit(({ context }) => ({
       type: 'membership.outlived' as const,
       by: context.reportedIncarnation,
+      outbids: context.outbids + 1,
     })),
     reportUnreachableDuplicate: emit(({ context: { id, reportedIncarnation } }) => ({
       type: 'membership.duplicate' as const,
@@ -461,6 +466,12 @@ export const membershipMachine = setup({
       description: 'The node has passed the duplicate id check.',
       initial: 'settled',
       entry: ['reportSettled', 'requestAnnouncements'],
+      after: {
+        stable: {
+          description: 'This incarnation has prevailed: forgets the restarts that led to it.',
+          actions: assign({ outbids: 0 }),
+        },
+      },
       on: {
         'membership.challenge': [
           {

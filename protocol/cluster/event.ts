@@ -994,9 +994,10 @@ export const facts = {
   }),
   /**
    * Peers have seen a newer incarnation (`by`) of this node, and no other running node has its id.
-   * The node must restart with an incarnation above `by`.
+   * The node must restart with an incarnation above `by`. `outbids` counts such restarts in
+   * succession, including this one.
    */
-  'membership.outlived': Type.Object({ by: count }),
+  'membership.outlived': Type.Object({ by: count, outbids: Type.Optional(count) }),
   /**
    * The duplicate id check found no other node with this id, so the node may participate in the
    * cluster.

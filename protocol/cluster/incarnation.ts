@@ -22,11 +22,16 @@
  */
 export const INCARNATION_STEP_MAX = 2 ** 42;
 /**
- * Maximum number of times that a process restarts its node because a newer incarnation was
- * reported. The lamp driver, a peer and the log can each cause one restart. Further reports
- * indicate another node with the same id.
+ * Maximum number of times that a process restarts its node in succession because a newer
+ * incarnation was reported. The lamp driver, a peer and the log can each cause one restart. Further
+ * reports indicate another node with the same id.
  */
 export const INCARNATION_BUMPS_MAX = 3;
+/**
+ * An incarnation that has been a member for this long has prevailed, and the count of restarts
+ * begins again. Otherwise unrelated incidents would add up until the only instance exits.
+ */
+export const INCARNATION_STABLE_MS = 60_000;
 
 /**
  * Size of the random jitter that is added when a node restarts because a newer incarnation of it

@@ -166,7 +166,7 @@ export class SimulatedNode {
       outlived: onSuperseded,
     } = this.#options;
     disk.settle(loss);
-    this.#incarnationBumps = knownIncarnation === undefined ? 0 : this.#incarnationBumps + 1;
+    if (knownIncarnation === undefined) this.#incarnationBumps = 0;
     const loop = new EventLoop(this.clock, this.#options.reportBusyLoop);
     const wallMs = START_WALL_MS + wall() + this.wallAheadMs;
     const store = disk.open(loop.enqueue, () => this.#handleExit(loop), {
@@ -217,7 +217,10 @@ export class SimulatedNode {
         this.#options.onConfigurationChanged();
       },
       ...(this.#agreed && { agreed: this.#agreed }),
-      outlived: onSuperseded,
+      outlived: (by, outbids = 1) => {
+        this.#incarnationBumps = outbids;
+        onSuperseded(by);
+      },
       outbids: this.#incarnationBumps,
     };
     this.#agreed = undefined;

@@ -594,7 +594,8 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3', `
     says membership.settled
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: true, versions: [1, 1], contract: d09acf241316577d, term: 0}}
-    announce of member.settled in 5000 ms; no challenge of joining.challenging
+    stable of member in 60000 ms; announce of member.settled in 5000 ms; no challenge of
+      joining.challenging
 `);
 
 given('a node; wire.opened; wait', `
@@ -603,12 +604,15 @@ given('a node; wire.opened; wait', `
     says membership.settled
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: true, versions: [1, 1], contract: d09acf241316577d, term: 0}}
-    announce of member.settled in 5000 ms; no listen of joining.listening
+    stable of member in 60000 ms; announce of member.settled in 5000 ms; no listen of
+      joining.listening
 `);
 
 given('a node; membership.life; wire.opened; membership.announce, from b, incarnation 3', `
   in joining.challenging
-  wait → outbidding; says membership.outlived {by: 2}; no challenge of joining.challenging
+  wait → outbidding
+    says membership.outlived {by: 2, outbids: 1}
+    no challenge of joining.challenging
 `);
 
 given('a node; wire.opened; membership.announce; membership.announce, from b, incarnation 3', `
@@ -618,7 +622,8 @@ given('a node; wire.opened; membership.announce; membership.announce, from b, in
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: true, versions: [1, 1], contract: d09acf241316577d, term: 0}}
     announcementsReceived = 0
-    announce of member.settled in 5000 ms; no challenge of joining.challenging
+    stable of member in 60000 ms; announce of member.settled in 5000 ms; no challenge of
+      joining.challenging
 `);
 
 given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
@@ -739,19 +744,19 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
   membership.present → duplicate
     says membership.duplicate {reason: "another node with the id b is running (its store is a copy
       of the local store); give each host its own id and its own store"}
-    no announce of member.settled
+    no stable of member; no announce of member.settled
   membership.present, store other → duplicate
     says membership.duplicate {reason: "another node with the id b is running (its store is other);
       give each host its own id and its own store"}
-    no announce of member.settled
+    no stable of member; no announce of member.settled
   membership.present, incarnation 1 → duplicate
     says membership.duplicate {reason: "another node with the id b is running (its store is a copy
       of the local store); give each host its own id and its own store"}
-    no announce of member.settled
+    no stable of member; no announce of member.settled
   membership.present, from a, incarnation 1, store sa → stays
   node.stopping → leaving
     says wire.send {to: *, message: membership.goodbye {district: d, why: goodbye}}
-    repeat of leaving in 50 ms; no announce of member.settled
+    repeat of leaving in 50 ms; no stable of member; no announce of member.settled
   membership.compare → stays
   membership.view → stays
   membership.view, from c → stays
@@ -773,7 +778,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     answer of member.asking in 50 ms; no announce of member.settled
   enrolment.refused → refused.saying
     says wire.send {to: *, message: membership.goodbye {district: d, why: refused}}
-    repeat of refused.saying in 50 ms; no announce of member.settled
+    repeat of refused.saying in 50 ms; no stable of member; no announce of member.settled
   detector.obituary → member.answering
     answer of member.answering in 50 ms; no announce of member.settled
   detector.obituary, peerIncarnation 1 → stays
@@ -785,7 +790,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
   membership.challenge, from b, presentMs 3600000, store sz → duplicate
     says membership.duplicate {reason: "another node with the id b joined first (its store is sz);
       give each host its own id and its own store"}
-    no announce of member.settled
+    no stable of member; no announce of member.settled
   wait → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: true, versions: [1, 1], contract: d09acf241316577d, term: 0}}
@@ -794,7 +799,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
 
 given('a node; wire.opened; lamps.outlived; wait', `
   in joining.listening
-  wait → outbidding; says membership.outlived {by: 3}; no listen of joining.listening
+  wait → outbidding; says membership.outlived {by: 3, outbids: 1}; no listen of joining.listening
 `);
 
 given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait', `
@@ -949,12 +954,14 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
     announcementsReceived = 1
   enrolment.refused → outbidding
     says wire.send {to: *, message: membership.goodbye {district: d, why: refused}}
-    says membership.outlived {by: 2}
-    no listen of member.doubting
+    says membership.outlived {by: 2, outbids: 1}
+    no stable of member; no listen of member.doubting
   membership.announce, asks false, no features, from b, phase joining, → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: false, versions: [1, 1], contract: d09acf241316577d, term: 0}}
-  wait → outbidding; says membership.outlived {by: 2}; no listen of member.doubting
+  wait → outbidding
+    says membership.outlived {by: 2, outbids: 1}
+    no stable of member; no listen of member.doubting
 `);
 
 given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed', `
@@ -1026,30 +1033,30 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
     announcementsReceived = 1
   membership.goodbye, why refused → stays; departed.a = {incarnation: 1, atMs: 500}
   membership.life → outbidding
-    says membership.outlived {by: 2}
+    says membership.outlived {by: 2, outbids: 1}
     reportedIncarnation = 2
     no repeat of refused.saying
   membership.life, from c → outbidding
-    says membership.outlived {by: 2}
+    says membership.outlived {by: 2, outbids: 1}
     reportedIncarnation = 2
     no repeat of refused.saying
   membership.life, incarnation 2 → outbidding
-    says membership.outlived {by: 2}
+    says membership.outlived {by: 2, outbids: 1}
     reportedIncarnation = 2
     no repeat of refused.saying
   membership.life, peer a → stays
   membership.life, announced 1 → stays
   membership.life, known 9 → outbidding
-    says membership.outlived {by: 9}
+    says membership.outlived {by: 9, outbids: 1}
     reportedIncarnation = 9
     no repeat of refused.saying
   lamps.outlived → outbidding
-    says membership.outlived {by: 3}
+    says membership.outlived {by: 3, outbids: 1}
     reportedIncarnation = 3
     no repeat of refused.saying
   lamps.outlived, by 1 → stays
   holder.outlived → outbidding
-    says membership.outlived {by: 3}
+    says membership.outlived {by: 3, outbids: 1}
     reportedIncarnation = 3
     no repeat of refused.saying
   election.lost, term 1 → stays
@@ -1072,7 +1079,8 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
   election.elected → stays
   election.elected, leader a → stays; leader = a
   clock.jumped → stays; leaderSinceAt = 500
-  node.stopping → handingOver; handover of handingOver in 500 ms; no announce of member.settled
+  node.stopping → handingOver
+    handover of handingOver in 500 ms; no stable of member; no announce of member.settled
   membership.compare → stays
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.view {part: 0, members:
       []}}
@@ -1121,11 +1129,11 @@ given('a node that was superseded too often; wire.opened; membership.announce, f
     says wire.send {to: *, message: membership.goodbye {district: d, why: refused}}
     says membership.duplicate {reason: "another node with the id b is unreachable from this host but
       keeps raising the incarnation (now 2)"}
-    no listen of member.doubting
+    no stable of member; no listen of member.doubting
   wait → duplicate
     says membership.duplicate {reason: "another node with the id b is unreachable from this host but
       keeps raising the incarnation (now 2)"}
-    no listen of member.doubting
+    no stable of member; no listen of member.doubting
 `);
 
 given('a node that was superseded too often; wire.opened; membership.announce, from b, incarnation 3; wait; enrolment.refused', `

@@ -8,6 +8,7 @@ import { membershipMachine } from '../../../machines/membership/membership.ts';
 import { ALL, type Message, type Only } from '../../../protocol/cluster/event.ts';
 import {
   INCARNATION_BUMPS_MAX,
+  INCARNATION_STABLE_MS,
   INCARNATION_STEP_MAX,
 } from '../../../protocol/cluster/incarnation.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
@@ -46,7 +47,7 @@ describe.each(sources)('when %s knows a newer incarnation,', (_, report) => {
     expect(runner.send(report)).toEqual([]);
     const emitted = runner.pass(WAIT_MS - 1);
     expect(typesOf(emitted)).toEqual(['membership.announce']);
-    expect(runner.pass(1)).toEqual([{ type: 'membership.outlived', by: 7 }]);
+    expect(runner.pass(1)).toEqual([{ type: 'membership.outlived', by: 7, outbids: 1 }]);
     expect(runner.pass(60_000)).toEqual([]);
   });
 
@@ -57,7 +58,7 @@ describe.each(sources)('when %s knows a newer incarnation,', (_, report) => {
       { to: ALL, message: { type: 'membership.announce', asks: true } },
     ]);
     expect(runner.pass(WAIT_MS - 1)).toEqual([]);
-    expect(runner.pass(1)).toEqual([{ type: 'membership.outlived', by: 7 }]);
+    expect(runner.pass(1)).toEqual([{ type: 'membership.outlived', by: 7, outbids: 1 }]);
   });
 
   test('the node still adds peers to its view while it waits', () => {
@@ -115,6 +116,21 @@ describe('when a copy of the node is running,', () => {
     ]);
     expect(runner.value).toBe('duplicate');
   });
+
+  test.each([
+    [INCARNATION_STABLE_MS / 2, { type: 'membership.duplicate' }],
+    [INCARNATION_STABLE_MS, { type: 'membership.outlived', outbids: 1 }],
+  ])(
+    'restarts count against a node until it has been a member for a minute: %i ms',
+    (memberMs, outcome) => {
+      const runner = memberOf({ outbids: INCARNATION_BUMPS_MAX });
+      runner.pass(memberMs);
+      runner.send({ type: 'lamps.outlived', by: 7 });
+      expect(runner.pass(WAIT_MS).filter(({ type }) => type !== 'wire.send')).toMatchObject([
+        outcome,
+      ]);
+    },
+  );
 });
 
 describe('reports of a newer incarnation are validated:', () => {
