@@ -27,6 +27,17 @@ const equivalent = {
 export const election = {
   generated: {
     ...equivalent,
+    'No test case has a voter with a longer log that grants its pre-vote, or that is on the side of a stale leader.':
+      [
+        'isVoterLogAhead: without !isFromStaleSide(context, event)',
+        'isVoterLogAhead: without !event.granted',
+      ],
+    'No test case receives a late vote while the vote for the next election is being persisted.': [
+      'becomeCandidate: isUndecided is not assigned',
+    ],
+    'No test case transfers leadership while a follower cannot write.': [
+      'recordFollowerHeartbeat: ...(cannotWrite && { cannotWrite }) is not assigned',
+    ],
   },
   byHand: {
     ...equivalent,
@@ -41,7 +52,6 @@ export const election = {
         'replica.prepare: guard removed',
         'follower following replica.prepare: guard removed (2)',
         'leader replica.prepare: guard removed',
-        'candidate asking election.vote: guard removed',
       ],
     'The mutant only makes the follower reset its election timeout, and no test case waits for the original timeout to expire.':
       [
@@ -59,9 +69,6 @@ export const election = {
         'follower following detector.beat: target following removed (2)',
         'follower following replica.prepare: target following removed (2)',
       ],
-    'No test case checks the state of a follower after a heartbeat from its leader.': [
-      'follower following detector.beat: following becomes election.candidate.asking',
-    ],
     'No test case has a granted vote with a higher term.': [
       "hasHigherTerm: without event.type === 'election.lean'",
     ],
@@ -95,15 +102,77 @@ export const election = {
       ],
     'The test cases deliver a response with a higher term only to a node that requested votes, and a message from a newer leader only to a follower. Other states are not covered.':
       [
-        'election.lean: .follower.leaderless becomes election.leader',
         'election.lean: target .follower.leaderless removed',
-        'detector.beat: action advanceTerm removed',
-        'detector.beat: .follower.following becomes election.candidate.asking',
+
         'replica.prepare: target .follower.following removed',
-        'leader replica.prepare: action advanceTerm removed',
+
         'replica.prepare: action recordLeader removed',
       ],
     'No test case repeats a vote request to a node that has granted it and has since started to follow a leader.':
       ['follower following election.claim: action replyToVoteRequest removed'],
+    'No test case has a stale leader, which lacks committed entries.': [
+      'isFromLeader: without !isFromStaleSide(context, event)',
+      'hasHigherTerm: without !isFromStaleSide(context, event)',
+      'isLeaderStale: is negated',
+      'isLeaderStale: is always true',
+      'isLeaderStale: is always false',
+      'isLeaderStale: === becomes !==',
+      'canGrantVote: without !isFromStaleSide(context, event)',
+      'isVoterLogAhead: without !isFromStaleSide(context, event)',
+      'recordStaleLeaders: staleLeaders is not assigned',
+      'replica.diverged: guard removed',
+      'replica.diverged: .follower.leaderless becomes election.follower.voting',
+      'replica.diverged: target .follower.leaderless removed',
+      'replica.diverged: action recordStaleLeaders removed',
+      'replica.diverged: action clearLeader removed',
+      'replica.diverged: action recordStaleLeaders removed (2)',
+    ],
+    'No test case has a response that only this condition would tell from another.': [
+      'isVoterLogAhead: without !event.granted',
+      'isGrant: without event.granted',
+      'leader election.vote: guard removed',
+    ],
+    'No test case has a network so slow that responses arrive after their round has timed out.': [
+      'isOverdue: is negated',
+      'isOverdue: is always true',
+      'isOverdue: is always false',
+      'isLateVote: without event.term === context.term',
+      'isLateVote: without event.granted',
+      'advanceTerm: isUndecided is not assigned',
+      'recordLeader: ...noBackoff is not assigned',
+      'markOverdue: isOverdue is not assigned',
+      'slowDown: slowdown is not assigned',
+      'slowDown: isOverdue is not assigned',
+      'requestPreVotes: isOverdue is not assigned',
+      'becomeCandidate: isUndecided is not assigned',
+      'election.lean: guard removed (2)',
+      'election.lean: action slowDown removed',
+      'election.vote: action slowDown removed',
+      'election.vote: guard removed (3)',
+      'election.vote: action slowDown removed (2)',
+      'prospective after round: action markOverdue removed',
+      'candidate asking after voteRound: action markOverdue removed',
+      'leader entry: action resetBackoff removed',
+    ],
+    'No test case has a leader that stalls, or checks when a leader that has stepped down campaigns again.':
+      [
+        'campaignLast: lostLeader is not assigned',
+        'campaignLast: attempt is not assigned',
+        'leader clock.due: action campaignLast removed',
+        'leader progress.stalled: follower.leaderless becomes election.leader',
+        'leader progress.stalled: target follower.leaderless removed',
+        'leader progress.stalled: action stepDown removed',
+        'leader progress.stalled: action campaignLast removed',
+      ],
+    'No test case transfers leadership while a follower cannot write.': [
+      'recordFollowerHeartbeat: ...(cannotWrite && { cannotWrite }) is not assigned',
+    ],
+    'No test case checks the term and the state that follow such a message.': [
+      'election.lean: .follower.leaderless becomes election.follower.following',
+      'election.lean: action advanceTerm removed',
+      'replica.prepare: .follower.following becomes election.follower.voting',
+      'replica.prepare: action advanceTerm removed',
+      'follower following detector.beat: following becomes election.follower.waiting',
+    ],
   },
 };

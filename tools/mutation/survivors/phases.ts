@@ -13,6 +13,7 @@ const equivalent = {
     'green undecided always: target undecided removed',
   ],
   'Equivalent: the new target is the initial state of the original target.': [
+    'redClearance clock.due: green becomes phases.green.undecided',
     'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
   'Equivalent: whether a green is displayed is derived from the lamp states alone.': [
@@ -33,9 +34,6 @@ export const phases = {
     'No test case receives an estimate while only a priority call rules out sensor control.': [
       'isSensorControlled: without !activePriority(context.calls, event.at)',
     ],
-    'No test case changes the set of calls to serve at the start of a green.': [
-      'beginGreen: ...callsToServe({ ...context, calls: re… is not assigned',
-    ],
     'No test case runs until a stage that an operator requested earlier turns green.': [
       'dark orders.changed: action updateCalls removed',
       'startUp orders.changed: action updateCalls removed',
@@ -44,9 +42,20 @@ export const phases = {
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
       ['ordered clock.due: guard removed (2)'],
-    'The mutant’s target state immediately makes the same decision as the original one.': [
-      'green held clock.due: held becomes phases.green.sensing',
+    'No test case detects a vehicle of a group that is served only on call.': [
+      'storeEstimate: ...addCalls(context, detected, event.at) is not assigned',
     ],
+    'No test case takes over from the fallback cycle while it shows amber.': [
+      'storeLampStates: shown is not assigned',
+      'storeLampStates: takeoverAmberMs is not assigned',
+    ],
+    'The mutant’s target state leads to the original one within the same event, in every test case.':
+      [
+        'startUp asking clock.due: clearing becomes phases.startUp.assessing',
+        'ordered orders.changed: ordered becomes phases.startUp.assessing',
+        'green undecided always: held becomes phases.green.switching',
+        'green switching always: decided becomes phases.green.undecided',
+      ],
   },
   byHand: {
     ...equivalent,

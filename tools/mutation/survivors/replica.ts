@@ -2,7 +2,6 @@
 const equivalent = {
   'Equivalent: the guard is only an optimisation that skips redundant heartbeats. The action repeats the check.':
     [
-      'hasLeaderUpdate: is always true',
       'hasLeaderUpdate: without event.term > term || (event.term === te…',
       'hasLeaderUpdate: without event.leader === event.from',
       'hasLeaderUpdate: > becomes >=',
@@ -30,14 +29,26 @@ export const replica = {
     'No test case delivers a snapshot chunk from the leader with an older term.': [
       'isFromLeader: without event.term === context.term',
     ],
+    'No test case commits enough entries to compact the log.': [
+      'compact: ...replica is not assigned',
+      'compact: base is not assigned',
+      'compact: log is not assigned',
+      'compact: ticket is not assigned',
+    ],
+    'No test case asks for an acknowledgement while a replaced entry is being persisted.': [
+      'writeFrom: durable is not assigned',
+      'writeFrom: without - 1',
+    ],
+    'No test case has a heartbeat whose only news is a higher last index.': [
+      'hasLeaderUpdate: without event.index > matched',
+    ],
   },
   byHand: {
     ...equivalent,
     ...returnsToBackup,
     'No test case has a follower discover a leader from a heartbeat alone.': [
-      'hasLeaderUpdate: without event.term > term',
       'hasLeaderUpdate: without event.from !== leader',
-      'hasLeaderUpdate: !== becomes ===',
+      'hasLeaderUpdate: !== becomes === (2)',
     ],
     'No test case announces the leader of the current term a second time.': [
       'isStale: < becomes <=',
@@ -56,7 +67,7 @@ export const replica = {
         'primary election.elected: guard removed',
         'primary election.elected: guard removed (2)',
         'primary election.elected: action openTerm removed',
-        'catchingUp election.elected: backup becomes replica.draining.drained',
+
         'primary election.elected: backup becomes replica.draining.waiting',
         'draining election.elected: backup becomes replica.catchingUp',
         'primary election.elected: target backup removed',
@@ -69,5 +80,27 @@ export const replica = {
         'draining storage.written: action handleWriteCompleted removed',
         'draining replica.fetch: action sendChunk removed',
       ],
+    'No test case checks the next write after a compaction, or after a leader has stepped down.': [
+      'writeUnsent: sent is not assigned',
+      'compact: ticket is not assigned',
+    ],
+    'No test case lets a stale leader leave or restart.': [
+      'isAboutStaleLeader: is negated',
+      'isAboutStaleLeader: is always true',
+      'isAboutStaleLeader: is always false',
+      'isAboutStaleLeader: === becomes !==',
+      'membership.joined: guard removed',
+      'membership.joined: action forgetStaleLeader removed',
+      'membership.left: guard removed',
+      'membership.left: action forgetStaleLeader removed',
+    ],
+    'No test case changes the plans of the district file.': [
+      'replacePlanIds: planIds is not assigned',
+      'enrolment.replanned: action replacePlanIds removed',
+    ],
+    'The tests of merging are not in this suite.': [
+      'primary merge.part: action takeOver removed',
+      'primary merge.offer: action takeOver removed',
+    ],
   },
 };
