@@ -17,7 +17,8 @@ export const MODES = ['fixed', 'coordinated, no sensors', 'coordinated, constant
 export type Mode = (typeof MODES)[number];
 
 export const TOLERANCE_S = 1;
-const WARM_UP_CYCLES = 3;
+/** The first green, of `stageAfterFlash`, can last into the second cycle. */
+const WARM_UP_CYCLES = 4;
 const COMPARED_CYCLES = 2;
 const QUEUE_VEHICLES = 10;
 
