@@ -39,9 +39,16 @@ const HAND_WRITTEN_TESTS = {
     ),
   ],
   phases: [
-    signalControl('phases', 'push-button', 'phases-calls', 'preemption', 'ordered-control'),
-    signalControl('phases-sensing.ci'),
-    signalControl('phases-in-step.ci', 'preemption-runs.ci'),
+    signalControl('phases'),
+    ...[
+      'push-button',
+      'phases-sensing.ci',
+      'phases-calls',
+      'phases-in-step.ci',
+      'preemption',
+      'preemption-runs.ci',
+      'ordered-control',
+    ].map((name) => signalControl(name)),
   ],
 } satisfies Readonly<Record<string, readonly (readonly string[])[]>>;
 
