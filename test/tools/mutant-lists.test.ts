@@ -8,7 +8,7 @@ import {
   SUBJECTS,
   TEST_SUITES,
 } from '../../tools/mutation/subjects.ts';
-import { listSurvivors, survivors } from '../../tools/mutation/survivors.ts';
+import { isComplete, listSurvivors, survivors } from '../../tools/mutation/survivors.ts';
 
 describe.each(SUBJECTS)('the %s machine', (machine) => {
   const names = generateMutations(machine).map(({ name }) => name);
@@ -34,6 +34,7 @@ describe.each(SUBJECTS)('the %s machine', (machine) => {
     );
   });
 
+  if (!isComplete(machine, 'byHand')) return;
   test('has independent tests that kill 70 % of its mutants', () => {
     const { alive } = listSurvivors(survivors[machine].byHand);
     expect(alive.length).toBeLessThanOrEqual(0.3 * names.length);

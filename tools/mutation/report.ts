@@ -3,7 +3,7 @@
  * reasons.
  */
 import { generateMutations, SUBJECTS, TEST_SUITES, type TestSuite } from './subjects.ts';
-import { listSurvivors, survivors } from './survivors.ts';
+import { isComplete, listSurvivors, survivors } from './survivors.ts';
 
 const TITLES: Readonly<Record<TestSuite, string>> = {
   generated: 'by the generated tests',
@@ -25,7 +25,9 @@ export const mutantScores = (): string =>
       const cells = [
         formatScore(killed, total),
         formatScore(killed, total - equivalent.length),
-        formatScore(total - byHand.alive.length, total),
+        isComplete(machine, 'byHand')
+          ? formatScore(total - byHand.alive.length, total)
+          : 'Not measured',
       ];
       return `| ${machine} | ${cells.join(' | ')} |`;
     }),
@@ -39,7 +41,8 @@ export const mutantReport = (): string =>
         const lines = Object.entries(survivors[machine][suite]).map(
           ([reason, names]) => `- ${reason} (${names.length}) ${names.map(formatCode).join(', ')}`,
         );
-        return [`**${machine}**\n\n${lines.join('\n')}`];
+        const note = isComplete(machine, suite) ? '' : ' (an incomplete list)';
+        return [`**${machine}**${note}\n\n${lines.join('\n')}`];
       }),
     ]),
   ].join('\n\n');

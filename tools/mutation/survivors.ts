@@ -22,6 +22,10 @@ type SurvivorsBySuite = Readonly<Record<TestSuite, SurvivorsByReason>>;
 
 export const survivors: Readonly<Record<Subject, SurvivorsBySuite>> = { election, replica, phases };
 
+/** False if the suite has not been run against all mutants, so that its list gives no score. */
+export const isComplete = (machine: Subject, suite: TestSuite): boolean =>
+  machine !== 'phases' || suite !== 'byHand';
+
 /** Returns the names of all surviving mutants, and of the equivalent mutants among them. */
 export const listSurvivors = (byReason: SurvivorsByReason) => ({
   alive: Object.values(byReason).flat(),

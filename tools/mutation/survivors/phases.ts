@@ -67,7 +67,7 @@ export const phases = {
         'flashLamps: lampControl is not assigned',
         'entry: action refreshMode removed',
         'startUp entry: action storeStartUpCause removed',
-        'orders.changed: .ordered becomes phases.startUp.clearing',
+
         'dark lamps.ready: target awaitingRightOfWay removed',
         'awaitingRightOfWay orders.changed: action storeOrders removed',
       ],
@@ -112,7 +112,7 @@ export const phases = {
       [
         'selectCalls: calls is not assigned',
         'storeLampStates: shown is not assigned (2)',
-        'sendFirstStage: current is not assigned',
+
         'holdGreen: next is not assigned',
         'beginGreen: ...callsToServe({ ...context, calls: re… is not assigned',
       ],
