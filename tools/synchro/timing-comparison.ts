@@ -17,8 +17,8 @@ export const MODES = ['fixed', 'coordinated, no sensors', 'coordinated, constant
 export type Mode = (typeof MODES)[number];
 
 export const TOLERANCE_S = 1;
-/** The first green, of `stageAfterFlash`, can last into the second cycle. */
-const WARM_UP_CYCLES = 4;
+/** A controller that starts with `stageAfterFlash` can need several cycles to synchronise. */
+const WARM_UP_CYCLES = 5;
 const COMPARED_CYCLES = 2;
 const QUEUE_VEHICLES = 10;
 
