@@ -1294,6 +1294,14 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       store: sn1, host: 127.0.0.1, port: 6000}]]; announcementsReceived = 2; checksum = 1592060952
 `);
 
+given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000', `
+  in member.settled
+  wait → stays
+    says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
+      store: sb, phase: member, asks: false, versions: [1, 1], contract: d09acf241316577d, term: 0}}
+    announce of member.settled in 5000 ms
+`);
+
 given('a node; wire.opened; wait × 2; genesis.formed; wait; lamps.outlived', `
   in member.doubting
   membership.announce → stays
@@ -1318,6 +1326,18 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
   detector.obituary → member.answering
     answer of member.answering in 50 ms; no announce of member.settled
+`);
+
+given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000; wait', `
+  in member.settled
+  membership.announce → member.answering
+    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+      6000}
+    says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
+    view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
+      1; checksum = 747237607; peersSinceAt = 60550
+    answer of member.answering in 50 ms; no announce of member.settled
+  wait → stays; no stable of member
 `);
 
 given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features; election.elected, leader a; detector.obituary', `

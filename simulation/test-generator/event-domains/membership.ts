@@ -2,9 +2,10 @@
  * Test generator inputs for cluster membership: peers, a duplicate node with the same id, and newer
  * incarnations of this node.
  */
+import { INCARNATION_STABLE_MS } from '../../../protocol/cluster/incarnation.ts';
 import { contractDigest, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { Context, EventDomain } from '../event-domain.ts';
-import { messageFrom, receive, self, timing, wait } from './shared-values.ts';
+import { messageFrom, receive, self, stall, timing, wait } from './shared-values.ts';
 
 const contract = { timing, discovery: discoveryDefault };
 const input = {
@@ -140,6 +141,7 @@ export const membership: EventDomain = {
       declaredFailed,
     ],
     [...becomesMember, ...manyPeers],
+    [...becomesMember, stall(INCARNATION_STABLE_MS), wait],
     [...becomesMember, receive({ type: 'lamps.outlived', by: 3 })],
   ],
 };
