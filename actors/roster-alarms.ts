@@ -98,8 +98,10 @@ export const watchRoster = (
     } else alarms.end('nodeRetired', id);
     const absent = findAbsentNodes(view);
     for (const { alarm, about = '', reason = '' } of alarms.standing()) {
-      // An alarm whose remedy has changed is raised again. A stored reason may be truncated.
-      if (alarm === 'nodeLost' && !absent.get(about)?.startsWith(reason)) alarms.end(alarm, about);
+      if (alarm !== 'nodeLost') continue;
+      // A retirement changes the remedy, so the alarm is raised again. Its reason may be truncated.
+      const isOutdated = hasRetired(view.state, about) && !absent.get(about)?.startsWith(reason);
+      if (isOutdated || !absent.has(about)) alarms.end(alarm, about);
     }
     for (const [node, reason] of [...absent].slice(0, ABSENCE_ALARMS_MAX)) {
       alarms.raise('nodeLost', reason, node);

@@ -126,7 +126,7 @@ describe('retiring', () => {
 
 test.each([
   [false, /which is retired/, /if its node was down when it was retired, its signals still cycle/],
-  [true, /start or replace it/, /x3; its signals still cycle/],
+  [true, /^nodeLost: connection refused/, /x3; its signals still cycle/],
 ] as const)(
   'the alarms about a lost node depend on whether its retired board was replaced: %s',
   async (isReplaced, lost, fallback) => {
