@@ -18,12 +18,15 @@ const join = async (id: string) => {
   onTestFinished(() => member.stop());
   const election = () => member.currentNode.getSnapshot('election');
   const countVoters = () => member.currentNode.getSnapshot('replica')?.context.state.voters.length;
-  return { id, member, events, errors, election, countVoters };
+  const countPeers = () => member.currentNode.getSnapshot('membership')?.context.view.length;
+  return { id, member, events, errors, election, countVoters, countPeers };
 };
 
 test('members find each other, commit their roster, and replace a leader that is killed', async () => {
   const all = await Promise.all(['a', 'b', 'c'].map(join));
   await expect.poll(() => all.map(({ countVoters }) => countVoters()), WAIT).toEqual([3, 3, 3]);
+  // A leader can be elected before its announcement arrives, and only a member that has joined leaves.
+  await expect.poll(() => all.map(({ countPeers }) => countPeers()), WAIT).toEqual([2, 2, 2]);
   const findLeader = () => all.find(({ election }) => election()?.matches('leader'));
   await expect.poll(findLeader, WAIT).toBeDefined();
   const former = findLeader();
