@@ -42,12 +42,12 @@ const HAND_WRITTEN_TESTS = {
     signalControl('phases'),
     ...[
       'push-button',
-      'phases-sensing.ci',
-      'phases-calls',
-      'phases-in-step.ci',
-      'preemption',
-      'preemption-runs.ci',
       'ordered-control',
+      'preemption',
+      'phases-calls',
+      'phases-sensing.ci',
+      'phases-in-step.ci',
+      'preemption-runs.ci',
     ].map((name) => signalControl(name)),
   ],
 } satisfies Readonly<Record<string, readonly (readonly string[])[]>>;
