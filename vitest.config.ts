@@ -8,11 +8,14 @@ import { defineConfig } from 'vitest/config';
 import { platformTags } from './test/platform-tags.ts';
 import { SkipReporter } from './test/skip-reporter.ts';
 
-/** File name endings, and timeouts that are sufficient on two heavily loaded cores. */
+/**
+ * File name endings, and timeouts that only end a test that hangs. In `.ci/run`, a test at the
+ * lowest priority may get no processor until the stages beside it have ended.
+ */
 const TIERS = [
   { tier: 'quick', ending: '!(*.ci|*.sweep).test.ts', timeoutMs: 60_000 },
-  { tier: 'ci', ending: '*.ci.test.ts', timeoutMs: 300_000 },
-  { tier: 'sweep', ending: '*.sweep.test.ts', timeoutMs: 900_000 },
+  { tier: 'ci', ending: '*.ci.test.ts', timeoutMs: 1_200_000 },
+  { tier: 'sweep', ending: '*.sweep.test.ts', timeoutMs: 1_200_000 },
 ];
 
 /** Options for tests that only compute. */

@@ -32,7 +32,7 @@ const run = (script: string, ...args: string[]) => {
   const result = spawnSync(process.execPath, [join(ROOT, script), ...args], {
     cwd: project,
     encoding: 'utf8',
-    timeout: 200_000,
+    timeout: 600_000,
   });
   return { ...result, stderr: result.stderr.replaceAll(/^\d+ s: .*\n/gm, '') };
 };

@@ -13,7 +13,7 @@ const SEED_FACTOR = Number(process.env['RIGHTS_SEEDS'] ?? 1);
 const SIMULATIONS = 1000 * SEED_FACTOR;
 
 test('two conflicting signal groups are never lit together in any simulation', {
-  timeout: 300_000 * SEED_FACTOR,
+  timeout: 1_200_000 * SEED_FACTOR,
 }, () => {
   let granted = 0;
   for (let seed = 1; seed <= SIMULATIONS; seed += 1) {

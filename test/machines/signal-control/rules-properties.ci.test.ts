@@ -48,7 +48,7 @@ test.each<[Control, number]>([
   ['adaptive', 3],
 ])(
   'random intersections under %s control break no rule',
-  { timeout: SEEDS * 5000 },
+  { timeout: SEEDS * 200_000 },
   (control, remainder) => {
     const modes = new Set<string>();
     const failures = Array.from({ length: SEEDS }, (_, k) => {

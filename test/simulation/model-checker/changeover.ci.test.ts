@@ -10,18 +10,16 @@ import {
   changeover,
   changeoverModel,
 } from '../../../simulation/model-checker/models/changeover.ts';
-import { expectExhausted, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted } from './expect-exhausted.ts';
 
-const options = { timeout: SEARCH_TIMEOUT_MS };
 const withFault = (fault: Parameters<typeof descriptionMachine.provide>[0]): Model => {
   const machines = { ...changeover.setup.machines, description: descriptionMachine.provide(fault) };
   return { ...changeover, setup: { ...changeover.setup, machines } };
 };
 const withLog = (applyCommand: typeof apply) => changeoverModel({ ...changeover, applyCommand });
 
-test('greens of two descriptions never meet, whichever nodes crash', options, () =>
-  expectExhausted(changeover),
-);
+test('greens of two descriptions never meet, whichever nodes crash', () =>
+  expectExhausted(changeover));
 
 test.each<[string, Model, RegExp]>([
   [
@@ -46,6 +44,6 @@ test.each<[string, Model, RegExp]>([
     ),
     /may meet/,
   ],
-])('the changeover model finds the planted fault: %s', options, (_name, model, violation) => {
+])('the changeover model finds the planted fault: %s', (_name, model, violation) => {
   expect(explore(new StateSpace(model)).wrong).toMatch(violation);
 });

@@ -7,13 +7,10 @@ import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 
-test(
-  'all properties hold in every state with three nodes and one new term',
-  () => expectExhausted(modelOf('election')),
-  SEARCH_TIMEOUT_MS,
-);
+test('all properties hold in every state with three nodes and one new term', () =>
+  expectExhausted(modelOf('election')));
 
 test('a violated property is reported with a shortest counterexample', () => {
   const model = modelOf('election');

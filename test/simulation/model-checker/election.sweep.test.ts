@@ -1,15 +1,9 @@
 /** Model-checks the election with two new terms, and with five nodes. */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 
-test(
-  'there is at most one leader per term in every state with three nodes and two new terms',
-  { timeout: SEARCH_TIMEOUT_MS },
-  () => expectExhausted(modelOf('elections')),
-);
+test('there is at most one leader per term in every state with three nodes and two new terms', () =>
+  expectExhausted(modelOf('elections')));
 
-test(
-  'there is at most one leader per term in every state with five nodes',
-  { timeout: SEARCH_TIMEOUT_MS },
-  () => expectExhausted(modelOf('election-of-five')),
-);
+test('there is at most one leader per term in every state with five nodes', () =>
+  expectExhausted(modelOf('election-of-five')));

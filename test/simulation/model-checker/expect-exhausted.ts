@@ -38,6 +38,3 @@ export const expectExhausted = (model: Model, rateMin = RATE_MIN): void => {
   expect([...space.reached].sort()).toEqual(Object.keys(model.sometimes).sort());
   expect(states / ((user + system) / 1e6)).toBeGreaterThan(rateMin);
 };
-
-/** Timeout for a search that takes 30 seconds on an idle machine, with a margin for shared CPUs. */
-export const SEARCH_TIMEOUT_MS = 300_000;

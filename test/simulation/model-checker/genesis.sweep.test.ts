@@ -3,10 +3,7 @@
  * number of message losses and one crash. The model runs the same machine as a real node.
  */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 
-test(
-  'a district never bootstraps two clusters while it expects the same nodes',
-  () => expectExhausted(modelOf('genesis')),
-  SEARCH_TIMEOUT_MS,
-);
+test('a district never bootstraps two clusters while it expects the same nodes', () =>
+  expectExhausted(modelOf('genesis')));

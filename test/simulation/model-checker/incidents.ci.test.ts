@@ -3,26 +3,17 @@ import { expect, test } from 'vitest';
 import type * as Search from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Space from '../../../simulation/model-checker/cluster-state-space.ts';
 import type * as Models from '../../../simulation/model-checker/models/incidents.ts';
-import {
-  expectExhausted,
-  INCIDENTS_RATE_MIN,
-  modelOf,
-  SEARCH_TIMEOUT_MS,
-} from './expect-exhausted.ts';
+import { expectExhausted, INCIDENTS_RATE_MIN, modelOf } from './expect-exhausted.ts';
 import { copyOf } from './sabotaged-copy.ts';
 
-test(
-  'after two incidents, every cluster believes what its commands say',
-  () => {
-    const model = modelOf('incidents');
-    const counts = { states: 19_163, transitions: 28_691, depth: 5 };
-    expectExhausted(
-      { ...model, bounds: { ...model.bounds, requests: 5 }, counts },
-      INCIDENTS_RATE_MIN,
-    );
-  },
-  SEARCH_TIMEOUT_MS,
-);
+test('after two incidents, every cluster believes what its commands say', () => {
+  const model = modelOf('incidents');
+  const counts = { states: 19_163, transitions: 28_691, depth: 5 };
+  expectExhausted(
+    { ...model, bounds: { ...model.bounds, requests: 5 }, counts },
+    INCIDENTS_RATE_MIN,
+  );
+});
 
 test.each([
   {
@@ -46,15 +37,11 @@ test.each([
     by: 'false',
     found: /must stop/,
   },
-])(
-  'the model of incidents finds a violation if $fault',
-  async ({ found, ...sabotage }) => {
-    const copy = copyOf(sabotage);
-    const load = (file: string) => copy.load(`simulation/model-checker/${file}`);
-    const { explore } = (await load('breadth-first-search.ts')) as typeof Search;
-    const { StateSpace } = (await load('cluster-state-space.ts')) as typeof Space;
-    const { incidents } = (await load('models/incidents.ts')) as typeof Models;
-    expect(explore(new StateSpace(incidents)).wrong).toMatch(found);
-  },
-  SEARCH_TIMEOUT_MS,
-);
+])('the model of incidents finds a violation if $fault', async ({ found, ...sabotage }) => {
+  const copy = copyOf(sabotage);
+  const load = (file: string) => copy.load(`simulation/model-checker/${file}`);
+  const { explore } = (await load('breadth-first-search.ts')) as typeof Search;
+  const { StateSpace } = (await load('cluster-state-space.ts')) as typeof Space;
+  const { incidents } = (await load('models/incidents.ts')) as typeof Models;
+  expect(explore(new StateSpace(incidents)).wrong).toMatch(found);
+});

@@ -5,14 +5,11 @@ import { expect, test } from 'vitest';
 import type * as Search from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Space from '../../../simulation/model-checker/cluster-state-space.ts';
 import type * as Models from '../../../simulation/model-checker/models/merge.ts';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 import { copyOf } from './sabotaged-copy.ts';
 
-test(
-  'a merge loses no committed order, and two clusters never yield to each other',
-  () => expectExhausted(modelOf('merge')),
-  SEARCH_TIMEOUT_MS,
-);
+test('a merge loses no committed order, and two clusters never yield to each other', () =>
+  expectExhausted(modelOf('merge')));
 
 test.each([
   {
@@ -36,15 +33,11 @@ test.each([
     by: '',
     found: /yield to each other/,
   },
-])(
-  'the model checker finds a violation if $fault',
-  async ({ found, ...sabotage }) => {
-    const copy = copyOf(sabotage);
-    const load = (file: string) => copy.load(`simulation/model-checker/${file}`);
-    const { explore } = (await load('breadth-first-search.ts')) as typeof Search;
-    const { StateSpace } = (await load('cluster-state-space.ts')) as typeof Space;
-    const { merge } = (await load('models/merge.ts')) as typeof Models;
-    expect(explore(new StateSpace(merge)).wrong).toMatch(found);
-  },
-  SEARCH_TIMEOUT_MS,
-);
+])('the model checker finds a violation if $fault', async ({ found, ...sabotage }) => {
+  const copy = copyOf(sabotage);
+  const load = (file: string) => copy.load(`simulation/model-checker/${file}`);
+  const { explore } = (await load('breadth-first-search.ts')) as typeof Search;
+  const { StateSpace } = (await load('cluster-state-space.ts')) as typeof Space;
+  const { merge } = (await load('models/merge.ts')) as typeof Models;
+  expect(explore(new StateSpace(merge)).wrong).toMatch(found);
+});

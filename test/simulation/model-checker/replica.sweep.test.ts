@@ -4,7 +4,7 @@
  * real node.
  */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 
 /**
  * The expected size of the state space when messages are never duplicated. `greenwave check`
@@ -12,11 +12,7 @@ import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.
  */
 const withoutDuplicates = { counts: { states: 1_032_440, transitions: 5_378_160, depth: 35 } };
 
-test(
-  'committed entries are preserved and logs match in every state of one leader change',
-  () => {
-    const { bounds, ...model } = modelOf('replica');
-    expectExhausted({ ...model, ...withoutDuplicates, bounds: { ...bounds, duplicates: 0 } });
-  },
-  SEARCH_TIMEOUT_MS,
-);
+test('committed entries are preserved and logs match in every state of one leader change', () => {
+  const { bounds, ...model } = modelOf('replica');
+  expectExhausted({ ...model, ...withoutDuplicates, bounds: { ...bounds, duplicates: 0 } });
+});

@@ -7,21 +7,16 @@ import { copyOf } from './sabotaged-copy.ts';
 
 const ELECTORATE = 'machines/consensus/electorate.ts';
 const ROSTER = 'machines/replicated-state/roster.ts';
-const options = { timeout: 300_000 };
 
-test(
-  'only an operator removes an intersection, or one of three votes that can return',
-  options,
-  () => {
-    const space = new spaces.StateSpace(roster);
-    const { verdict, wrong, states, transitions, depth } = search.explore(space);
-    expect({ verdict, wrong, states, transitions, depth }).toEqual({
-      verdict: 'exhausted',
-      ...roster.counts,
-    });
-    expect([...space.reached].sort()).toEqual(Object.keys(roster.sometimes).sort());
-  },
-);
+test('only an operator removes an intersection, or one of three votes that can return', () => {
+  const space = new spaces.StateSpace(roster);
+  const { verdict, wrong, states, transitions, depth } = search.explore(space);
+  expect({ verdict, wrong, states, transitions, depth }).toEqual({
+    verdict: 'exhausted',
+    ...roster.counts,
+  });
+  expect([...space.reached].sort()).toEqual(Object.keys(roster.sometimes).sort());
+});
 
 test.each([
   {
@@ -59,7 +54,7 @@ test.each([
     by: 'false',
     found: 'although it is retired',
   },
-])('the roster model finds a violation if $fault', options, async ({ found, ...sabotage }) => {
+])('the roster model finds a violation if $fault', async ({ found, ...sabotage }) => {
   const copy = copyOf(sabotage);
   const load = (file: string) => copy.load(`simulation/model-checker/${file}.ts`);
   const { explore } = (await load('breadth-first-search')) as typeof search;

@@ -318,10 +318,6 @@ const cases: Readonly<Record<string, Case>> = {
 };
 
 const STATES_MAX = 3_000_000;
-/**
- * Model checking takes seconds on an idle machine. This timeout leaves a margin for shared CPUs.
- */
-const SEARCH_TIMEOUT_MS = 300_000;
 
 const runSearch = async (check: CheckName, { load }: Copy) => {
   const models: CopiedModels = {
@@ -352,25 +348,17 @@ const runSearch = async (check: CheckName, { load }: Copy) => {
 };
 
 describe('the unchanged machines', () => {
-  test.each(Object.keys(checks) as CheckName[])(
-    'pass the search "%s"',
-    async (check) => {
-      const { verdict, wrong } = await runSearch(check, original);
-      expect({ verdict, wrong }).toEqual({ verdict: 'exhausted', wrong: undefined });
-    },
-    SEARCH_TIMEOUT_MS,
-  );
+  test.each(Object.keys(checks) as CheckName[])('pass the search "%s"', async (check) => {
+    const { verdict, wrong } = await runSearch(check, original);
+    expect({ verdict, wrong }).toEqual({ verdict: 'exhausted', wrong: undefined });
+  });
 });
 
 describe('mutations of the machines', () => {
-  test.each(Object.entries(cases))(
-    '%s',
-    async (_, { check, found, ...sabotage }) => {
-      const copy = copyOf(sabotage);
-      const { verdict, wrong } = await runSearch(check, copy);
-      expect(verdict).toBe('violated');
-      expect(wrong).toMatch(found);
-    },
-    SEARCH_TIMEOUT_MS,
-  );
+  test.each(Object.entries(cases))('%s', async (_, { check, found, ...sabotage }) => {
+    const copy = copyOf(sabotage);
+    const { verdict, wrong } = await runSearch(check, copy);
+    expect(verdict).toBe('violated');
+    expect(wrong).toMatch(found);
+  });
 });

@@ -5,16 +5,10 @@
  * as a real node.
  */
 import { test } from 'vitest';
-import { expectExhausted, modelOf, SEARCH_TIMEOUT_MS } from './expect-exhausted.ts';
+import { expectExhausted, modelOf } from './expect-exhausted.ts';
 
-test(
-  'a leader elected by the old voters never overwrites an entry committed by the new voters',
-  () => expectExhausted(modelOf('voters')),
-  SEARCH_TIMEOUT_MS,
-);
+test('a leader elected by the old voters never overwrites an entry committed by the new voters', () =>
+  expectExhausted(modelOf('voters')));
 
-test(
-  'a leader whose voters include a former learner never overwrites a committed entry',
-  () => expectExhausted(modelOf('voters-added')),
-  SEARCH_TIMEOUT_MS,
-);
+test('a leader whose voters include a former learner never overwrites a committed entry', () =>
+  expectExhausted(modelOf('voters-added')));

@@ -13,9 +13,6 @@ import {
 const MINUTES = 30;
 const FAULTS = 'heavy' as const;
 
-/** Timeout for one seed, with a margin for busy CPU cores. */
-export const HALF_HOUR_MS_MAX = 600_000;
-
 export type HalfHour = Pick<SimulateOptions, 'nodes' | 'shared' | 'apart'>;
 
 const commandOf = ({ seed, nodes, shared, apart }: SimulateOptions): string =>

@@ -3,7 +3,7 @@
  * every kind of fault. `shared-pairs` and `shared-mixed` run fifty more hours.
  */
 import { test } from 'vitest';
-import { HALF_HOUR_MS_MAX, HalfHours } from './half-hours.ts';
+import { HalfHours } from './half-hours.ts';
 
 const hours = new HalfHours(201, [
   { nodes: 4, shared: 2 },
@@ -14,7 +14,7 @@ const hours = new HalfHours(201, [
   { nodes: 4, shared: 4, apart: true },
 ]);
 
-test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
+test.each(hours.rows)('%s violates no invariant', hours.run);
 
 test('the simulations cover at least four hours of operation at intersections of two to four nodes, with every kind of fault', () => {
   hours.expectAtLeast(4);

@@ -4,7 +4,7 @@
  * intersection with four nodes. Some districts bootstrap as separate clusters.
  */
 import { test } from 'vitest';
-import { HALF_HOUR_MS_MAX, type HalfHour, HalfHours } from './half-hours.ts';
+import { type HalfHour, HalfHours } from './half-hours.ts';
 
 const some = (length: number, half: HalfHour): HalfHour[] =>
   Array.from({ length }, (_, k) => ({ ...half, apart: k % 4 === 3 }));
@@ -14,7 +14,7 @@ const hours = new HalfHours(101, [
   ...some(8, { nodes: 4, shared: 4 }),
 ]);
 
-test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
+test.each(hours.rows)('%s violates no invariant', hours.run);
 
 test('the simulations cover at least twenty hours of operation at intersections of two to four nodes, with every kind of fault', () => {
   hours.expectAtLeast(20);

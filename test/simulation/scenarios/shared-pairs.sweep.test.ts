@@ -4,14 +4,14 @@
  * most intersection-hours per unit of CPU time.
  */
 import { test } from 'vitest';
-import { HALF_HOUR_MS_MAX, HalfHours } from './half-hours.ts';
+import { HalfHours } from './half-hours.ts';
 
 const hours = new HalfHours(
   1,
   Array.from({ length: 30 }, () => ({ nodes: 4, shared: 2 })),
 );
 
-test.each(hours.rows)('%s violates no invariant', hours.run, HALF_HOUR_MS_MAX);
+test.each(hours.rows)('%s violates no invariant', hours.run);
 
 test('the simulations cover at least thirty hours of operation at intersections of two nodes, with every kind of fault', () => {
   hours.expectAtLeast(30);

@@ -7,8 +7,6 @@ import type * as timing from '../../../simulation/timing-check/timing-model.ts';
 
 export type SiteName = keyof typeof SITES;
 
-export const TIMEOUT_MS = 900_000;
-
 export const checkPart = (
   { createTimingModel, runTimingModel }: typeof timing,
   site: SiteName,

@@ -8,7 +8,7 @@ import { isVerified } from '../../../simulation/model-checker/run-model.ts';
 import { createSetup } from '../../../simulation/timing-check/setup.ts';
 import { SITES } from '../../../simulation/timing-check/sites.ts';
 import * as timing from '../../../simulation/timing-check/timing-model.ts';
-import { checkPart, type SiteName, TIMEOUT_MS } from './partial-check.ts';
+import { checkPart, type SiteName } from './partial-check.ts';
 
 test.each(Object.values(SITES))('the $name and its plans are valid', (site) => {
   const { intersection, plan, nextPlan } = createSetup(site, {
@@ -24,12 +24,8 @@ test.each<[SiteName, Control]>([
   ['shuttle', 'coordinated'],
   ['tJunction', 'actuated'],
   ['crossroads', 'fixed'],
-])(
-  'no pair of disturbances breaks a rule at the %s under %s control',
-  (site, control) => {
-    const result = checkPart(timing, site, control);
-    expect(result.diagram).toBeUndefined();
-    expect(isVerified(result), JSON.stringify(result.sometimes)).toBe(true);
-  },
-  TIMEOUT_MS,
-);
+])('no pair of disturbances breaks a rule at the %s under %s control', (site, control) => {
+  const result = checkPart(timing, site, control);
+  expect(result.diagram).toBeUndefined();
+  expect(isVerified(result), JSON.stringify(result.sometimes)).toBe(true);
+});

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type * as timing from '../../../simulation/timing-check/timing-model.ts';
 import { copyOf, type Sabotage } from '../model-checker/sabotaged-copy.ts';
-import { checkPart, type SiteName, TIMEOUT_MS } from './partial-check.ts';
+import { checkPart, type SiteName } from './partial-check.ts';
 
 const edit = (file: string, replace: string, by: string): Sabotage => ({ file, replace, by });
 
@@ -56,12 +56,8 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
     'crossroads',
     /^no clearance: north to south/,
   ],
-])(
-  'the check fails if %s',
-  async (_, sabotage, site, violation) => {
-    const copy = copyOf(sabotage);
-    const faulty = (await copy.load('simulation/timing-check/timing-model.ts')) as typeof timing;
-    expect(checkPart(faulty, site, 'fixed').wrong).toMatch(violation);
-  },
-  TIMEOUT_MS,
-);
+])('the check fails if %s', async (_, sabotage, site, violation) => {
+  const copy = copyOf(sabotage);
+  const faulty = (await copy.load('simulation/timing-check/timing-model.ts')) as typeof timing;
+  expect(checkPart(faulty, site, 'fixed').wrong).toMatch(violation);
+});

@@ -43,7 +43,7 @@ const run = (network: string, additional: readonly string[], endS: number): stri
   execFileSync(findSumo('sumo', process.env), [...files, ...options, '--no-step-log'], {
     cwd: folder,
     stdio: 'pipe',
-    timeout: 60_000,
+    timeout: 600_000,
   });
   return readFileSync(log, 'utf8');
 };
