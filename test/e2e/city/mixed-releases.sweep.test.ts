@@ -15,6 +15,11 @@ import { ConfiguredCity } from './configured-city.ts';
 import { hasNats } from './nats.ts';
 
 const LIMIT_MS = 60_000;
+/**
+ * A centre of 0.1.0 does not poll the districts. After a leaf has lost its store, it gets events only
+ * when the hub's server resumes copying them, which can take two minutes.
+ */
+const UNPOLLED_LIMIT_MS = 240_000;
 /** Earlier gateways poll for alarms every 10 s. */
 const LAMP_FAULT_MS = 12_000;
 
@@ -173,7 +178,8 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
       );
       const storedMs = Date.now();
       const hasAll = () => stored.every((id) => printed().some((one) => one.id === id));
-      await centre.until('all events', hasAll, LIMIT_MS);
+      const isUnpolled = centreRelease === '0.1.0' && fault === 'leaf store lost';
+      await centre.until('all events', hasAll, isUnpolled ? UNPOLLED_LIMIT_MS : LIMIT_MS);
       const ids = printed().map(({ id }) => id);
       expect(new Set(ids).size).toBe(ids.length);
       const raised = alarms().map(({ kind, alarm }) => `, ${kind} ${alarm}`);
