@@ -6,11 +6,10 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { startVitest } from 'vitest/node';
+import { dependsOn } from './imports.ts';
 import type { MutantJob } from './suite.ts';
 
 const SUITE = 'tools/mutation/suite.ts';
-/** Modules that no mutant affects. They are loaded only once. */
-const SHARED_MODULES = /\/(protocol|node_modules)\//;
 
 const [path = ''] = process.argv.slice(2);
 const job = JSON.parse(readFileSync(path, 'utf8')) as MutantJob;
@@ -18,6 +17,14 @@ const job = JSON.parse(readFileSync(path, 'utf8')) as MutantJob;
 /** Extracts the mutant id from a module id. */
 const parseMutantId = (id: string | undefined): string | undefined =>
   /\?mutant=(.+)$/.exec(id ?? '')?.[1];
+
+const mutatedFiles = [
+  ...new Set(Object.values(job.mutants).flatMap((mutant) => (mutant ? resolve(mutant.file) : []))),
+];
+
+/** True for a module that is loaded only once. Test helpers are not, because they may keep state. */
+const isShared = (file: string): boolean =>
+  !file.startsWith(resolve('test')) && !mutatedFiles.some((mutated) => dependsOn(file, mutated));
 
 const vitest = await startVitest(
   'test',
@@ -42,7 +49,7 @@ const vitest = await startVitest(
           const mutant = parseMutantId(importer);
           if (mutant === undefined || !source.startsWith('.')) return undefined;
           const file = resolve(dirname(importer ?? ''), source);
-          return SHARED_MODULES.test(file) ? file : `${file}?mutant=${mutant}`;
+          return isShared(file) ? file : `${file}?mutant=${mutant}`;
         },
         load: (id) => {
           const mutant = parseMutantId(id);

@@ -39,6 +39,8 @@ for (const id of Object.keys(mutants)) {
     beforeEach(({ skip, onTestFailed }) => {
       // Skips the remaining tests once one has killed the mutant.
       skip(isKilled);
+      // Shows the watchdog that the previous test has not hung.
+      recordStatus('begun', id);
       onTestFailed(() => {
         isKilled = true;
       });
