@@ -21,6 +21,7 @@ interface Status {
  * heartbeats are slightly out of date and rights of way are committed continuously.
  */
 const COMMIT_LAG_MAX = 3;
+const STATUS_ATTEMPTS = 3;
 
 /** Matches the transport's network error messages that contain the word "failed". */
 const NETWORK_FAILURE = /(multicast to \S+ from \S+|TLS handshake with the district key) failed/;
@@ -159,7 +160,7 @@ export class Testbed {
 
   async expectStatus(): Promise<void> {
     const { cluster } = this;
-    const { groups, nodes } = (await cluster.observeStatus()) as Status;
+    const { groups, nodes } = await this.#observeStatus();
     const commits = nodes.map(({ commit }) => commit);
     expect(groups).toHaveLength(1);
     expect(groups[0]?.view).toEqual([...cluster.nodes].sort());
@@ -174,6 +175,14 @@ export class Testbed {
       console.log(`${formatRecoveryTable(title, this.rows)}\n${this.#summary()}`);
     await this.cluster.close();
     await removeFolder(this.cluster.folder);
+  }
+
+  /** On a busy host, `status` may end before a node's heartbeat arrives, and reports commit 0. */
+  async #observeStatus(attempts = STATUS_ATTEMPTS): Promise<Status> {
+    const status = (await this.cluster.observeStatus()) as Status;
+    const heard = status.nodes.filter(({ commit }) => commit > 0);
+    if (heard.length >= this.cluster.nodes.length || attempts === 1) return status;
+    return this.#observeStatus(attempts - 1);
   }
 
   /** Restores a healthy cluster, because a failed scenario may have left faults active. */
