@@ -34,6 +34,7 @@ import { pendingCarried } from './merge/carried.ts';
 import { mergeMachine } from './merge/merge.ts';
 import { ordersMachine } from './orders/orders.ts';
 import { recoverOrders, type StoredOrders } from './orders/stored-orders.ts';
+import { findStoredEnd } from './replicated-state/log-replay.ts';
 import { demandMachine } from './shared-intersection/demand.ts';
 import { holderMachine } from './shared-intersection/holder.ts';
 import { scheduleMachine } from './shared-intersection/schedule.ts';
@@ -377,6 +378,7 @@ export const nodeMachine = setup({
             intersection: context.intersection,
             isEnabled: context.fallbackCycle === true,
             plan: recoverStoredPlan(context.stored.log, context.intersection),
+            storedEnd: findStoredEnd(context.stored.log),
           }),
         },
         { src: 'mode', systemId: 'mode' },
@@ -388,6 +390,7 @@ export const nodeMachine = setup({
             ...intersectionInput(context),
             ...(context.fallbackCycle && { fallbackCycle: true }),
             plan: recoverStoredPlan(context.stored.log, context.intersection),
+            storedEnd: findStoredEnd(context.stored.log),
           }),
         },
         { src: 'witness', systemId: 'witness', input: ({ context }) => intersectionInput(context) },

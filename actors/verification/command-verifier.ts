@@ -16,6 +16,7 @@
  * Rejected alternative: verifying while applying the log. Nodes learn of a revocation at different
  * times, so their states would differ.
  */
+
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import {
   type AgreedDescription,
@@ -24,6 +25,7 @@ import {
 import type { Followed } from '../../machines/followed-commands.ts';
 import { pendingCarried } from '../../machines/merge/carried.ts';
 import type { StoredOrders } from '../../machines/orders/stored-orders.ts';
+import { isSuperseded } from '../../machines/replicated-state/log-replay.ts';
 import { withOrders } from '../../machines/replicated-state/orders.ts';
 import type { Snapshot } from '../../machines/replicated-state/snapshot.ts';
 import type { Stored } from '../../machines/stored-state.ts';
@@ -180,9 +182,8 @@ export class CommandVerifier {
     if (event.type !== 'replica.committed' && event.type !== 'replica.restored') return event;
     const { index, term, state } = event;
     if (!state) return event;
-    const stored = this.storedOrders;
-    // A state that precedes the end of the stored log is outdated, so it ends nothing.
-    if (!this.#current && index < stored.index && term <= stored.term) {
+    // A superseded state ends nothing.
+    if (!this.#current && isSuperseded(event, this.storedOrders)) {
       if (receiver === 'orders' || !this.isEnforced) return event;
       const evidence = this.#collectEvidence(state);
       return {

@@ -11,6 +11,7 @@
  * With other wiring, neither description can be trusted: the file is not approved, and the lamps
  * may already have been rewired. At a shared intersection, all cabinets must run one description.
  */
+
 import { listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameNodes, hasSameWiring } from '../../protocol/change/wiring.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
@@ -21,6 +22,7 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
 import { descriptionOf, findChangeover } from '../replicated-state/intersection-change.ts';
+import { findStoredEnd } from '../replicated-state/log-replay.ts';
 import { isDisputed, isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
 
 /** What a district says about a node and its intersection, apart from the agreed description. */
@@ -110,10 +112,11 @@ export const isConfirmedIn = (state: State, self: Voter): boolean => {
  * validated by a leader, and the node returns to the committed description once it knows it.
  */
 export const recoverDescription = (
-  { base, first, entries }: StoredLog,
+  log: StoredLog,
   file: Intersection,
   self: Voter,
 ): AgreedDescription => {
+  const { base, first, entries } = log;
   const { node } = self;
   let state = base?.state ?? initialState([]);
   let stored = descriptionOf(state, file.id);
@@ -134,7 +137,6 @@ export const recoverDescription = (
     intersection: own ?? file,
     ...(!(own && isVerified) && { isUnverified: true }),
     ...(isReassigned && { isReassigned }),
-    index: Math.max(base?.index ?? 0, first + entries.length - 1),
-    term: entries.at(-1)?.term ?? base?.term ?? 0,
+    ...findStoredEnd(log),
   };
 };

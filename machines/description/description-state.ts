@@ -7,6 +7,7 @@ import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
+import { isSuperseded } from '../replicated-state/log-replay.ts';
 import {
   type AgreedDescription,
   bindingOf,
@@ -115,7 +116,7 @@ export const compareWithState = (
 ): Descriptions => {
   const { node, file, initial, agreed: known } = before;
   const described = findAssignment(state, node, file.id) ?? null;
-  if (index < initial.index && term <= initial.term) return compareWithReplayed(before, described);
+  if (isSuperseded({ index, term }, initial)) return compareWithReplayed(before, described);
   const conditions = readConditions(state, before, file.id);
   const wasUnverified = known.isUnverified === true;
   const isNewlyVerified = wasUnverified && isConfirmedIn(state, before);

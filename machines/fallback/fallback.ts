@@ -22,6 +22,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import { findExpiredCalls } from '../intersection-model/active-calls.ts';
+import { findNewPlan, type LogPosition } from '../replicated-state/log-replay.ts';
 import { fallbackCycleOf } from '../signal-control/fallback-cycle.ts';
 import { applyCallEvent, type Call, type CallEvent } from '../signal-control/preemption-calls.ts';
 
@@ -36,6 +37,8 @@ export interface FallbackInput {
   readonly isEnabled: boolean;
   /** The initial plan, loaded from the node's store. */
   readonly plan: Plan | null;
+  /** The end of the stored log. The plans and calls before it have been superseded. */
+  readonly storedEnd?: LogPosition;
 }
 
 export interface Context extends FallbackInput {
@@ -86,9 +89,8 @@ export const fallbackMachine = setup({
   actions: {
     storePlan: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      if (event.type === 'replica.restored')
-        return { plan: event.state.plan ?? context.plan, isStale: true };
-      return event.command.kind === 'plan.adopt' ? { plan: event.command.plan, isStale: true } : {};
+      const plan = findNewPlan(event, context.storedEnd);
+      return plan ? { plan, isStale: true } : {};
     }),
     storeClockOffset: assign(({ event }) => {
       assertEvent(event, 'timekeeper.synced');
@@ -104,7 +106,7 @@ export const fallbackMachine = setup({
     }),
     recordDriver: assign({ hasDriver: true }),
     recordDriverLoss: assign({ hasDriver: false }),
-    updateCalls: assign(({ context: { calls, intersection }, event }) => {
+    updateCalls: assign(({ context: { calls, intersection, storedEnd }, event }) => {
       assertEvent(event, [
         'lamps.input',
         'lamps.lost',
@@ -112,7 +114,7 @@ export const fallbackMachine = setup({
         'replica.committed',
         'replica.restored',
       ]);
-      const updated = intersection ? applyCallEvent(calls, event, intersection) : calls;
+      const updated = intersection ? applyCallEvent(calls, event, intersection, storedEnd) : calls;
       return { calls: updated.filter(({ kind }) => kind !== 'transit') };
     }),
     /** A node without a leader never receives the log entry that clears an expired preemption. */

@@ -26,6 +26,7 @@ import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { isSuperseded } from '../replicated-state/log-replay.ts';
 import { isTimed } from '../replicated-state/orders.ts';
 import {
   type Countdowns,
@@ -129,8 +130,7 @@ export const ordersMachine = setup({
     updateFromLog: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const { id, stored } = context;
-      const isCaughtUp =
-        context.isCaughtUp || event.index >= stored.index || event.term > stored.term;
+      const isCaughtUp = context.isCaughtUp || !isSuperseded(event, stored);
       if (!isCaughtUp || !event.state) return;
       const { orders = [], voters } = event.state;
       const rank = voters.findIndex(({ node }) => node === id);

@@ -9,6 +9,7 @@
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
+import { findStoredEnd } from '../replicated-state/log-replay.ts';
 import type { StoredLog } from '../replicated-state/snapshot.ts';
 
 export interface StoredOrders {
@@ -18,10 +19,8 @@ export interface StoredOrders {
   readonly term: number;
 }
 
-export const recoverOrders = (
-  { base, first, entries }: StoredLog,
-  intersection: Intersection | null,
-): StoredOrders => {
+export const recoverOrders = (log: StoredLog, intersection: Intersection | null): StoredOrders => {
+  const { base, first, entries } = log;
   const skipped = Math.max(0, (base?.index ?? 0) + 1 - first);
   const state = entries
     .slice(skipped)
@@ -31,7 +30,6 @@ export const recoverOrders = (
     );
   return {
     orders: (state.orders ?? []).filter((order) => order.intersection === intersection?.id),
-    index: Math.max(base?.index ?? 0, first + entries.length - 1),
-    term: entries.at(-1)?.term ?? base?.term ?? 0,
+    ...findStoredEnd(log),
   };
 };

@@ -8,6 +8,7 @@ import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
+import type { LogPosition } from '../replicated-state/log-replay.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { ForecastCheck } from './forecast-check.ts';
 import type { ModeDecision } from './mode.ts';
@@ -23,6 +24,8 @@ export interface PhasesInput {
   readonly intersection: Intersection | null;
   /** The initial plan, loaded from the node's store at startup. */
   readonly plan?: Plan | null;
+  /** The end of the stored log. The plans and calls before it have been superseded. */
+  readonly storedEnd?: LogPosition;
   /** True if the lamp driver may be playing a fallback cycle when the node starts. */
   readonly fallbackCycle?: boolean;
 }

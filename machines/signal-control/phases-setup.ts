@@ -17,6 +17,7 @@ import {
   lastAmberEndMs,
   withLateStart,
 } from '../intersection-model/stage-sequence.ts';
+import { findNewPlan } from '../replicated-state/log-replay.ts';
 import { delayForClearance } from './clearance-hold.ts';
 import { planBridge } from './fallback-bridge.ts';
 import { checkForecast, isInFallback } from './forecast-check.ts';
@@ -194,10 +195,8 @@ export const phasesSetup = setup({
     storePlan: enqueueActions((args) => {
       const { context, event } = args;
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      if (event.type === 'replica.restored')
-        assignWithMode(args, { plan: event.state.plan ?? context.plan });
-      else if (event.command.kind === 'plan.adopt')
-        assignWithMode(args, { plan: event.command.plan });
+      const plan = findNewPlan(event, context.storedEnd);
+      if (plan) assignWithMode(args, { plan });
     }),
     /** Stores a traffic estimate. A detected vehicle calls a signal group that is served on call. */
     storeEstimate: enqueueActions((args) => {
@@ -251,7 +250,7 @@ export const phasesSetup = setup({
     updateCalls: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, calls } = context;
       if (!intersection || isShared(intersection)) return;
-      const updated = applyCallEvent(calls, event as CallEvent, intersection);
+      const updated = applyCallEvent(calls, event as CallEvent, intersection, context.storedEnd);
       if (updated === calls) return;
       enqueue.assign({ calls: updated });
       enqueue.emit({ type: 'clock.wake', id: 'phases:call', atMs: event.at });

@@ -18,6 +18,7 @@ import {
   preemptionRankOf,
   type TimedCall,
 } from '../intersection-model/active-calls.ts';
+import { type LogPosition, skipReplay } from '../replicated-state/log-replay.ts';
 
 /**
  * Maximum number of stored preemption and transit calls from the replicated log. Beyond this limit,
@@ -58,6 +59,7 @@ export const applyCallEvent = (
   calls: readonly Call[],
   event: CallEvent,
   intersection: Intersection,
+  storedEnd?: LogPosition,
 ): readonly Call[] => {
   switch (event.type) {
     case 'lamps.input':
@@ -67,9 +69,14 @@ export const applyCallEvent = (
     case 'orders.changed':
       return applyOrders(calls, event, intersection);
     case 'replica.restored':
-      return applySnapshot(calls, event.state.preemptions ?? [], { intersection, at: event.at });
-    case 'replica.committed':
-      return applyCommand(calls, event.command, { intersection, at: event.at });
+    case 'replica.committed': {
+      const current = skipReplay(event, storedEnd);
+      if (!current) return calls;
+      const scope = { intersection, at: event.at };
+      return current.type === 'replica.restored'
+        ? applySnapshot(calls, current.state.preemptions ?? [], scope)
+        : applyCommand(calls, current.command, scope);
+    }
   }
 };
 

@@ -173,9 +173,20 @@ test('a past preemption in the snapshot of a node that finds no leader causes no
   await runFor(5_000);
   expect(simulation.place('n1').stateOf('fallback')).toMatchObject({
     value: { enabled: 'waiting' },
-    context: { calls: [{ id: 'engine' }] },
+    context: { calls: [] },
   });
   expect((await runFor(40_000)).flashed).toBe(false);
+});
+
+test('a node that has lost its leader arms the cycle again when a preemption expires', async () => {
+  const { simulation, runFor } = await startDistrict({ count: 3, control: 'fixed' });
+  simulation.place('n1').propose(preemption);
+  await runFor(1_000);
+  for (const id of ['n2', 'n3']) simulation.kill(id);
+  expect(simulation.place('n1').stateOf('fallback')?.context.calls).toHaveLength(1);
+  await runFor(90_000);
+  simulation.kill('n1');
+  expect(await runFor(300_000)).toEqual(CYCLING);
 });
 
 test.each(Object.entries(LAYOUTS))(

@@ -111,7 +111,7 @@ given('a node', `
   phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
-  replica.restored → stays; isStale = true
+  replica.restored → stays
   replica.committed → stays
   orders.changed → stays
   orders.changed, orders x flash → stays; hasOrderedLamps = true
@@ -149,7 +149,7 @@ given('a node; description.checked', `
   phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
-  replica.restored → stays; isStale = true
+  replica.restored → stays
   replica.committed → stays
   orders.changed → stays
   orders.changed, orders x flash → enabled.withdrawn
@@ -178,7 +178,7 @@ given('a node; description.checked, allowsGreen false', `
   phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
-  replica.restored → stays; isStale = true
+  replica.restored → stays
   replica.committed → stays
   orders.changed → stays
   orders.changed, orders x flash → stays; hasOrderedLamps = true
@@ -196,12 +196,6 @@ given('a node; timekeeper.synced', `
   timekeeper.synced, boundMs 1 → stays
   timekeeper.synced, term 2 → stays
   timekeeper.synced, isOwn false → stays
-  replica.restored → stays
-`);
-
-given('a node; replica.restored', `
-  in enabled.unsettled
-  timekeeper.synced → stays; offsetMs = 0
 `);
 
 given('a node; orders.changed, orders x flash', `
@@ -249,7 +243,7 @@ given('a node; description.checked; orders.changed, orders x flash', `
   phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
-  replica.restored → stays; isStale = true
+  replica.restored → stays
   replica.committed → stays
   orders.changed → enabled.waiting; hasOrderedLamps = false
   orders.changed, orders x flash → stays
@@ -302,7 +296,7 @@ given('a node; description.checked; lamps.ready', `
   phases.changed, endedBy maxOut → enabled.armed.inControl
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     no retry of enabled.armed.takingOver
-  replica.restored → stays; says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
+  replica.restored → stays
   replica.committed → stays
   orders.changed → stays
   orders.changed, orders x flash → enabled.withdrawn
@@ -335,6 +329,14 @@ given('a node; description.checked, allowsGreen false; lamps.ready', `
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     allowsGreen = true
     retry of enabled.armed.takingOver in 2000 ms
+`);
+
+given('a node; description.checked; timekeeper.synced; orders.changed, orders x flash', `
+  in enabled.withdrawn
+  timekeeper.synced, offsetMs 1 → stays
+  timekeeper.synced, boundMs 1 → stays
+  timekeeper.synced, term 2 → stays
+  timekeeper.synced, isOwn false → stays
 `);
 
 given('a node; description.checked; timekeeper.synced; lamps.ready', `

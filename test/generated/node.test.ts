@@ -83,9 +83,9 @@ given('a node', `
     spawns 22.node.running from schedule with 467 characters, digest 89d5de77c9a08f22
     spawns 23.node.running from holder with 1374 characters, digest b687fca28a273881
     spawns 24.node.running from arrivals with 446 characters, digest ee0ee1313a703759
-    spawns 25.node.running from fallback with 458 characters, digest 51855d958204d4f5
+    spawns 25.node.running from fallback with 490 characters, digest 295f971887f8eccf
     spawns 26.node.running from mode
-    spawns 27.node.running from phases with 907 characters, digest 605cd1719f86b780
+    spawns 27.node.running from phases with 939 characters, digest 188b14daf59f82f6
     spawns 28.node.running from witness with 435 characters, digest c188ef3cac11668c
     spawns 29.node.running from keys with {id: b, district: d}
     spawns 30.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
