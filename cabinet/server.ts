@@ -292,7 +292,10 @@ class CabinetServer implements Cabinet {
       malformedCount: 0,
     };
     this.#clients.add(client);
-    socket.on('error', ({ message }) => this.#reject(client, message));
+    socket.on('error', (error) => {
+      // A failed system call means that the client has gone, not that it has sent something invalid.
+      if (!('syscall' in error)) this.#reject(client, error.message);
+    });
     socket.on('close', () => {
       this.#clients.delete(client);
       for (const [id, { incarnation }] of client.registrations)

@@ -371,6 +371,19 @@ test('a client that does not read is disconnected and does not delay other clien
   await other.waitForLine({ type: 'lamps.time', id: 1 });
 });
 
+test('a client that dies with unread lines is not reported as refused', async () => {
+  const address = { path: join(temporaryFolder(), 's') };
+  const reports: Report[] = [];
+  const cabinet = await openAt(address, reports);
+  // Without a listener, a paused socket leaves the lines in the kernel, which resets it on close.
+  const client = connectLocal(address).pause();
+  client.write(`${JSON.stringify(enter)}\n`);
+  await waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(1));
+  client.destroy();
+  await waitFor(() => expect(cabinet.countRegisteredNodes()).toBe(0));
+  expect(reports).toEqual([]);
+});
+
 test('a second driver on the same socket is rejected', async () => {
   const address = { path: join(temporaryFolder(), 's') };
   await openAt(address);
