@@ -1,4 +1,5 @@
 /** Tests the lamp driver as a process: output, signal handling and shutdown. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,6 +14,7 @@ import {
 } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { waitFor } from '../wait-for.ts';
+import { waitForExit } from '../wait-for-exit.ts';
 import {
   quickCrossing,
   quickDistrictFile,
@@ -73,7 +75,7 @@ const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => 
     lines,
     stderr: () => stderr,
     shows: (lamp: string) => waitFor(() => expect(northOf(lines().at(-1))).toBe(lamp)),
-    exit: new Promise<number | null>((resolve) => child.on('exit', resolve)),
+    exit: waitForExit(child),
   };
 };
 

@@ -1,4 +1,5 @@
 /** Runs `greenwave lamps` from the built package as a child process, for process-level tests. */
+
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 import { connectLocal } from '../../cabinet/local-socket.ts';
+import { waitForExit } from '../wait-for-exit.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
 
 export const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
@@ -61,7 +63,7 @@ export const startLamps = ({
     ],
     { stdio },
   );
-  const exit = new Promise<number | null>((resolve) => driver.on('exit', resolve));
+  const exit = waitForExit(driver);
   onTestFinished(async () => {
     driver.kill('SIGKILL');
     await exit;

@@ -2,11 +2,13 @@
  * A Python node that shares no code with Greenwave joins a Greenwave district. `npm run
  * test:interop` keeps it in the cluster for a minute.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
+import { waitForExit } from '../wait-for-exit.ts';
 import { crossroads } from './crossroads.ts';
 import { opensTerm, startDistrict, viewOf, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
@@ -41,7 +43,7 @@ test('a Python node joins, votes, acknowledges log entries, and leaves', async (
     discovery,
   });
   child = spawn('python3', [python, file, 'py'], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = new Promise((resolve) => child?.on('exit', resolve));
+  const ended = waitForExit(child);
   createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (line) =>
     pythonEvents.push(JSON.parse(line) as PythonEvent),
   );

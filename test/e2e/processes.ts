@@ -13,6 +13,7 @@ import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { HAS_SIGNALS } from '../../runtime/io/child-processes.ts';
 import { removeFolder } from '../remove-folder.ts';
+import { waitForExit } from '../wait-for-exit.ts';
 
 const program = fileURLToPath(new URL('../../dist/bin/greenwave.js', import.meta.url));
 /**
@@ -77,7 +78,7 @@ export class Process {
       this.stderr += String(data);
       this.#updates.emit('update');
     });
-    this.#child.on('exit', (code) => {
+    void waitForExit(this.#child).then((code) => {
       this.code = code;
       this.#updates.emit('update');
     });
