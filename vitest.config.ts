@@ -54,7 +54,8 @@ const NEEDS = [
     ],
     options: { maxWorkers: 2 },
   },
-  // Real processes and sockets on this host wait for most of the time.
+  // Real processes and sockets on this host. A file needs about half a core. In CI, the upgrade runs
+  // beside them, and with more files at once, nodes would miss their heartbeats.
   {
     need: 'processes',
     paths: [
@@ -64,6 +65,7 @@ const NEEDS = [
       'test/transport/udp-tcp*.test.ts',
     ],
     options: { maxWorkers: 5 },
+    ciOptions: { maxWorkers: 2 },
   },
   // XState's own interpreter replaces the compiled machines.
   {
@@ -75,11 +77,12 @@ const NEEDS = [
 ];
 
 export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
-  NEEDS.map(({ need, paths, options }, index) => ({
+  NEEDS.map(({ need, paths, options, ciOptions }, index) => ({
     // Resolves the `greenwave` import in examples/project without installing the package.
     resolve: { alias: { greenwave: fileURLToPath(new URL('index.ts', import.meta.url)) } },
     test: {
       ...options,
+      ...(tier === 'ci' && ciOptions),
       name: `${tier}:${need}`,
       include: paths.map((path) => (path.endsWith('**') ? `${path}/${ending}` : path)),
       exclude: [

@@ -11,7 +11,7 @@ import { WebSocket } from 'ws';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import type { KeyFile } from '../../runtime/keys/key-file.ts';
 import { nextPort } from '../ports.ts';
-import { crossroads } from './crossroads.ts';
+import { relaxedCrossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
@@ -31,7 +31,10 @@ const greenwave = async (...args: readonly string[]) => {
 beforeAll(async () => {
   expect((await greenwave('key', keys.node)).code).toBe(0);
   expect((await greenwave('key', otherKey, '--no-operator')).code).toBe(0);
-  run = await startDistrict(sandbox, crossroads(3, port, 'keyed'), () => ['--key-file', keys.node]);
+  run = await startDistrict(sandbox, relaxedCrossroads(3, port, 'keyed'), () => [
+    '--key-file',
+    keys.node,
+  ]);
   socket = createSocket({ type: 'udp4', reuseAddr: true });
   await new Promise<void>((resolve) =>
     socket.bind({ port, address: discoveryDefault.address }, resolve),
@@ -75,7 +78,7 @@ describe('an unauthorised peer', () => {
     async (_, options, reason, remedy) => {
       const marks = markJournals();
       const file = sandbox.file('stranger.json', {
-        ...crossroads(4, port, 'keyed'),
+        ...relaxedCrossroads(4, port, 'keyed'),
         discovery: { port, tcpPort: nextPort() },
       });
       const unauthorisedNode = sandbox.start('node', file, 'n4', '--json', ...options);

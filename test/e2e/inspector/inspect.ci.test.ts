@@ -11,7 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { type AnyMachineSnapshot, createMachine } from 'xstate';
 import { concerns, nodeMachine } from '../../../machines/node.ts';
-import { crossroads } from '../crossroads.ts';
+import { crossroads, relaxedCrossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { beatsOf, expectBeats } from '../heartbeats.ts';
 import { commitManyPlans } from '../many-plans.ts';
@@ -51,7 +51,7 @@ const isLeading = (message: ReceivedMessageOf<'@xstate.snapshot'>) =>
 
 test('the inspector shows all machines of five nodes, the leader, its failure and the next leader', async () => {
   const { stream } = await startInspector();
-  const run = await startDistrict(sandbox, crossroads(5, discoveryPort(13)), () => [
+  const run = await startDistrict(sandbox, relaxedCrossroads(5, discoveryPort(13)), () => [
     '--inspect',
     stream,
   ]);
