@@ -64,13 +64,21 @@ const FAULTS = {
   'leaf login refused': ({ city }) => city.start('leaf', (text) => text.replace('@', 'x@')),
 } satisfies Record<string, (actions: Actions) => Promise<void>>;
 
-const CASES: [keyof typeof FAULTS, gateway: Release, centre: Release, 'events' | 'alarm'][] = [
+type Case = [
+  fault: keyof typeof FAULTS,
+  gateway: Release,
+  centre: Release,
+  outcome: 'events' | 'alarm',
+  limitMs?: number,
+];
+
+const CASES: Case[] = [
   ['repeated event', 'current', 'current', 'events'],
   ['repeated event', '0.1.0', 'current', 'events'],
   ['repeated event', 'current', '0.1.0', 'events'],
   ['leaf store lost', 'current', 'current', 'events'],
   ['leaf store lost', '0.1.0', 'current', 'alarm'],
-  ['leaf store lost', 'current', '0.1.0', 'events'],
+  ['leaf store lost', 'current', '0.1.0', 'events', UNPOLLED_LIMIT_MS],
   ['leaf store lost', '0.2.0', 'current', 'events'],
   ['leaf store lost', '0.3.0', 'current', 'events'],
   ['leaf store lost', 'current', '0.3.0', 'events'],
@@ -100,19 +108,18 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
       if (lamps.code === undefined) lamps.signal('SIGKILL');
       else if (holds === 0) lamps = sandbox.start('lamps', run.file, '--json');
     }, LAMP_FAULT_MS);
-  }, 120_000);
+  });
   afterAll(async () => {
     clearInterval(timer);
     await sandbox.clear();
-  }, 120_000);
+  });
 
   const launch = (release: Release, args: readonly string[]) =>
     sandbox.launch([...args, '--json'], launchOptionsOf(release));
 
   test.for(CASES)(
     '%s, %s gateway, %s centre: %s',
-    { timeout: 600_000 },
-    async ([fault, gatewayRelease, centreRelease, outcome], context) => {
+    async ([fault, gatewayRelease, centreRelease, outcome, limitMs = LIMIT_MS], context) => {
       const { expect, onTestFinished, skip, task } = context;
       skip(![gatewayRelease, centreRelease].every(hasRelease));
       // Release 0.1.0 cannot log in with a password.
@@ -161,7 +168,7 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
       const faultMs = Date.now();
 
       if (outcome === 'alarm') {
-        const { alarm } = await centre.until('an alarm', () => alarms()[0], LIMIT_MS);
+        const { alarm } = await centre.until('an alarm', () => alarms()[0], limitMs);
         console.log(`${task.name}: ${alarm} after ${(Date.now() - faultMs) / 1000} s`);
         return;
       }
@@ -178,8 +185,7 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
       );
       const storedMs = Date.now();
       const hasAll = () => stored.every((id) => printed().some((one) => one.id === id));
-      const isUnpolled = centreRelease === '0.1.0' && fault === 'leaf store lost';
-      await centre.until('all events', hasAll, isUnpolled ? UNPOLLED_LIMIT_MS : LIMIT_MS);
+      await centre.until('all events', hasAll, limitMs);
       const ids = printed().map(({ id }) => id);
       expect(new Set(ids).size).toBe(ids.length);
       const raised = alarms().map(({ kind, alarm }) => `, ${kind} ${alarm}`);
