@@ -18,10 +18,13 @@ export const departureMachine = setup({
     events: { type: 'cluster.polled'; id: string; view: ClusterView };
     emitted: { type: 'retirement.due' } | { type: 'departed'; how: Departure };
   },
-  delays: { retry: 1_000, election: 4_000, timeout: 15_000 },
+  delays: { retry: 1_000, discovery: 2_000, election: 4_000, timeout: 15_000 },
   guards: {
     isRemoved: ({ event }) => event.view.isRemoved,
     isAlone: ({ event }) => event.view.peers.length === 0,
+    hasPeers: ({ event }) => event.view.peers.length > 0,
+    hasUnseenVoters: ({ event: { id, view } }) =>
+      view.peers.length === 0 && view.voters.some(({ node }) => node !== id),
     hasLeader: ({ event }) => event.view.leader !== null,
     isLeaderless: ({ event }) => event.view.leader === null,
     canRequest: ({ event: { id, view } }) =>
@@ -49,6 +52,11 @@ export const departureMachine = setup({
       on: {
         'cluster.polled': [
           { description: 'The removal is committed.', guard: 'isRemoved', target: 'retired' },
+          {
+            description: 'There are other voters, but no peer is known.',
+            guard: 'hasUnseenVoters',
+            target: 'discovering',
+          },
           { description: 'No other node is running.', guard: 'isAlone', target: 'last' },
           { description: 'No leader is known.', guard: 'isLeaderless', target: 'leaderless' },
         ],
@@ -71,6 +79,19 @@ export const departureMachine = setup({
           after: {
             retry: { description: 'Retry interval: allows another request.', target: 'ready' },
           },
+        },
+      },
+    },
+    discovering: {
+      description: 'The voters of a new cluster announce themselves only after it has formed.',
+      after: {
+        discovery: { description: 'Timeout: the other voters have failed.', target: 'last' },
+      },
+      on: {
+        'cluster.polled': {
+          description: 'A peer has announced itself.',
+          guard: 'hasPeers',
+          target: 'requesting',
         },
       },
     },

@@ -7,7 +7,7 @@ import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/ad-hoc/distric
 import { createRequestListener } from '../../../runtime/ad-hoc/retirement-requests.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 
-const startCluster = async (count: number, seed = 1) => {
+const createCluster = (count: number, seed: number) => {
   const simulation = createSimulation({
     seed,
     district: createAdHocDistrict(AD_HOC_IDS.slice(0, count)),
@@ -48,11 +48,17 @@ const startCluster = async (count: number, seed = 1) => {
     }
   };
   simulation.start();
+  return { simulation, run, viewOf, leave, expectCluster };
+};
+
+const startCluster = async (count: number, seed = 1) => {
+  const cluster = createCluster(count, seed);
+  const { simulation, run, viewOf, expectCluster } = cluster;
   await run(4_000);
   expectCluster(simulation.ids);
   const leader = viewOf('n1').leader ?? '';
   const followers = simulation.ids.filter((id) => id !== leader);
-  return { simulation, run, viewOf, leave, expectCluster, leader, followers };
+  return { ...cluster, leader, followers };
 };
 
 test('the ad hoc district is a valid district', () => {
@@ -69,6 +75,28 @@ test.each([
   const ids = [leader, ...followers];
   expect(await leave(ids.slice(0, leaving))).toEqual(Array(leaving).fill('retired'));
   expectCluster(ids.slice(leaving));
+});
+
+test.each(['n1', 'n2', 'n3', 'n1 and n2', 'n1 and n3', 'n2 and n3'])(
+  '%s can leave as soon as the cluster has formed',
+  async (names) => {
+    const leavers = names.split(' and ');
+    for (let seed = 1; seed <= 10; seed += 1) {
+      const { simulation, run, viewOf, leave, expectCluster } = createCluster(3, seed);
+      const hasVoters = () => leavers.every((id) => viewOf(id).voters.length === 3);
+      await run(500);
+      for (let ms = 0; ms < 4_000 && !hasVoters(); ms += 1) await run(1);
+      expect(await leave(leavers), `seed ${seed}`).toEqual(leavers.map(() => 'retired'));
+      expectCluster(simulation.ids.filter((id) => !leavers.includes(id)));
+    }
+  },
+);
+
+test('a node whose peers have all failed stops as the last one', async () => {
+  const { simulation, leader, followers, run, leave } = await startCluster(3);
+  for (const id of followers) simulation.kill(id);
+  await run(4_000);
+  expect(await leave([leader])).toEqual(['last']);
 });
 
 test('if all nodes leave at once, all but one are retired', async () => {
