@@ -87,8 +87,8 @@ describe.skipIf(!isAvailable)('through a gateway', () => {
 
   test('a client learns from one gateway that another is revoked, and refuses that one', async () => {
     gateway.signal('SIGSTOP');
-    await revoke('first');
     const second = await startGateway('second');
+    await revoke('first');
     expect(await runAs('bob', 'order')).toEqual({ code: 0, stderr: '' });
     second.signal('SIGKILL');
     gateway.signal('SIGCONT');
