@@ -41,6 +41,22 @@ const GEOMETRY = [ADAPTIVE, withLoops('trust geometry', { trustGeometry: true })
   (variant): Variant => ({ ...variant, counts: 'relaxed collisions' }),
 );
 
+/**
+ * The only light that `--trust-geometry` changes in each real network. A run that controls just this
+ * light takes a third of the time. In the towns, the option changes every light.
+ */
+const RELAXED_LIGHTS: Readonly<Record<string, string>> = {
+  pasubio: '230',
+  acosta: '235',
+  hamburg: 'joinedS_26',
+};
+
+const controlOnly = (light: string, variant: Variant): Variant => ({
+  ...variant,
+  name: `${variant.name} at ${light}`,
+  options: { ...variant.options, lights: [light] },
+});
+
 const isKind = (kind: Network['kind']) => (network: Network) => network.kind === kind;
 const isNamed =
   (...names: readonly string[]) =>
@@ -103,10 +119,12 @@ export const TABLES = {
     ],
     columns: DELAY_COLUMNS,
   },
-  // The option changes nothing in the other networks.
   'relaxed-pairs': {
-    includes: isNamed('pasubio', 'hamburg', 'acosta', 'town-01', 'town-02', 'town-03'),
-    listVariants: () => GEOMETRY,
+    includes: ({ kind, name }) => kind === 'town' || name in RELAXED_LIGHTS,
+    listVariants: ({ name }) => {
+      const light = RELAXED_LIGHTS[name];
+      return light ? GEOMETRY.map((variant) => controlOnly(light, variant)) : GEOMETRY;
+    },
     columns: RELAXED_PAIR_COLUMNS,
     countSeeds: () => 20,
   },
