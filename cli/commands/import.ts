@@ -156,7 +156,8 @@ export const runImport = async (
   if (marked > 0 && !json) {
     writer.writeMessage(
       `note: ${marked} of the intersections are marked as unreviewed, because the file does not ` +
-        'name the heads of protected-permissive turns; check each "head", then delete the mark\n',
+        'name the heads of protected-permissive turns; check each "head" and the warnings, then ' +
+        'delete the mark\n',
     );
   }
   if (json) writer.writeResult(`${JSON.stringify(summariseImport(result))}\n`);

@@ -17,7 +17,7 @@ export type TimingWarningCode =
   | 'lateWalk'
   | 'conflictingFlash'
   | 'ignoredFaultDisplay'
-  | 'unstatedMainStreet'
+  | 'unusedMainStreet'
   | 'unstatedOpposing'
   | 'unstatedLeadingInterval'
   | 'waitingLimit';

@@ -73,15 +73,22 @@ export const findTimingWarnings = (
   ];
 };
 
-/** Warns of main-street priority that has no signal group to favour. */
+/** Warns of main-street priority that has no signal group to favour, or no planner to do so. */
 export const findMainStreetWarnings = (
-  { id, mainStreetPriority }: Intersection,
+  { id, mainStreetPriority, control = 'adaptive' }: Intersection,
   plans: readonly Plan[] = [],
 ): TimingWarning[] => {
-  if (!mainStreetPriority || hasCoordinatedGroups(plans, id)) return [];
-  const message =
-    'mainStreetPriority has no effect; list the signal groups of the main street under coordinated in a plan';
-  return [{ code: 'unstatedMainStreet', path: ['mainStreetPriority'], message }];
+  if (!mainStreetPriority) return [];
+  const remedies = [
+    ...(control === 'adaptive' ? [] : [`change the control from ${control} to adaptive`]),
+    ...(hasCoordinatedGroups(plans, id)
+      ? []
+      : ['list the signal groups of the main street under coordinated in a plan']),
+  ];
+  const message = `mainStreetPriority has no effect; ${remedies.join(', and ')}`;
+  return remedies.length > 0
+    ? [{ code: 'unusedMainStreet', path: ['mainStreetPriority'], message }]
+    : [];
 };
 
 const findCrossingWarnings = (

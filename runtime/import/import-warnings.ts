@@ -12,7 +12,9 @@ export const formatImportWarnings = (warnings: readonly ImportWarning[]): string
       .slice(0, SHOWN_MAX)
       .map(({ location, message }) => `warning: ${location}: ${message}`),
     ...(more > 0
-      ? [`${pluralise(more, 'more warning')} omitted; run greenwave import to see all`]
+      ? [
+          `${pluralise(more, 'more warning')} omitted; greenwave import lists all, given the same import options`,
+        ]
       : []),
   ];
 };

@@ -1,6 +1,9 @@
 /** Describes the configuration of a study in the words of a report. */
 import { basename } from 'node:path';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { isUnreviewed } from '../../protocol/district/review-mark.ts';
 import type { ConfigurationName } from '../comparison/means.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
 import type { Condition } from './study.ts';
@@ -25,10 +28,25 @@ export const nameConfiguration = ({ control, sense }: ConfigurationName): string
   return sense === undefined ? name : `${name} (${sense.replaceAll(',', ', ')})`;
 };
 
-/** Lists the settings of the controlled side. A baseline has only the signal times. */
+/** Returns the name of a setting if all intersections have it, and with their ids if some do. */
+const nameSetting = (
+  name: string,
+  { intersections }: District,
+  hasSetting: (intersection: Intersection) => boolean | undefined,
+): string | undefined => {
+  const ids = intersections.filter(hasSetting).map(({ id }) => id);
+  if (ids.length === 0) return undefined;
+  return ids.length === intersections.length ? name : `${name} at ${ids.join(', ')}`;
+};
+
+/**
+ * Lists the settings of the controlled side. A baseline has only the signal times. What an import or
+ * a file can set is read from the district that ran, not from the options.
+ */
 export const describeControl = (
-  { sense }: ConfigurationName,
+  { control, sense }: ConfigurationName,
   options: StudyOptions,
+  district: District,
 ): Condition[] => {
   const { amberS, redClearanceS, districtFile, killNodes = [], cutLinks = [] } = options;
   const times = [
@@ -59,8 +77,13 @@ export const describeControl = (
     Priority: [
       options.usePriority && 'Buses and trams',
       options.usePreemption && 'Emergency vehicles',
-      options.usePedestrianPriority && 'Pedestrians',
-      options.useMainStreetPriority && 'Main street',
+      nameSetting('Pedestrians', district, (one) => one.pedestrianPriority),
+      nameSetting(
+        'Main street',
+        district,
+        (one) =>
+          one.mainStreetPriority && (control === 'district' ? one.control : control) === 'adaptive',
+      ),
     ]
       .filter(Boolean)
       .join('; '),
@@ -81,8 +104,8 @@ export const describeAssumptions = (
   { control, sense }: ConfigurationName,
   { trustGeometry }: StudyOptions,
 ): string[] => {
-  if (ids.length === 0 || sense === undefined || (!trustGeometry && control !== 'adaptive'))
-    return [];
+  if (sense === undefined || (!trustGeometry && control !== 'adaptive')) return [];
+  if (ids.length === 0) return trustGeometry ? ['--trust-geometry has changed no signal.'] : [];
   return trustGeometry
     ? [
         `With --trust-geometry, these signals have fewer conflicts or shorter intergreens than their existing programs keep: ${ids.join(', ')}. Part of any gain is better phasing, from which a fixed plan could gain too. A traffic engineer must review the changes, which greenwave import --trust-geometry lists.`,
@@ -93,11 +116,23 @@ export const describeAssumptions = (
 };
 
 /** Warns of settings under which the two sides may have different safety times. */
-export const listCaveats = ({ sense }: ConfigurationName, options: StudyOptions): string[] => {
+export const listCaveats = (
+  { sense }: ConfigurationName,
+  options: StudyOptions,
+  district: District,
+): string[] => {
   if (sense === undefined) return [];
   if (options.districtFile !== undefined) {
+    const ids = district.intersections.flatMap((one) =>
+      isUnreviewed(one, district) ? one.id : [],
+    );
     return [
       'The district file has its own safety times. If they differ from those of the existing program, that difference is part of the result.',
+      ...(ids.length > 0
+        ? [
+            `The district file marks these signals as unreviewed: ${ids.join(', ')}. A traffic engineer has yet to check their conflicts and times. After an import with --trust-geometry, they have fewer conflicts or shorter intergreens than their existing programs keep.`,
+          ]
+        : []),
     ];
   }
   return typeof options.redClearanceS === 'number'

@@ -99,6 +99,7 @@ const prepare = async (
   return {
     file,
     configurations,
+    district: setup.district,
     view: selectReportView(setup.district, scenario, view),
     conditions: describeScenario(scenario, {
       teleportS,
@@ -123,7 +124,7 @@ const describeFixedSignals = ({ intersections }: District): string[] => {
 };
 
 const toStudy = (
-  { configurations, conditions, period, notes, relaxable }: PreparedScenario,
+  { configurations, district, conditions, period, notes, relaxable }: PreparedScenario,
   rows: readonly RecordedRow[],
   seeds: readonly number[],
 ): Study => {
@@ -133,9 +134,9 @@ const toStudy = (
       name: nameConfiguration(configuration),
       runs,
       timeSpace: runs[0]?.timeSpace,
-      conditions: describeControl(configuration, configuration.options),
+      conditions: describeControl(configuration, configuration.options, district),
       notes: [
-        ...listCaveats(configuration, configuration.options),
+        ...listCaveats(configuration, configuration.options, district),
         ...describeAssumptions(relaxable, configuration, configuration.options),
       ],
     };

@@ -9,7 +9,6 @@ import {
   INTERSECTIONS_MAX,
 } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { findMainStreetWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { addMainStreetPriority } from '../../../runtime/import/main-street-priority.ts';
@@ -26,6 +25,7 @@ import { selectLights } from './pilot.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
 import { alignWithScenario } from './scenario-time.ts';
 import { findUnkeptTimes } from './unkept-times.ts';
+import { findUnusedPriority } from './unused-priority.ts';
 
 /** The control strategy and the signal times of a run. Times are in seconds. */
 export interface SignalSettings {
@@ -76,7 +76,7 @@ export const importScenarioDistrict = (
   const source = districtFile ?? scenario.network;
   const selected = lights ? selectLights(whole, lights, { signals, source }) : whole;
   const { district, warnings: unfavoured } = options.useMainStreetPriority
-    ? addMainStreetPriority(selected, source)
+    ? addMainStreetPriority(selected, lights ? `the selected part of ${source}` : source)
     : { district: selected, warnings: [] };
   const kept = new Set(district.intersections.map(({ id }) => id));
   const omitted = new Set(
@@ -84,19 +84,20 @@ export const importScenarioDistrict = (
       kept.has(one.id) ? [] : [one.id, findLight(one, signals)],
     ),
   );
-  const suggestsGeometry =
-    settings.control === 'adaptive' && !settings.trustsGeometry && districtFile === undefined;
-  onWarnings?.([
-    ...(suggestsGeometry ? warnAboutAssumptions(district, scenario.roads) : []),
-    ...unfavoured,
-    ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
-    ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
-  ]);
   const intersections = district.intersections.map((intersection) => ({
     ...intersection,
     control: intersection.control ?? settings.control,
     ...(!settings.forecasts && { forecasts: false }),
   }));
+  const suggestsGeometry =
+    settings.control === 'adaptive' && !settings.trustsGeometry && districtFile === undefined;
+  onWarnings?.([
+    ...(suggestsGeometry ? warnAboutAssumptions(district, scenario.roads) : []),
+    ...unfavoured,
+    ...findUnusedPriority({ ...district, intersections }),
+    ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
+    ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
+  ]);
   return alignWithScenario({ ...district, intersections }, scenario.beginS);
 };
 
@@ -167,12 +168,6 @@ const loadDistrictFile = (
     warnings: [
       ...findUnkeptTimes(district.intersections, scenario.roads, signals),
       ...findUnusedPlans(district, options).map((message) => ({ place: file, message })),
-      ...district.intersections.flatMap((one) =>
-        findMainStreetWarnings(one, district.plans).map(({ message }) => ({
-          place: one.id,
-          message,
-        })),
-      ),
     ],
   };
 };

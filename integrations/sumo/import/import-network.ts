@@ -116,6 +116,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   });
   if (intersections.length === 0) throw new NetworkError(formatNoLightError(skipped));
   warnings.push(...skipped);
+  if (search && relaxations.length === 0) warnings.unshift(NOTHING_RELAXED);
   const links = findIntersectionLinks(importedLights, network);
   const recalled = options.skipsRecall
     ? { intersections, warnings: [] }
@@ -126,6 +127,13 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     district: { ...district, ...(plan && { plans: [plan] }) },
     warnings: [...warnings, ...unplanned, ...recalled.warnings, ...relaxations],
   };
+};
+
+const NOTHING_RELAXED: Warning = {
+  place: 'network',
+  message:
+    'has no assumption that --trust-geometry can replace, so the option changes nothing ' +
+    '(see "Replace assumptions with the geometry" in docs/study/sumo.md)',
 };
 
 /** SUMO has no limits, such as on the length of a cycle, whereas a district file does. */

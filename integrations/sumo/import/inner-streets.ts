@@ -15,6 +15,7 @@ import type { Point, SumoConnection, SumoEdge } from '../sumo-network.ts';
 import { CAR_LENGTH_M, measureTravelS } from './clearing-time.ts';
 import type { Light, Signal } from './lights.ts';
 import { MIN_GREEN_S } from './phase-classes.ts';
+import { computeShortestS } from './phase-minimums.ts';
 import { type CheckedPhase, filterStagePhases } from './phases.ts';
 import type { Road, RoadSearch } from './road-search.ts';
 import type { SignalGroup } from './signal-groups.ts';
@@ -130,7 +131,7 @@ const haveRoom = (site: Site, there: Road, back: Road): boolean => {
   return (
     [there, back].every(isPlain) &&
     !there.steps.some((a) => back.steps.some((b) => runAlongside(a.edge, b.edge, OVERLAP_M))) &&
-    together.some(({ phase }) => phase.durationS >= MIN_GREEN_S)
+    together.some(({ program, phase }) => computeShortestS(program, phase) >= MIN_GREEN_S)
   );
 };
 

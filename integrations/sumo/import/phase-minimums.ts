@@ -19,6 +19,10 @@ const readConstant = ({ limits }: SumoProgram, key: string): number | undefined 
   return Number.isFinite(seconds) ? seconds : undefined;
 };
 
+/** Returns the time for which SUMO shows a phase at least. */
+export const computeShortestS = (program: SumoProgram, phase: SumoPhase): number =>
+  hasMinimums(program) ? shortestOf(phase) : phase.durationS;
+
 export const linkMinimumOf = (program: SumoProgram, link: number): number =>
   hasMinimums(program) ? (readConstant(program, `linkMinDur:${link}`) ?? 0) : 0;
 

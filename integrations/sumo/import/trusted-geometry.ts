@@ -104,7 +104,14 @@ export const applyGeometry = (
     programs,
   };
   const hasNewStages = JSON.stringify(adaptiveStages) !== JSON.stringify(filedStages);
+  // A run prints only the first messages.
   const changes = [
+    'the intersection is marked as unreviewed; have an engineer check the following changes, then delete the mark',
+    ...(tied.length > 0
+      ? [
+          `pedestrianPriority is set, because these crossings keep their long intergreens, and do not rest in walk: ${tied.join(', ')}`,
+        ]
+      : []),
     ...[...new Set(dropped.map(([a]) => a))].map((id) => {
       const others = dropped.filter(([a]) => a === id).map(([, b]) => b);
       return `${id} no longer conflicts with ${others.join(', ')}, because the street between them is two-way`;
@@ -114,12 +121,6 @@ export const applyGeometry = (
         `the intergreen from ${from} to ${to} is ${afterS} s instead of the inferred ${beforeS} s`,
     ),
     ...(hasNewStages ? ['adaptiveStages has changed accordingly'] : []),
-    ...(tied.length > 0
-      ? [
-          `pedestrianPriority is set, because these crossings keep their long intergreens, and do not rest in walk: ${tied.join(', ')}`,
-        ]
-      : []),
-    'the intersection is marked as unreviewed; have an engineer check these changes, then delete the mark',
   ];
   return { description, changes };
 };

@@ -2,6 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { runImport } from '../../../cli/commands/import.ts';
+import { findUnusedPriority } from '../../../integrations/sumo/drive/unused-priority.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { addMainStreetPriority } from '../../../runtime/import/main-street-priority.ts';
@@ -47,11 +48,33 @@ test('an intersection that no plan coordinates is named, and stays as it is', ()
   ]);
 });
 
-test('the setting of such an intersection in a district file gets a timing warning', () => {
-  const isWarned = plain.intersections.map((one) =>
-    findTimingWarnings({ ...one, mainStreetPriority: true }, plans).some(
-      ({ code }) => code === 'unstatedMainStreet',
-    ),
-  );
-  expect(isWarned.slice(0, 2)).toEqual([true, false]);
+test.each([
+  ['no coordinated group', 0, 'adaptive', [expect.stringMatching(/no effect; list the signal/)]],
+  ['other control', 1, 'coordinated', [expect.stringMatching(/from coordinated to adaptive$/)]],
+  ['neither fault', 1, 'adaptive', []],
+] as const)('the setting gets a timing warning if it has no effect: %s', (_, k, control, texts) => {
+  const messages = plain.intersections
+    .slice(k, k + 1)
+    .flatMap((one) => findTimingWarnings({ ...one, control, mainStreetPriority: true }, plans))
+    .flatMap(({ code, message }) => (code === 'unusedMainStreet' ? message : []));
+  expect(messages).toEqual(texts);
+});
+
+const [plan] = plain.plans ?? [];
+const hours = { from: '07:00', to: '09:00' };
+const partly = [expect.stringContaining('only while plan am is active')];
+
+test.each([
+  ['a plan for the whole day', [{}], []],
+  ['a plan for some hours', [{ hours }], partly],
+  ['a plan for some hours and one for the rest', [{ hours }, { id: 'day' }], []],
+  ['another plan without coordinated groups', [{}, { id: 'night', intersections: [] }], partly],
+])('a run with %s warns if the setting may be idle for a time', (_, edits, messages) => {
+  const { district } = addMainStreetPriority(plain, 'file');
+  const warnings = findUnusedPriority({
+    ...district,
+    intersections: district.intersections.map((one) => ({ ...one, control: 'adaptive' })),
+    plans: edits.flatMap((edit) => (plan ? { ...plan, id: 'am', ...edit } : [])),
+  });
+  expect(warnings.map(({ message }) => message)).toEqual(messages);
 });

@@ -76,4 +76,21 @@ describe.skipIf(!canRun)('--trust-geometry', () => {
     expect(readFileSync(join(cwd, 'r.html'), 'utf8')).toMatch(note);
     expect(stderr).toMatch(/warning: joinedS_A0_B0: .*--trust-geometry/);
   });
+
+  test('the report on an imported file names its review mark and its priority', async () => {
+    const cwd = makeScenario();
+    const run = (line: string) =>
+      promisify(execFile)(
+        process.execPath,
+        [join(ROOT, 'dist/bin/greenwave.js'), ...line.split(' ')],
+        { cwd },
+      );
+    const district = JSON.parse((await run('import town.sumocfg --trust-geometry')).stdout);
+    district.intersections[0].pedestrianPriority = true;
+    writeFileSync(join(cwd, 'town.json'), JSON.stringify(district));
+    await run('drive town.sumocfg --district town.json --until 20 --seeds 1..1 --report r.html');
+    const report = readFileSync(join(cwd, 'r.html'), 'utf8');
+    expect(report).toMatch(/as unreviewed: joinedS_A0_B0\. .*--trust-geometry/);
+    expect(report).toMatch(/Priority<.{0,40}>Pedestrians</s);
+  });
 });

@@ -90,10 +90,10 @@ describe('a two-way street', () => {
   test('has a message for each change', async () => {
     const { changes, idOf } = await importTrusted(xml);
     expect(changes).toEqual([
+      expect.stringContaining('marked as unreviewed'),
       expect.stringContaining(`${idOf(0)} no longer conflicts with ${idOf(4)},`),
       expect.stringContaining(`${idOf(1)} no longer conflicts with ${idOf(3)}, ${idOf(4)},`),
       expect.stringContaining('adaptiveStages'),
-      expect.stringContaining('marked as unreviewed'),
     ]);
   });
 
@@ -353,6 +353,15 @@ const DECEPTIONS: readonly (readonly [string, string])[] = [
     ),
   ],
   [
+    'a bridge whose actuated greens may overlap for only 1 s',
+    buildJoinedNetwork({
+      ...BRIDGE,
+      program: BRIDGE.program.replace('3 ryrrry, 2 rrrrrr', '11 rGrGrG, 3 ryrGry'),
+    })
+      .replace('type="static"', 'type="actuated"')
+      .replace('duration="11"', '$& minDur="1" maxDur="3"'),
+  ],
+  [
     'a street with a level crossing',
     buildJoinedNetwork({
       ...TWO_WAY,
@@ -422,6 +431,12 @@ describe('a run', () => {
   ])('suggests the option only if it would help: %s', async (_, sketch, settings, suggests) => {
     const hint = /^light: .* restrict adaptive control; --trust-geometry/;
     expect(hint.test(await listWarnings(sketch, settings))).toBe(suggests);
+  });
+
+  test('says so if the option changes nothing', async () => {
+    const texts = [BRIDGE, TWO_WAY].map((one) => listWarnings(one, { trustsGeometry: true }));
+    const says = (await Promise.all(texts)).map((text) => text.includes('changes nothing'));
+    expect(says).toEqual([true, false]);
   });
 
   test('refuses the option with a district file', async () => {
