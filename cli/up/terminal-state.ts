@@ -78,6 +78,8 @@ export class TerminalState {
   readonly #elections = new Set<string>();
   #lastElection: { readonly leader: string; readonly term: number } | undefined;
   #largestView = 0;
+  /** The highest commit index. The view forgets that of a node whose process has ended. */
+  #commit = 0;
   #lampLines = 0;
   #refused = 0;
   #errors = 0;
@@ -123,6 +125,7 @@ export class TerminalState {
 
   applyLine(line: JournalLine): void {
     applyLine(this.#view, line);
+    this.#commit = Math.max(this.#commit, this.#view.nodes.get(line.node)?.commit ?? 0);
     switch (line.kind) {
       case 'lamps':
         this.#lampLines += 1;
@@ -167,8 +170,12 @@ export class TerminalState {
     );
   }
 
-  /** True if all running nodes list each other as members and follow the same leader. */
+  /**
+   * True if all running nodes list each other as members and follow the same leader. False during
+   * the shutdown, in which the remaining nodes agree again after each departure.
+   */
   isConverged(): boolean {
+    if (this.#isStopping) return false;
     const running = this.nodes.filter(isRunning);
     const [first] = running;
     return (
@@ -187,7 +194,7 @@ export class TerminalState {
       nodesUp: nodes.filter(isRunning).length,
       leader: this.#lastElection?.leader ?? null,
       term: this.#lastElection?.term ?? 0,
-      commit: Math.max(0, ...nodes.map(({ commit }) => commit)),
+      commit: this.#commit,
       leaderChanges: Math.max(0, this.#elections.size - 1),
       largestView: this.#largestView,
       lampLines: this.#lampLines,

@@ -26,6 +26,26 @@ test.each([
   },
 );
 
+test('the summary keeps the commit index after all processes have ended', async () => {
+  const district = createDistrict(3);
+  const state = new TerminalState(district);
+  const simulation = createSimulation({
+    seed: 1,
+    district,
+    journal: (line) => state.applyLine(line),
+  });
+  simulation.start();
+  await simulation.run(6000);
+  const { commit } = state.summary();
+  expect(commit).toBeGreaterThan(0);
+  expect(state.isConverged()).toBe(true);
+  state.beginShutdown();
+  expect(state.isConverged()).toBe(false);
+  for (const { node } of state.nodes)
+    state.applyLine({ t: Date.now(), node, kind: 'process', standing: 'ended', pid: 1 });
+  expect(state.summary()).toMatchObject({ nodesUp: 0, commit });
+});
+
 test.each([
   ['green', 1],
   ['amber', 1],

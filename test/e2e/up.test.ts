@@ -21,6 +21,7 @@ test('the bundled six-node arterial runs, prints only journal lines, and exits a
   expect(up.nonJsonLines).toEqual([]);
   const last = up.lines.at(-1);
   expect(last).toMatchObject({ kind: 'summary', unsafe: 0, nodes: 6, largestView: 6 });
+  expect(last).not.toMatchObject({ commit: 0 });
   // The nodes waited for the lamp driver before they started.
   expect(up.findFact('lamps.lost')).toBeUndefined();
   // Traffic is simulated, and every node receives sensor readings.
