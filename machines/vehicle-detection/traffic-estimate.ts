@@ -9,6 +9,7 @@ import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { restsInWalk } from '../../protocol/district/signal-rules.ts';
 import { lanesByIdOf } from '../intersection-model/lane-index.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import {
@@ -107,6 +108,11 @@ export const MAX_WAIT_AT_RED_S = 120;
  * maximum wait at a crossing with pedestrian detection.
  */
 export const MAX_RED_S = 90;
+/**
+ * Maximum wait with `pedestrianPriority` at a crossing that does not rest in walk. A weight alone
+ * does not shorten the waits in saturation, where every queue outweighs the crossing.
+ */
+export const MAX_FAVOURED_WAIT_S = 30;
 
 export const initialEstimatorState = ({
   groups,
@@ -393,10 +399,11 @@ const advanceGroupTimers = (
 
 /** Returns the time until each waiting signal group exceeds its maximum wait, earliest first. */
 const listDueGroups = (
-  { groups: configured }: Intersection,
+  intersection: Intersection,
   groups: readonly GroupState[],
   crossings: ReadonlyMap<string, unknown>,
 ): { group: string; inS: number }[] => {
+  const { groups: configured, pedestrianPriority } = intersection;
   const undetected = new Set(
     configured
       .filter(({ id, kind, onCall, recall }) => {
@@ -404,7 +411,13 @@ const listDueGroups = (
       })
       .map(({ id }) => id),
   );
-  const heldMaxS = (group: string) => (crossings.has(group) ? MAX_RED_S : MAX_WAIT_AT_RED_S);
+  const isFavoured = (group: string) =>
+    pedestrianPriority &&
+    configured.some((one) => one.id === group && !restsInWalk(intersection, one));
+  const heldMaxS = (group: string) => {
+    if (!crossings.has(group)) return MAX_WAIT_AT_RED_S;
+    return isFavoured(group) ? MAX_FAVOURED_WAIT_S : MAX_RED_S;
+  };
   return groups
     .flatMap(({ group, waitAtRedS, redS, stuckS, hasMissingVehicle }) => {
       const limitsS = [

@@ -520,7 +520,7 @@ export const intersectionSchema = Type.Object(
     pedestrianPriority: Type.Optional(
       Type.Boolean({
         description:
-          'If true, adaptive control gives waiting pedestrians more weight than vehicles, and crossings rest in walk by default under adaptive and actuated control. Default: false.',
+          'If true, adaptive control gives waiting pedestrians more weight than vehicles, and crossings rest in walk by default under adaptive and actuated control. A crossing that does not rest in walk is served next after a wait of 30 s. Default: false.',
       }),
     ),
     mainStreetPriority: Type.Optional(

@@ -23,8 +23,8 @@ const withCrossing = (more: Partial<Group> = {}): Intersection => ({
 class Crossing {
   readonly #runner;
 
-  constructor(more?: Partial<Group>) {
-    const intersection = withCrossing(more);
+  constructor(more?: Partial<Group>, settings?: Partial<Intersection>) {
+    const intersection = { ...withCrossing(more), ...settings };
     this.#runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
     this.show('red');
   }
@@ -91,6 +91,21 @@ describe('pedestrians detected at a crossing', () => {
     crossing.detect(1, 1);
     expect(crossing.expected.overdue).toEqual(['b']);
   });
+
+  test.each([
+    { pedestrianPriority: true, restInWalk: false, waitS: 30 },
+    { pedestrianPriority: true, restInWalk: true, waitS: 90 },
+    { pedestrianPriority: false, restInWalk: false, waitS: 90 },
+  ])(
+    'make it overdue sooner if they have priority, but no resting walk: %o',
+    ({ pedestrianPriority, restInWalk, waitS }) => {
+      const crossing = new Crossing({ restInWalk }, { pedestrianPriority });
+      crossing.detect(1, waitS);
+      expect(crossing.expected.overdue).toEqual([]);
+      crossing.detect(1, 1);
+      expect(crossing.expected.overdue).toEqual(['b']);
+    },
+  );
 
   test('call an on-call crossing once per red', () => {
     const crossing = new Crossing({ onCall: true });
