@@ -11,6 +11,7 @@
  *   prove that there is room: it must send cars in from both ends at once, with protected greens.
  * - Further away. The other roads that leave the two junctions must not join or pass each other.
  */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Point, SumoConnection, SumoEdge } from '../sumo-network.ts';
 import { CAR_LENGTH_M, measureTravelS } from './clearing-time.ts';
 import type { Light, Signal } from './lights.ts';
@@ -24,6 +25,8 @@ export interface InnerStreet {
   readonly isTwoWay: boolean;
   /** The shortest time to drive from one junction to the other at the speed limit. */
   readonly travelS: number;
+  /** The length of the shortest road between the junctions, on which a queue can stand. */
+  readonly storageM: number;
 }
 
 /** Returns the street between two signal groups, or undefined unless their traffic cannot meet. */
@@ -58,10 +61,14 @@ export const createStreetProof = (site: Site): StreetProof => {
     if (isTwoWay && ![...a.signals, ...b.signals].every(hasRoom)) return undefined;
     if (!there.every((road) => isHeld(site, road, b))) return undefined;
     if (!back.every((road) => isHeld(site, road, a))) return undefined;
-    const travelS = Math.min(...[...there, ...back].map(({ steps }) => measureTravelS(steps)));
-    return { isTwoWay, travelS };
+    const roads = [...there, ...back];
+    const travelS = Math.min(...roads.map(({ steps }) => measureTravelS(steps)));
+    return { isTwoWay, travelS, storageM: Math.min(...roads.map(measureStorageM)) };
   };
 };
+
+const measureStorageM = ({ steps }: Road): number =>
+  sumOf(steps.map(({ edge }) => edge.lanes[0]?.lengthM ?? 0));
 
 /** Returns undefined if the signal group controls several junctions. */
 export const junctionOf = ({ signals }: SignalGroup): string | undefined => {

@@ -33,6 +33,14 @@ interface Relaxation {
   }[];
 }
 
+/**
+ * The shortest two-way street that is changed, which holds six cars in each lane. The new stages
+ * send traffic into the street while its exit is red. On a shorter one, the queue stood in the
+ * junction, and SUMO counted more collisions. Rejected alternative: dropping the conflicts of a
+ * short street without adding stages, which gave more delay than the default import.
+ */
+const STORAGE_M_MIN = 45;
+
 const NO_RELAXATION: Relaxation = { dropped: [], shortened: [] };
 
 const isEmpty = ({ dropped, shortened }: Relaxation) => dropped.length + shortened.length === 0;
@@ -50,7 +58,8 @@ const findRelaxation = (converted: ConvertedLight, search: RoadSearch): Relaxati
     const [a, b] = pair.map((id) => description.groups.find((group) => group.id === id));
     if (!first || !second || !a || !b || [a.kind, b.kind].includes('pedestrian')) return [];
     const street = findStreet(first, second);
-    return street ? [{ pair, street, orders: [[a, b] as const, [b, a] as const] }] : [];
+    if (!street || (street.isTwoWay && street.storageM < STORAGE_M_MIN)) return [];
+    return [{ pair, street, orders: [[a, b] as const, [b, a] as const] }];
   });
   if (candidates.length === 0) return NO_RELAXATION;
   /** Somebody who states a time, or lets the street empty, may know more than the network shows. */

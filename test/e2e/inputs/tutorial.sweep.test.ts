@@ -139,13 +139,14 @@ test('the tutorial leads to a crossing that serves its button, also after a rebo
     );
     return relocate(new RegExp(`^${key}=(.*)`, 'm').exec(unit)?.[1] ?? '').replaceAll('%i', 'x1');
   };
-  // A reboot into a kernel that numbers the pins differently. The inputs start late.
+  // A reboot into a kernel that numbers the pins differently. The pins and the inputs start late.
   createPins(571);
-  expect(await run(`${readSetting('lamps')} 2>&1 || echo "exit $?"`)).toMatch(/missing.*exit 2/s);
+  await run(`${readSetting('lamps')} > rebooted.log 2>&1 &`);
+  await vi.waitFor(async () => expect(await run('cat rebooted.log')).toContain('is missing'), WAIT);
   const directory = readSetting('pins', 'WorkingDirectory');
   await run(`mkdir -p ${directory}; (cd ${directory}; ${readSetting('pins')})`);
   await run(`set -a; . ${readSetting('node', 'EnvironmentFile')}`);
-  for (const name of ['lamps', 'node']) await run(`${readSetting(name)} > ${name}.log 2>&1 &`);
+  await run(`${readSetting('node')} > node.log 2>&1 &`);
   await vi.waitFor(() => expect(isLit(PINS.walkGreen)).toBe(true), WAIT);
   expect(await run(`${status.trim()} || true`)).toContain('sensorsSilent');
   await run(`${readSetting('inputs')} > inputs.log 2>&1 &`);

@@ -75,6 +75,7 @@ export const NETWORKS: readonly Network[] = [
   { kind: 'town', name: 'town-01' },
   { kind: 'town', name: 'town-02', isHeldOut: true },
   { kind: 'town', name: 'town-03', isHeldOut: true },
+  { kind: 'town', name: 'town-11' },
 ];
 
 /** A collision is only counted, because a teleport after it would look like a jam. */

@@ -43,12 +43,11 @@ const GEOMETRY = [ADAPTIVE, withLoops('trust geometry', { trustGeometry: true })
 
 /**
  * The only light that `--trust-geometry` changes in each real network. A run that controls just this
- * light takes a third of the time. In the towns, the option changes every light.
+ * light takes a third of the time. In two towns, the option changes every light.
  */
 const RELAXED_LIGHTS: Readonly<Record<string, string>> = {
   pasubio: '230',
   acosta: '235',
-  hamburg: 'joinedS_26',
 };
 
 const controlOnly = (light: string, variant: Variant): Variant => ({
@@ -81,7 +80,7 @@ export const TABLES = {
     countSeeds: ({ seeds }) => seeds,
   },
   towns: {
-    includes: isKind('town'),
+    includes: isNamed('town-01', 'town-02', 'town-03'),
     listVariants: () => [
       EXISTING,
       ADAPTIVE,
@@ -120,7 +119,7 @@ export const TABLES = {
     columns: DELAY_COLUMNS,
   },
   'relaxed-pairs': {
-    includes: ({ kind, name }) => kind === 'town' || name in RELAXED_LIGHTS,
+    includes: isNamed('town-03', 'town-11', ...Object.keys(RELAXED_LIGHTS)),
     listVariants: ({ name }) => {
       const light = RELAXED_LIGHTS[name];
       return light ? GEOMETRY.map((variant) => controlOnly(light, variant)) : GEOMETRY;

@@ -97,9 +97,20 @@ describe('a two-way street', () => {
     ]);
   });
 
+  test.each([
+    [44, false],
+    [45, true],
+  ])('needs room for a queue: %i m', async (lengthM, isChanged) => {
+    const network = xml.replace(/(<lane id="BA_0"[^>]*length=")[\d.]+/, `$1${lengthM}`);
+    const { light, conflicts } = await importTrusted(network);
+    expect(conflicts(0, 4)).toBe(!isChanged);
+    if (!isChanged) expect(light).toEqual((await importLight(network)).light);
+  });
+
   test('may consist of several edges', async () => {
     const links = ['W A M s', 'N A M l', 'M A W s', 'E B M s', 'S B M l', 'M B E s'];
-    const parts = { links, unsignalised: ['A M B s', 'B M A s'], nodes: { M: [30, 0] as const } };
+    const nodes = { M: [40, 0], B: [80, 0], E: [180, 0], S: [80, -100] } as const;
+    const parts = { links, unsignalised: ['A M B s', 'B M A s'], nodes };
     const { conflicts } = await importTrusted(buildJoinedNetwork({ ...TWO_WAY, ...parts }));
     expect(conflicts(1, 4)).toBe(false);
   });
