@@ -61,6 +61,14 @@ const BRIDGE: JoinedSketch = {
     '30 rrGGrr, 3 rryyrr, 2 rrrrrr, 30 rrGrGr, 3 rryryr, 2 rrrrrr',
 };
 
+/** The street of `TWO_WAY` as two edges, which together are long enough to be changed. */
+const VIA_M = {
+  ...TWO_WAY,
+  links: ['W A M s', 'N A M l', 'M A W s', 'E B M s', 'S B M l', 'M B E s'],
+  unsignalised: ['A M B s', 'B M A s'],
+  nodes: { M: [40, 0], B: [80, 0], S: [80, -100] },
+} as const satisfies JoinedSketch;
+
 describe('a two-way street', () => {
   const xml = buildJoinedNetwork(TWO_WAY);
 
@@ -108,10 +116,7 @@ describe('a two-way street', () => {
   });
 
   test('may consist of several edges', async () => {
-    const links = ['W A M s', 'N A M l', 'M A W s', 'E B M s', 'S B M l', 'M B E s'];
-    const nodes = { M: [40, 0], B: [80, 0], E: [180, 0], S: [80, -100] } as const;
-    const parts = { links, unsignalised: ['A M B s', 'B M A s'], nodes };
-    const { conflicts } = await importTrusted(buildJoinedNetwork({ ...TWO_WAY, ...parts }));
+    const { conflicts } = await importTrusted(buildJoinedNetwork(VIA_M));
     expect(conflicts(1, 4)).toBe(false);
   });
 
@@ -263,8 +268,6 @@ const withSecondRoad = (rest: Partial<JoinedSketch> = {}): JoinedSketch => ({
   ...rest,
 });
 
-const VIA_M = ['W A M s', 'N A M l', 'M A W s', 'E B M s', 'S B M l', 'M B E s'];
-
 /** Each of these may have a place where only the program's timing keeps two movements apart. */
 const SKETCHES: Readonly<Record<string, JoinedSketch>> = {
   'road works': ROAD_WORKS,
@@ -305,10 +308,9 @@ const SKETCHES: Readonly<Record<string, JoinedSketch>> = {
     lanes: Object.fromEntries(['AM', 'MB', 'BM', 'MA'].map((edge) => [edge, 'allow="tram"'])),
   }),
   'a two-way street from which a single track branches off': {
-    ...TWO_WAY,
-    links: VIA_M,
-    unsignalised: ['A M B s', 'B M A s', 'A M T l', 'B M T r'],
-    nodes: { M: [30, 0], T: [30, 50] },
+    ...VIA_M,
+    unsignalised: [...VIA_M.unsignalised, 'A M T l', 'B M T r'],
+    nodes: { ...VIA_M.nodes, T: [40, 50] },
   },
   'a two-way street whose side streets share a bridge elsewhere': {
     ...withLinks(TWO_WAY, ['N A X r', 'S B Y r'], 'rr rr rr Gr yr rr rG ry rr'),
@@ -322,6 +324,10 @@ const SKETCHES: Readonly<Record<string, JoinedSketch>> = {
   'junctions with no room for a car between them': {
     ...TWO_WAY,
     nodes: { B: [16, 0], S: [16, -100] },
+  },
+  'a one-way street with no room for a car': {
+    ...ONE_WAY,
+    nodes: { ...ONE_WAY.nodes, B: [16, 0], S: [16, -100], Q: [16, 100] },
   },
   'a street with an exit that has no signal': { ...TWO_WAY, unsignalised: ['A B S r'] },
   'a one-way street whose opposite lane bypasses the first junction': {
@@ -374,12 +380,7 @@ const DECEPTIONS: readonly (readonly [string, string])[] = [
   ],
   [
     'a street with a level crossing',
-    buildJoinedNetwork({
-      ...TWO_WAY,
-      links: VIA_M,
-      unsignalised: ['A M B s', 'B M A s'],
-      nodes: { M: [30, 0] },
-    }).replace('from="AM" to="MB"', '$& tl="barrier" linkIndex="0"'),
+    buildJoinedNetwork(VIA_M).replace('from="AM" to="MB"', '$& tl="barrier" linkIndex="0"'),
   ],
   [
     'junctions whose roads the network does not show',
