@@ -10,8 +10,9 @@ import { resolvePackagePath } from '../../runtime/files/installation.ts';
 const ROOT = resolvePackagePath('./');
 const BUILDS = join(ROOT, '.releases');
 
-/** The commit of each earlier release. */
+/** The commit of each earlier release. The first has no version number of its own. */
 export const RELEASES = {
+  '98450e7': '98450e7',
   '0.1.0': '29cc434',
   '0.2.0': '9f78aa0',
   '0.3.0': '9a29bca',
