@@ -14,6 +14,7 @@ export const RELEASES = [
   { release: '9f78aa0', entries: 39, plan: 'progression.t1.2' },
   { release: '9a29bca', entries: 37, plan: 'progression+1' },
   { release: 'b24fcc5', entries: 22, plan: 'progression' },
+  { release: '9414486', entries: 12, plan: 'progression' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);
