@@ -2,8 +2,8 @@
  * A lock that the operating system releases when its process dies. Node.js has no file locks, so
  * this is an empty LevelDB database, which takes one on every platform.
  */
-import { ClassicLevel } from 'classic-level';
 import { OperatorError } from '../files/operator-error.ts';
+import { loadLevel } from '../store/level-module.ts';
 
 export interface ProcessLock {
   release(): Promise<void>;
@@ -11,7 +11,8 @@ export interface ProcessLock {
 
 /** Returns undefined if the lock is held. */
 export const tryLock = async (directory: string): Promise<ProcessLock | undefined> => {
-  const database = new ClassicLevel(directory);
+  const Database = await loadLevel();
+  const database = new Database(directory);
   try {
     await database.open();
     return { release: () => database.close() };

@@ -13,7 +13,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { ClassicLevel } from 'classic-level';
+import type { ClassicLevel } from 'classic-level';
 import type { Batch, Store } from '../../actors/storage.ts';
 import { logKey } from '../../machines/consensus/log.ts';
 import { toStartupPuts } from '../../machines/description/startup-status.ts';
@@ -25,6 +25,7 @@ import { OperatorError } from '../files/operator-error.ts';
 import { describeCause, makeFolder } from '../files/system-errors.ts';
 import { decodeRecord, encodeRecord, type StoredRecord } from './checksummed-record.ts';
 import { LastConfirmed } from './last-confirmed.ts';
+import { loadLevel } from './level-module.ts';
 import { assertKnownFormat, assertKnownLog, NewerStoreError } from './newer-release.ts';
 import { OpeningAttempt } from './opening-attempt.ts';
 import { RecordIndex } from './record-index.ts';
@@ -79,6 +80,7 @@ export const openExistingStore = async (
   report: StoreReporter,
 ): Promise<Store> => {
   if (!hasStore(directory)) throw new OperatorError(`${directory} does not contain a store`);
+  await loadLevel();
   try {
     return await openStore(directory, report);
   } catch (error) {
@@ -93,6 +95,7 @@ export const openStore = async (
   report: StoreReporter,
   known?: number,
 ): Promise<Store> => {
+  const Database = await loadLevel();
   makeFolder(directory);
   assertReadable(directory);
   if (!hasStore(directory) && listStoreFiles(directory).some(holdsData))
@@ -100,7 +103,7 @@ export const openStore = async (
   const attempt = new OpeningAttempt(directory);
   if (attempt.hasCrashedTooOften)
     throw new CorruptError('LevelDB crashed repeatedly while opening the store');
-  const db: Level = new ClassicLevel(directory, { valueEncoding: 'utf8' });
+  const db: Level = new Database(directory, { valueEncoding: 'utf8' });
   let confirmed: LastConfirmed | undefined;
   try {
     await db.open();

@@ -17,6 +17,7 @@ import { join } from 'node:path';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/storage.ts';
 import { hasLog, type StoredLoss } from '../../machines/description/startup-status.ts';
 import { moveCorruptStore } from './corrupt-store.ts';
+import { loadLevel } from './level-module.ts';
 import {
   describeStoreError,
   hasStore,
@@ -42,7 +43,8 @@ import { hasHeldStore, markStore } from './store-mark.ts';
  * @param known The newest incarnation of this node that peers have seen, if any. The store's new
  * incarnation exceeds it.
  * @returns The open store. `recovered.loss` is set if the node may have lost an order.
- * @throws `OperatorError` if another process is using the store, or a newer release wrote it.
+ * @throws `OperatorError` if another process is using the store, a newer release wrote it, or
+ * LevelDB cannot be loaded.
  * @example
  * ```ts
  * const store = await openLevelStore('data/n1', (message) => console.error(message));
@@ -53,6 +55,7 @@ export const openLevelStore = async (
   report: StoreReporter,
   known?: number,
 ): Promise<Store> => {
+  await loadLevel();
   const useMemory = (reason: string, loss?: StoredLoss): Store => {
     report(
       `${directory} cannot be used as a store: ${reason}; this node ` +

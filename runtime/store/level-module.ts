@@ -1,0 +1,31 @@
+/**
+ * Loads classic-level on first use. Its prebuilt binary may not suit the host, which is a fault of
+ * the installation and no evidence about any store. Code that classifies the errors of a store
+ * therefore calls `loadLevel` outside its `try` block.
+ */
+import type { ClassicLevel } from 'classic-level';
+import { OperatorError } from '../files/operator-error.ts';
+
+/** Thrown when the native module of LevelDB cannot be loaded. The systemd units do not restart. */
+export class NativeModuleError extends OperatorError {
+  override readonly name = 'NativeModuleError';
+}
+
+/**
+ * Resolves to the class of LevelDB databases.
+ *
+ * @throws `NativeModuleError` with the cause and a remedy.
+ */
+export const loadLevel = async (): Promise<typeof ClassicLevel> => {
+  try {
+    return (await import('classic-level')).ClassicLevel;
+  } catch (error) {
+    const [cause] = (error instanceof Error ? error.message : String(error)).split('\n');
+    throw new NativeModuleError(
+      `the native module of LevelDB (classic-level) cannot be loaded on ${process.platform}-${process.arch}: ` +
+        `${cause}; no store was changed. Install Greenwave again, on a system that meets the ` +
+        'requirements in docs/operate/installation.md (32-bit ARM needs glibc 2.34), or compile ' +
+        'the module with `npm rebuild classic-level --build-from-source`',
+    );
+  }
+};
