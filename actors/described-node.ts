@@ -12,7 +12,7 @@ import {
   recoverDescription,
   selectDescription,
 } from '../machines/description/description-choice.ts';
-import { type Context as Startup, statusOf } from '../machines/description/startup.ts';
+import { statusOf } from '../machines/description/startup.ts';
 import { buildStartupAnswer } from '../machines/description/startup-answer.ts';
 import { pendingCarried } from '../machines/merge/carried.ts';
 import { saveCountdowns } from '../machines/orders/countdowns.ts';
@@ -156,7 +156,7 @@ export const connectDescription = (
       };
     },
     get startupStatus() {
-      return statusOf(startup.getSnapshot().context as Startup);
+      return statusOf(startup.getSnapshot());
     },
     acceptLostOrders: () => {
       const cleared: Emitted = { type: 'node.lossAccepted' };

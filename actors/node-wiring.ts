@@ -6,7 +6,7 @@ import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../machines/consensus/log.ts';
 import { type Replica, tentativeState } from '../machines/consensus/replica-state.ts';
 import { assertDeliveryOrder } from '../machines/delivery-order.ts';
-import type { Context as Startup } from '../machines/description/startup.ts';
+import { type StartupSnapshot, storeStatusOf } from '../machines/description/startup.ts';
 import type { Context as Merge } from '../machines/merge/merge.ts';
 import { concerns, type NodeMachines, nodeMachine } from '../machines/node.ts';
 import { decode } from '../protocol/cluster/codec.ts';
@@ -209,8 +209,10 @@ export class NodeWiring {
           const replica = this.stateOf('replica')?.context as Replica | undefined;
           return replica ? lastIndexOf(replica.log) : 0;
         },
-        hasEmptyStore: () =>
-          (this.stateOf('startup')?.context as Startup | undefined)?.status === 'emptyStore',
+        hasEmptyStore: () => {
+          const startup = this.stateOf('startup') as StartupSnapshot | undefined;
+          return !!startup && storeStatusOf(startup) === 'emptyStore';
+        },
         getState: () => {
           const replica = this.stateOf('replica')?.context as Replica | undefined;
           return replica && tentativeState(replica);

@@ -24,7 +24,8 @@ import { descriptionMachine } from './description/description.ts';
 import type { AgreedDescription } from './description/description-choice.ts';
 import { enrolmentMachine } from './description/enrolment.ts';
 import { reloadMachine } from './description/reload.ts';
-import { DISTRICT_WAIT_MS, startupMachine } from './description/startup.ts';
+import { startupMachine } from './description/startup.ts';
+import { DISTRICT_WAIT_MS } from './description/startup-setup.ts';
 import { deriveStatus, hasLog, withholdsFile } from './description/startup-status.ts';
 import { fallbackMachine } from './fallback/fallback.ts';
 import { keysMachine } from './keys/keys.ts';
@@ -122,9 +123,9 @@ export interface NodeInput {
   readonly description?: { readonly file: Intersection; readonly agreed: AgreedDescription };
   /** The other nodes of the district file. */
   readonly peers?: readonly string[];
-  /** True if the node neither follows an unverified description nor bootstraps a cluster. */
+  /** True if the node neither follows an unconfirmed description nor bootstraps a cluster. */
   readonly waitForDistrict?: boolean;
-  /** How long a node with an unverified description listens for its district. */
+  /** How long a node with an unconfirmed description listens for its district. */
   readonly districtWaitMs?: number;
   /**
    * The streets to and from the node's intersection. A link that crosses a district border has a

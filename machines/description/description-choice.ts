@@ -82,7 +82,7 @@ export const selectDescription = (file: Intersection, agreed: Intersection): Des
 const findServed = ({ members }: State, node: string): Intersection | undefined =>
   members.find((member) => member.node === node)?.intersection;
 
-/** Returns the description to which a node is held if its file names this intersection. */
+/** Returns the description to which a node is bound if its file names this intersection. */
 export const findAssignment = (
   state: State,
   node: string,
@@ -90,8 +90,8 @@ export const findAssignment = (
 ): Intersection | undefined => findServed(state, node) ?? descriptionOf(state, intersection);
 
 /**
- * True if a log *verifies* a node's description: it has registered the node's store, which comes
- * after all earlier overrides, and it is shared with another node or holds an operator's description.
+ * True if a log *confirms* a node's description: it has registered the node's store, which comes
+ * after all earlier overrides, and it is shared with another node or contains an operator's description.
  * This decides only whether a starting node listens for its district first, and never which
  * description prevails.
  */
@@ -107,7 +107,7 @@ export const isConfirmedIn = (state: State, self: Voter): boolean => {
 /**
  * Returns the last description of the file's intersection in a stored log, even if the district has
  * since removed the intersection. If the log has none with the file's nodes, returns the file as an
- * unverified description.
+ * unconfirmed description.
  *
  * The last entries may never be committed. A change among them was signed by an operator and
  * validated by a leader, and the node returns to the committed description once it knows it.

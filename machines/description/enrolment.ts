@@ -7,7 +7,7 @@
  *
  * A node that is retired, or that the agreed description does not name, also stays in the view: its
  * vote may be needed to remove it from the voters, and an operator's change may name it later.
- * So does a node that waits for its district, until the log holds its intersection: a registration
+ * So does a node that waits for its district, until the log contains its intersection: a registration
  * would offer its file.
  */
 

@@ -16,7 +16,7 @@ export interface LogPosition {
 
 export interface Answer extends LogPosition {
   readonly cluster: string;
-  /** Absent if the peer's log does not hold the intersection. */
+  /** Absent if the peer's log does not contain the intersection. */
   readonly digest?: string;
   /** Absent if the peer runs an earlier release. */
   readonly orders?: readonly Order[];

@@ -1,13 +1,14 @@
 /**
- * Derives a node's start-up status from its store, and says what each status forbids. The status is
- * derived once for each incarnation, so a node that records or accepts a loss restarts.
+ * Derives a node's start-up status from its store, and says what each status forbids. The status of
+ * the store is derived once for each incarnation, so a node that records or accepts a loss restarts.
+ * The reported status is a function of it and of the state of `startup.ts`.
  */
 import type { Write } from '../../protocol/cluster/event.ts';
 import type { StartupStatus } from '../../protocol/startup-status.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';
 import type { AgreedDescription } from './description-choice.ts';
 
-/** The statuses that follow from the store. The verifier adds `unverifiedOrder`. */
+/** The statuses that follow from the store and the log. The verifier adds `unverifiedOrder`. */
 export type StoreStatus = Exclude<StartupStatus, 'unverifiedOrder'>;
 
 /** Why a cabinet may have lost an order, or `accepted` once a technician has ended the wait. */
@@ -17,7 +18,7 @@ export type StoredLoss = 'damagedStore' | 'unreadableStore' | 'lockedOut' | 'acc
 export interface StartupRecord {
   /** True once a peer has supplied the node while it waited, or an operator has recovered it. */
   readonly isSupplied?: boolean;
-  /** Removed once the store holds the district's log again. */
+  /** Removed once the store has the district's log again. */
   readonly loss?: StoredLoss;
 }
 
@@ -45,15 +46,44 @@ export const isStoredLoss = (status: StoreStatus): boolean =>
   status === 'damagedStore' || status === 'unreadableStore' || status === 'lockedOut';
 
 /**
- * True if the node must not offer its file to a cluster. Otherwise the log would hold the
+ * True if the node must not offer its file to a cluster. Otherwise the log would contain the
  * intersection only because this node has put it there, and would seem to supply it.
  */
 export const withholdsFile = (status: StoreStatus): boolean =>
   status === 'awaitingDistrict' || isStoredLoss(status);
 
-/** True if the node sends no lamp command until a peer that holds its intersection supplies it. */
+/** True if the node sends no lamp command until a peer that has its intersection supplies it. */
 export const needsSupplier = (status: StoreStatus): boolean =>
   status === 'reassigned' || withholdsFile(status);
+
+/** The states of `startup.ts` on which the status depends. */
+export type Progress = 'holding' | 'released' | 'checked' | 'restarting';
+
+export interface StatusFacts {
+  /** The status that was derived from the store when this incarnation started. */
+  readonly storeStatus: StoreStatus;
+  /** True once a node with an empty store has shown a green. */
+  readonly hasShownGreen: boolean;
+  /** True if the verifier waits for a flash or dark override to be replaced or ended. */
+  readonly hasUnverifiedOrder?: boolean;
+}
+
+/** Returns the status of a node without regard to its verifier. */
+export const computeStoreStatus = (
+  { storeStatus, hasShownGreen }: StatusFacts,
+  progress: Progress,
+): StoreStatus => {
+  if (progress === 'checked') return 'verified';
+  if (progress === 'released' && needsSupplier(storeStatus)) return 'supplied';
+  if (storeStatus !== 'emptyStore') return storeStatus;
+  if (progress === 'restarting') return 'lockedOut';
+  return hasShownGreen ? 'unverified' : 'emptyStore';
+};
+
+export const computeStatus = (facts: StatusFacts, progress: Progress): StartupStatus => {
+  const status = computeStoreStatus(facts, progress);
+  return facts.hasUnverifiedOrder && !isStoredLoss(status) ? 'unverifiedOrder' : status;
+};
 
 const LOSS_KEY = 'loss';
 const SUPPLIED_KEY = 'supplied';

@@ -133,9 +133,10 @@ const given = (moves: string, table: string) =>
 given('an empty board', `
   starts in holding.unsettled
     says startup.changed {status: emptyStore}
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
-      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder =
-      none; silentRequests = 0
+    status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
   election.elected → stays
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
@@ -152,16 +153,15 @@ given('an empty board', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isHeld = true; isConfirmed = true
+  replica.restored → stays; logHasIntersection = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; lampOrder = lasting
-  lamps.shown → stays; says startup.changed {status: unverified}; status = unverified
+  lamps.shown → stays; says startup.changed {status: unverified}; hasShownGreen = true
   wire.keyRejected → restarting
     says startup.changed {status: lockedOut}
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}], removes:
       []}
-    status = lockedOut
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
     hasUnverifiedOrder = true
@@ -175,9 +175,10 @@ given('an empty board', `
 given('a board that must wait', `
   starts in holding.unsettled
     says startup.changed {status: awaitingDistrict}
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
-      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder =
-      none; silentRequests = 0
+    status = null; storeStatus = awaitingDistrict; hasShownGreen = false; cluster = ""; isFounder =
+      false; announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection =
+      false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
   lamps.shown → stays
   wire.keyRejected → stays
 `);
@@ -185,9 +186,10 @@ given('a board that must wait', `
 given('a board whose store was damaged', `
   starts in holding.unsettled
     says startup.changed {status: damagedStore}
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
-      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder =
-      none; silentRequests = 0
+    status = null; storeStatus = damagedStore; hasShownGreen = false; cluster = ""; isFounder =
+      false; announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection =
+      false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
   node.lossAccepted → restarting
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}], removes:
       []}
@@ -196,37 +198,40 @@ given('a board whose store was damaged', `
 given('a restarted node', `
   starts in holding.unsettled
     says startup.changed {status: verified}
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier =
-      false; isHeld = false; isConfirmed = true; applied = {index: 0, term: 0}; target = null;
-      lampOrder = none; silentRequests = 0
+    status = null; storeStatus = verified; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = false; logHasIntersection = false;
+      isConfirmed = true; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
   membership.settled → holding.syncing; logWait of holding.syncing in 10000 ms
-  detector.beat → stays; hasSupplier = true; target = {term: 1, index: 1}
-  replica.restored → stays; isHeld = true
+  detector.beat → stays; isLogFromPeer = true; target = {term: 1, index: 1}
+  replica.restored → stays; logHasIntersection = true
 `);
 
 given('the only node of its district', `
   starts in holding.unsettled
     says startup.changed {status: unverified}
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier =
-      false; isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null;
-      lampOrder = none; silentRequests = 0
+    status = null; storeStatus = unverified; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = false; logHasIntersection = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
 `);
 
 given('a node at a shared intersection', `
   starts in holding.unsettled
     says startup.changed {status: emptyStore}
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
-      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder =
-      none; silentRequests = 0
+    status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
   membership.settled → released.unchecked.alone; says orders.checked {isCurrent: false}
 `);
 
 given('a node without lamps', `
   starts in idle
-    cluster = ""; isFounder = false; announced = []; sighted = []; answers = []; hasSupplier = true;
-      isHeld = false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder =
-      none; silentRequests = 0
-  lamps.shown → stays; says startup.changed {status: unverified}; status = unverified
+    status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0
 `);
 
 given('an empty board; election.elected, leader b', `
@@ -254,11 +259,11 @@ given('an empty board; membership.settled', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isHeld = true; isConfirmed = true
+  replica.restored → stays; logHasIntersection = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; lampOrder = lasting
-  lamps.shown → stays; says startup.changed {status: unverified}; status = unverified
+  lamps.shown → stays; says startup.changed {status: unverified}; hasShownGreen = true
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
     hasUnverifiedOrder = true
@@ -297,13 +302,12 @@ given('an empty board; detector.beat', `
 given('an empty board; replica.committed', `
   in holding.unsettled
   replica.committed → stays
-  replica.restored → stays; isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+  replica.restored → stays
+    logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
 given('an empty board; wire.keyRejected', `
   in restarting
-  lamps.shown → stays
-  wire.keyRejected → stays
   storage.written → stays
   storage.written, ticket 2 → stays; says description.outdated
 `);
@@ -328,10 +332,10 @@ given('a restarted node; membership.settled', `
     answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
   startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
   startup.answer, no digest, node c, no orders → stays
-  detector.beat → stays; hasSupplier = true; target = {term: 1, index: 1}
+  detector.beat → stays; isLogFromPeer = true; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isHeld = true
+  replica.restored → stays; logHasIntersection = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own
   orders.changed → released.checked
@@ -353,7 +357,7 @@ given('a restarted node; membership.settled', `
 
 given('a restarted node; replica.committed', `
   in holding.unsettled
-  replica.restored → stays; isHeld = true; applied.index = 0; applied.term = 0
+  replica.restored → stays; logHasIntersection = true; applied.index = 0; applied.term = 0
 `);
 
 given('the only node of its district; membership.settled', `
@@ -378,17 +382,16 @@ given('a node at a shared intersection; membership.settled', `
   replica.committed → stays; applied.index = 1; applied.term = 1
   replica.restored → released.checked
     says startup.changed {status: verified}
-    status = verified; isHeld = true; isConfirmed = true
+    logHasIntersection = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; lampOrder = lasting
-  lamps.shown → stays; says startup.changed {status: unverified}; status = unverified
+  lamps.shown → stays; says startup.changed {status: unverified}; hasShownGreen = true
   wire.keyRejected → restarting
     says startup.changed {status: lockedOut}
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}], removes:
       []}
     says lamps.show {notAfterMs: 5000, timelines: {}, flash: {lamps: red, untilMs: 5000}}
-    status = lockedOut
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
     says lamps.show {notAfterMs: 5000, timelines: {}, flash: {lamps: red, untilMs: 5000}}
@@ -403,11 +406,6 @@ given('a node at a shared intersection; membership.settled', `
 given('a node without lamps; orders.changed', `
   in idle
   orders.changed → stays
-`);
-
-given('a node without lamps; verifier.changed', `
-  in idle
-  verifier.changed → stays; says startup.changed {status: unverifiedOrder}
 `);
 
 given('an empty board; membership.settled; membership.announce', `
@@ -425,11 +423,11 @@ given('an empty board; membership.settled; membership.announce', `
   detector.beat → stays; target = {term: 1, index: 1}
   detector.beat, leader c → stays
   replica.committed → stays; applied.index = 1; applied.term = 1
-  replica.restored → stays; isHeld = true; isConfirmed = true
+  replica.restored → stays; logHasIntersection = true; isConfirmed = true
   genesis.formed → stays; cluster = g
   genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
   orders.changed → stays; lampOrder = lasting
-  lamps.shown → stays; says startup.changed {status: unverified}; status = unverified
+  lamps.shown → stays; says startup.changed {status: unverified}; hasShownGreen = true
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
     hasUnverifiedOrder = true
@@ -458,11 +456,11 @@ given('an empty board; membership.settled; membership.announce, group', `
   replica.committed → stays; applied.index = 1; applied.term = 1
   replica.restored → released.checked
     says startup.changed {status: verified}
-    status = verified; isHeld = true; isConfirmed = true
+    logHasIntersection = true; isConfirmed = true
   genesis.formed → stays
   genesis.formed, group own, voters a b c → stays
   orders.changed → stays; lampOrder = lasting
-  lamps.shown → stays; says startup.changed {status: unverified}; status = unverified
+  lamps.shown → stays; says startup.changed {status: unverified}; hasShownGreen = true
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
     says lamps.show {notAfterMs: 5000, timelines: {}, flash: {lamps: red, untilMs: 5000}}
@@ -479,14 +477,13 @@ given('an empty board; membership.settled; replica.restored', `
   membership.announce, group → released.checked
     says orders.checked {isCurrent: false}
     says startup.changed {status: verified}
-    status = verified; announced = [a]
+    announced = [a]
     no districtWait of holding.listening
-  replica.committed → stays; isHeld = false; applied.index = 1; applied.term = 1
+  replica.committed → stays; logHasIntersection = false; applied.index = 1; applied.term = 1
   replica.restored → stays
   wait → released.checked
     says orders.checked {isCurrent: false}
     says startup.changed {status: verified}
-    status = verified
     no districtWait of holding.listening
 `);
 
@@ -535,7 +532,7 @@ given('a restarted node; membership.settled; replica.committed', `
     no logWait of holding.syncing
   detector.beat → released.checked
     says orders.checked {isCurrent: true}
-    hasSupplier = true; target = {term: 1, index: 1}
+    isLogFromPeer = true; target = {term: 1, index: 1}
     no logWait of holding.syncing
 `);
 
@@ -543,6 +540,7 @@ given('a restarted node; membership.settled; orders.changed', `
   in released.checked
   replica.committed → stays
   replica.restored → stays
+  lamps.shown → stays
   wire.keyRejected → stays
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
@@ -550,6 +548,14 @@ given('a restarted node; membership.settled; orders.changed', `
   verifier.changed, hasUnverifiedOrder false → stays
     says startup.changed {status: verified}
     hasUnverifiedOrder = false
+`);
+
+given('a restarted node; membership.settled; wait', `
+  in released.checked
+  verifier.changed → stays
+    says startup.changed {status: unverifiedOrder}
+    says lamps.show {notAfterMs: 15000, timelines: {}, flash: {lamps: red, untilMs: 15000}}
+    hasUnverifiedOrder = true
 `);
 
 given('the only node of its district; membership.settled; wait', `
@@ -572,7 +578,7 @@ given('a node at a shared intersection; membership.settled; membership.announce'
 given('a node at a shared intersection; membership.settled; startup.answer', `
   in released.unchecked.alone
   startup.answer → stays
-  replica.restored → stays; isHeld = true; isConfirmed = true
+  replica.restored → stays; logHasIntersection = true; isConfirmed = true
 `);
 
 given('a node at a shared intersection; membership.settled; replica.committed', `
@@ -580,7 +586,7 @@ given('a node at a shared intersection; membership.settled; replica.committed', 
   replica.committed → stays
   replica.restored → released.checked
     says startup.changed {status: verified}
-    status = verified; isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+    logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
 given('a node at a shared intersection; membership.settled; genesis.formed', `
@@ -594,7 +600,9 @@ given('a node at a shared intersection; membership.settled; orders.changed', `
     says startup.changed {status: lockedOut}
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}], removes:
       []}
-    status = lockedOut
+  verifier.changed → stays
+    says startup.changed {status: unverifiedOrder}
+    hasUnverifiedOrder = true
 `);
 
 given('an empty board; membership.settled; membership.announce; wait', `
@@ -614,7 +622,7 @@ given('an empty board; membership.settled; membership.announce, group; replica.c
   in released.founding
   replica.restored → released.checked
     says startup.changed {status: verified}
-    status = verified; isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+    logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
 given('an empty board; membership.settled; membership.announce, group; lamps.shown', `
@@ -630,9 +638,14 @@ given('an empty board; membership.settled; membership.announce, group; verifier.
     says lamps.show {notAfterMs: 5000, timelines: {}, flash: {lamps: red, untilMs: 5000}}
 `);
 
+given('an empty board; membership.settled; membership.announce, group; verifier.changed, hasUnverifiedOrder false', `
+  in released.founding
+  verifier.changed, hasUnverifiedOrder false → stays; says startup.changed {status: emptyStore}
+`);
+
 given('an empty board; membership.settled; startup.answer; membership.announce, group', `
   in released.founding
-  replica.restored → stays; isHeld = true; isConfirmed = true
+  replica.restored → stays; logHasIntersection = true; isConfirmed = true
 `);
 
 given('an empty board; membership.settled; membership.announce; detector.beat', `
@@ -642,7 +655,7 @@ given('an empty board; membership.settled; membership.announce; detector.beat', 
 
 given('a restarted node; membership.settled; startup.answer; orders.changed', `
   in released.unchecked.alone
-  replica.restored → stays; isHeld = true
+  replica.restored → stays; logHasIntersection = true
   lamps.shown → stays
   wire.keyRejected → stays
 `);
@@ -670,7 +683,7 @@ given('the only node of its district; membership.settled; replica.committed; wai
     no logWait of holding.syncing
   detector.beat → released.unchecked.alone
     says orders.checked {isCurrent: true}
-    hasSupplier = true; target = {term: 1, index: 1}
+    isLogFromPeer = true; target = {term: 1, index: 1}
     no logWait of holding.syncing
 `);
 
@@ -679,13 +692,24 @@ given('the only node of its district; membership.settled; replica.restored; wait
   orders.changed → released.checked
     says orders.checked {isCurrent: false}
     says startup.changed {status: verified}
-    status = verified; lampOrder = lasting
+    lampOrder = lasting
     no logWait of holding.syncing
   wait → released.checked
     says orders.checked {isCurrent: false}
     says startup.changed {status: verified}
-    status = verified
     no logWait of holding.syncing
+`);
+
+given('a node at a shared intersection; membership.settled; replica.restored; verifier.changed', `
+  in released.checked
+  verifier.changed → stays
+    says startup.changed {status: unverifiedOrder}
+    says lamps.show {notAfterMs: 5000, timelines: {}, flash: {lamps: red, untilMs: 5000}}
+`);
+
+given('a node at a shared intersection; membership.settled; replica.restored; verifier.changed, hasUnverifiedOrder false', `
+  in released.checked
+  verifier.changed, hasUnverifiedOrder false → stays; says startup.changed {status: verified}
 `);
 
 given('an empty board; membership.settled; membership.announce; startup.answer; wait', `
@@ -724,18 +748,17 @@ given('a board that must wait; membership.settled; membership.announce; startup.
   wait → released.unchecked.alone
     says startup.changed {status: supplied}
     says orders.checked {isCurrent: false}
-    status = supplied
     no ask of holding.contacted.asking
 `);
 
 given('a restarted node; membership.settled; startup.answer; orders.changed; replica.committed', `
   in released.unchecked.alone
-  replica.restored → stays; isHeld = true; applied.index = 0; applied.term = 0
+  replica.restored → stays; logHasIntersection = true; applied.index = 0; applied.term = 0
 `);
 
 given('a restarted node; membership.settled; startup.answer; orders.changed; replica.restored', `
   in released.unchecked.alone
-  replica.committed → stays; isHeld = false; applied.index = 1; applied.term = 1
+  replica.committed → stays; logHasIntersection = false; applied.index = 1; applied.term = 1
   replica.restored → stays
 `);
 
@@ -748,7 +771,8 @@ given('a restarted node; membership.settled; startup.answer; orders.changed; gen
 
 given('a board that must wait; membership.settled; membership.announce; startup.answer; wait × 2; replica.committed', `
   in released.unchecked.alone
-  replica.restored → stays; isHeld = true; isConfirmed = true; applied.index = 0; applied.term = 0
+  replica.restored → stays
+    logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
 given('a board that must wait; membership.settled; membership.announce; startup.answer; wait × 2; genesis.formed', `

@@ -14,7 +14,7 @@ import { hasUnverifiedOrder } from '../../../actors/verification/unverified-orde
 import { descriptionMachine } from '../../../machines/description/description.ts';
 import { recoverDescription } from '../../../machines/description/description-choice.ts';
 import {
-  type Context as Startup,
+  type StartupSnapshot,
   startupMachine,
   statusOf,
 } from '../../../machines/description/startup.ts';
@@ -174,7 +174,8 @@ const storeLog = (event: BusEvent): Emitted[] => {
 };
 
 const worldOf = ({ local }: NodeView) => local.environment as World;
-const startupOf = (view: NodeView) => view.contextOf('startup') as Startup;
+const startupOf = (view: NodeView) =>
+  ({ value: view.stateOf('startup'), context: view.contextOf('startup') }) as StartupSnapshot;
 const ordersOf = (view: NodeView) => (view.contextOf('orders') as Orders).activeOrders;
 const isWaiting = (view: NodeView) =>
   view.local.isUp && mayHaveLostOrder(statusOf(startupOf(view)));
@@ -201,7 +202,7 @@ const listRequests = (view: NodeView): Emitted[] => {
   }
   const snapshot = snapshotOf(world);
   const { index, state } = snapshot;
-  const { sighted, applied } = startupOf(view);
+  const { sighted, applied } = startupOf(view).context;
   const answer = { node: NODE, digest: digestOf(file), lastTerm: 1, lastIndex: index };
   const fromDistrict = [
     fromLeader({ type: 'detector.beat', leader: LEADER, term: 1, commit: index }),
@@ -316,7 +317,7 @@ export const startupEmpty = startupModel({
   name: 'startup-empty',
   title: 'a cabinet starts with an empty store under a dark order',
   disk: {},
-  counts: { states: 9_300, transitions: 18_671, depth: 13 },
+  counts: { states: 9_323, transitions: 18_678, depth: 13 },
   stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed],
   sometimes: { ...afterLoss, 'the cabinet is locked out': hasStatus('lockedOut') },
 });

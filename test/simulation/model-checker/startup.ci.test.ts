@@ -15,7 +15,7 @@ test.each(Object.values(models))('the rule on lost orders holds if $title', (mod
   expect([...space.reached].sort()).toEqual(Object.keys(model.sometimes).sort());
 });
 
-const STARTUP = 'machines/description/startup.ts';
+const STARTUP = 'machines/description/startup-setup.ts';
 const GREEN = 'may have lost an order may show green';
 
 test.each([
@@ -47,7 +47,8 @@ test.each([
     fault: 'a rejected key stops every cabinet',
     model: 'startupIntact',
     file: STARTUP,
-    replace: "hasEmptyStore: ({ context }) => context.status === 'emptyStore'",
+    replace:
+      "hasEmptyStore: ({ context }) => computeStoreStatus(context, 'holding') === 'emptyStore'",
     by: 'hasEmptyStore: () => true',
     found: 'intact store is stopped',
   },

@@ -105,8 +105,8 @@ test.each([
   {
     fault: 'a connected board does not wait for the log',
     invariant: 'boards are checked',
-    file: 'machines/description/startup.ts',
-    replace: "context.status !== 'verified' && hasContact(context)",
+    file: 'machines/description/startup-setup.ts',
+    replace: "context.storeStatus !== 'verified' && hasContact(context)",
     by: 'false',
   },
   {
