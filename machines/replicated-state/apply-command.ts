@@ -92,20 +92,19 @@ const findIntersection = (state: State, { intersection }: { readonly intersectio
   intersectionsOf(state).find(({ id }) => id === intersection);
 
 interface Evaluation {
-  readonly state: State;
   readonly problems: readonly string[];
   readonly next: State;
 }
 
 /**
- * Caches the result of applying each command to the most recent states. Keys are compared by
- * identity, because commands and states are immutable. The cache avoids repeated work: a leader
- * applies a command that it has just validated, and simulated nodes all apply the same commands to
- * the same states.
+ * Caches the result of applying a command to a state. Keys are compared by identity, because
+ * commands and states are immutable. The cache avoids repeated work: a leader applies a command that
+ * it has just validated, and simulated nodes all apply the same commands to the same states.
+ *
+ * Both keys are weak. A state holds earlier commands in its registers, so an entry that held its
+ * state strongly would keep every earlier state alive.
  */
-const evaluations = new WeakMap<Command, Evaluation[]>();
-/** Maximum number of cached results per command. */
-const EVALUATIONS_MAX = 8;
+const evaluations = new WeakMap<State, WeakMap<Command, Evaluation>>();
 
 const applyAndRecord = (before: State, command: Command): State => {
   const after = applyValidCommand(before, decodeCommand(command));
@@ -113,17 +112,13 @@ const applyAndRecord = (before: State, command: Command): State => {
 };
 
 const evaluate = (state: State, command: Command): Evaluation => {
-  const cached = evaluations.get(command);
-  const hit = cached?.find((one) => one.state === state);
-  if (hit) return hit;
+  const byCommand = evaluations.get(state) ?? new WeakMap<Command, Evaluation>();
+  const cached = byCommand.get(command);
+  if (cached) return cached;
   const problems = findProblems(state, decodeCommand(command));
   const next = problems.length > 0 ? state : applyAndRecord(state, command);
-  const evaluation = { state, problems, next };
-  if (!cached) evaluations.set(command, [evaluation]);
-  else {
-    if (cached.length >= EVALUATIONS_MAX) cached.shift();
-    cached.push(evaluation);
-  }
+  const evaluation = { problems, next };
+  evaluations.set(state, byCommand.set(command, evaluation));
   return evaluation;
 };
 

@@ -62,7 +62,9 @@ export class ObservedJournal {
     }
     if (!Object.hasOwn(facts, event.type) || UNJOURNALED_FACTS.has(event.type)) return;
     const { at: _, ...fact } = withoutState(event);
-    write({ t: wall(), node: by, kind: 'fact', event: fact as JournalFact });
+    // A line is kept for long. With the replica's own command, it would also keep the cached state
+    // that resulted from that command.
+    write({ t: wall(), node: by, kind: 'fact', event: structuredClone(fact) as JournalFact });
     if (fact.type === 'membership.joined') {
       this.#view.add(fact.peer);
       this.#write(fact.peer, { incarnation: fact.peerIncarnation });

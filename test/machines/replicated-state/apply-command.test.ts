@@ -1,4 +1,7 @@
 /** Tests how each command changes the replicated state, and when it is rejected. */
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import {
   apply,
@@ -14,6 +17,7 @@ import {
 } from '../../../protocol/cluster/log-commands.ts';
 import { crossroad } from '../../e2e/crossroads.ts';
 import { admitting, changing, opening, voter, voters } from '../consensus/replica-fixtures.ts';
+import { found, x1 } from '../merge/clusters.ts';
 
 const admit = (index: number, rest: Partial<ReturnType<typeof crossroad>> = {}): Command => ({
   kind: 'district.admit',
@@ -43,6 +47,20 @@ const plan = (...indices: number[]): Command => ({
 describe('the replicated state', () => {
   test('is not changed by the opening of a term', () => {
     expect(stateWith(opening('a'))).toEqual(initialState(voters));
+  });
+
+  test('does not keep its earlier versions in memory', async () => {
+    let state = found('cluster', x1);
+    const versions = Array.from({ length: 100 }, (_, k) => {
+      const kind = k % 2 === 0 ? 'order.give' : 'order.end';
+      state = apply(state, { kind, intersection: x1.id, order: 'fixed', requestId: `${k}` });
+      return new WeakRef(state);
+    });
+    // A weak reference holds its target until the current task ends.
+    await setImmediate();
+    setFlagsFromString('--expose-gc');
+    runInNewContext('gc')();
+    expect(versions.flatMap((version) => version.deref() ?? [])).toEqual([state]);
   });
 
   test('keeps its members sorted, regardless of the order of admission', () => {
