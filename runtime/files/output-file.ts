@@ -17,7 +17,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { changeOwner, findOtherOwner } from '../../cabinet/file-owner.ts';
+import { changeOwner } from '../../cabinet/file-owner.ts';
 import { OperatorError } from './operator-error.ts';
 import { formatWriteError } from './system-errors.ts';
 
@@ -28,8 +28,15 @@ type Contents = string | Uint8Array | (() => Iterable<string>);
 const DESCRIPTOR_PATH = /^\/(dev\/(std|fd\/)|proc\/)/;
 /** The errors for a writable file in a directory that is not, and for a file that is a mount point. */
 const IRREPLACEABLE_CODES = ['EACCES', 'EPERM', 'EROFS', 'EBUSY'];
+/** Until a draft has the earlier file's group and mode, nobody else may open it. */
+const PRIVATE_MODE = 0o600;
+/** The id with which chown(2) leaves the owner or the group as it is. */
+const UNCHANGED = -1;
 
-/** Keeps the mode, the owner and the symbolic links of an earlier file. Throws an `OperatorError`. */
+/**
+ * Keeps the mode and the symbolic links of an earlier file, and its owner and group as far as the
+ * user may set them. Throws an `OperatorError`.
+ */
 export const writeOutputFile = (file: string, contents: Contents): void => {
   try {
     if (!tryReplace(file, contents)) writeAndClose(openSync(file, 'w'), contents);
@@ -48,11 +55,13 @@ const tryReplace = (file: string, contents: Contents): boolean => {
   const draft = join(dirname(target), `.greenwave-${randomUUID()}.draft`);
   let isCreated = false;
   try {
-    const fd = openSync(draft, 'wx');
+    const fd = openSync(draft, 'wx', earlier && PRIVATE_MODE);
     isCreated = true;
     writeAndClose(fd, contents, () => {
       if (!earlier) return;
-      changeOwner(fd, findOtherOwner(target));
+      // A user who may not give the file away may still set its group.
+      changeOwner(fd, { uid: UNCHANGED, gid: earlier.gid });
+      changeOwner(fd, { uid: earlier.uid, gid: UNCHANGED });
       fchmodSync(fd, earlier.mode & 0o777);
     });
     renameSync(draft, target);

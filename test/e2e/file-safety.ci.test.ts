@@ -4,6 +4,7 @@
  */
 import { execFileSync } from 'node:child_process';
 import {
+  chmodSync,
   chownSync,
   mkdirSync,
   readdirSync,
@@ -13,6 +14,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { replaceFile } from '../../cabinet/durable-file.ts';
 import { fileHardware } from '../../cabinet/file-hardware.ts';
@@ -21,6 +23,7 @@ import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { runDiskJob } from '../../runtime/io/disk-job.ts';
 import { createKeyFile } from '../../runtime/keys/key-file.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
+import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 
 const KILOBYTES = 256;
@@ -76,12 +79,40 @@ test('plain bulb files that cannot be written leave no directory behind', () => 
   expect(listFiles()).toEqual(['filler']);
 });
 
-test('an output file that root replaces keeps its owner and its mode', () => {
-  writeFileSync(at('old'), 'earlier', { mode: 0o600 });
-  chownSync(at('old'), OWNER + 1, OWNER);
-  writeOutputFile(at('old'), 'later');
-  expect(statSync(at('old'))).toMatchObject({ uid: OWNER + 1, mode: 0o100600, size: 5 });
-});
+const [OTHER, SERVICES] = [OWNER + 1, OWNER + 2];
+
+test.for([
+  { user: 0, groups: [], before: [OTHER, OWNER, 0o600], after: [OTHER, OWNER, 0o600] },
+  { user: 0, groups: [], before: [0, SERVICES, 0o640], after: [0, SERVICES, 0o640] },
+  {
+    user: OWNER,
+    groups: [SERVICES],
+    before: [OWNER, SERVICES, 0o640],
+    after: [OWNER, SERVICES, 0o640],
+  },
+  {
+    user: OWNER,
+    groups: [SERVICES],
+    before: [OTHER, SERVICES, 0o660],
+    after: [OWNER, SERVICES, 0o660],
+  },
+  { user: OWNER, groups: [], before: [OWNER, SERVICES, 0o644], after: [OWNER, OWNER, 0o644] },
+] as const)(
+  'when user $user in $groups replaces an output file, its owner, group and mode $before become $after',
+  ({ user, groups, before: [uid, gid, mode], after }) => {
+    writeFileSync(at('old'), 'earlier');
+    chownSync(at('old'), uid, gid);
+    chmodSync(at('old'), mode);
+    chmodSync(sandbox.folder, 0o755);
+    const module = pathToFileURL(join(ROOT, 'dist/runtime/files/output-file.js'));
+    const script = `const { writeOutputFile } = await import('${module}');
+      process.setgroups([${groups}]); process.setgid(${user}); process.setuid(${user});
+      writeOutputFile(process.argv[1], 'later');`;
+    execFileSync(process.execPath, ['--input-type=module', '-e', script, at('old')]);
+    const found = statSync(at('old'));
+    expect([found.uid, found.gid, found.mode & 0o777, found.size]).toEqual([...after, 5]);
+  },
+);
 
 test('a migration’s dry run on a full disk leaves no key, and succeeds once there is room', async () => {
   await start('key', 'town.key').ended();
