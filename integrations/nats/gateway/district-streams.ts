@@ -4,19 +4,24 @@
  * exists with another configuration.
  */
 import { JetStreamApiError, type JetStreamManager, type StreamConfig } from '@nats-io/jetstream';
+import type { NatsConnection } from '@nats-io/transport-node';
 import { computeLimits, fetchStreamInfo } from '../client/streams.ts';
 import { streamsOf, subjectsOf, toSubjectToken } from '../subjects.ts';
+import { leaveSequenceGap } from './sequence-gap.ts';
 
 interface StreamOptions {
+  readonly connection: NatsConnection;
   readonly district: string;
   readonly retainedBytesMax: number;
+  /** True if the server may have restarted since the streams were last prepared. */
+  readonly isNewServer: boolean;
   readonly onWarning: (text: string) => void;
 }
 
 /** Resolves to true if the event stream had to be created. */
 export const prepareStreams = async (
   manager: JetStreamManager,
-  { district, retainedBytesMax, onWarning }: StreamOptions,
+  { connection, district, retainedBytesMax, isNewServer, onWarning }: StreamOptions,
 ): Promise<boolean> => {
   const names = streamsOf(district);
   const limits = computeLimits(retainedBytesMax);
@@ -39,17 +44,13 @@ export const prepareStreams = async (
     }
     return false;
   };
-  if (await prepare(names.last, { subjects: [summary, map], ...limits.last }))
-    await advanceSequence(manager, names.last);
-  if (await prepare(names.past, { subjects: [events, logs], ...limits.past }))
-    await advanceSequence(manager, names.past);
+  for (const [kind, subjects] of [
+    ['last', [summary, map]],
+    ['past', [events, logs]],
+  ] as const) {
+    const source = { stream: names[kind], subjects: [...subjects] };
+    const isNew = await prepare(source.stream, { subjects: source.subjects, ...limits[kind] });
+    if (isNew || isNewServer) await leaveSequenceGap({ connection, manager, onWarning, ...source });
+  }
   return prepare(names.events, { subjects: [archive], ...limits.events });
 };
-
-/**
- * Starts the sequence numbers of a new stream at the Unix time in milliseconds, by purging up to
- * that number. The hub copies only messages above the last number that it has seen, so it would
- * skip a stream that starts at 1 again after the store was lost.
- */
-const advanceSequence = (manager: JetStreamManager, stream: string) =>
-  manager.streams.purge(stream, { seq: Date.now() });

@@ -3,7 +3,7 @@
  * an event only if its subject is empty, and the server accepts only one of two log chunks that
  * follow the same chunk. A restarted or second gateway therefore creates no duplicates, and needs no
  * local file to track its progress. After any error or reconnection the streams are checked again,
- * because the server may have lost its store.
+ * because the server may have lost its store, or its latest messages (`sequence-gap.ts`).
  *
  * Each event is also written to the stream that holds the logs. The hub copies that stream at once,
  * and control centres of earlier releases read no other.
@@ -53,7 +53,8 @@ export class StreamEngine implements StorageEngine {
   #domain: string | undefined;
   /** The running or successful check of the streams. */
   #preparation: Promise<void> | undefined;
-  #hadStreams = false;
+  /** The id of the server process whose streams were last prepared. */
+  #serverId: string | undefined;
   #lastError: string | undefined;
 
   constructor(options: EngineOptions) {
@@ -73,7 +74,7 @@ export class StreamEngine implements StorageEngine {
     void this.#attempt(async () => {
       if (await this.#fetchLast(this.#streams.events, archived)) return true;
       if (!(await this.#fetchLast(this.#streams.past, subject)))
-        await this.#client.publish(subject, data, { msgID: subject });
+        await this.#publish(subject, data, subject);
       await publishIfAbsent(this.#client, archived, data);
       return true;
     }).then((isStored) => done(isStored ?? false));
@@ -113,9 +114,10 @@ export class StreamEngine implements StorageEngine {
       const message = await next(last?.data);
       if (message === undefined) return false;
       // If two gateways append a log chunk at the same position, both use the same message id, so
-      // the server stores only one chunk.
-      const msgID = `${subject} after ${last?.seq ?? 0}`;
-      await this.#client.publish(subject, encodeJson(message), { msgID });
+      // the server stores only one chunk. The id names the server process, because the hub would
+      // otherwise drop the chunk as a duplicate of one that the server has lost in a power cut.
+      const msgID = `${subject} after ${last?.seq ?? 0} on ${this.#serverId}`;
+      await this.#publish(subject, encodeJson(message), msgID);
       return true;
     });
     return isStored ?? false;
@@ -123,7 +125,7 @@ export class StreamEngine implements StorageEngine {
 
   async #replace(message: Summary | DistrictMap): Promise<void> {
     if (!('term' in message)) {
-      await this.#attempt(() => this.#client.publish(this.#subjects.map, encodeJson(message)));
+      await this.#attempt(() => this.#publish(this.#subjects.map, encodeJson(message)));
       return;
     }
     const { connection } = this.#options;
@@ -137,10 +139,17 @@ export class StreamEngine implements StorageEngine {
     let isSent = false;
     await this.#attempt(() => {
       isSent = true;
-      return this.#client.publish(subject, encode());
+      return this.#publish(subject, encode());
     });
     // The control centre also subscribes to summaries, so it learns of the error without a stream.
     if (!isSent && !connection.isClosed()) connection.publish(subject, encode());
+  }
+
+  /** Writes to a stream that the hub copies, unless the server has restarted during the operation. */
+  async #publish(subject: string, data: Uint8Array, msgID?: string) {
+    if (this.#options.connection.info?.server_id !== this.#serverId)
+      throw new Error('the server has restarted');
+    return this.#client.publish(subject, data, { ...(msgID !== undefined && { msgID }) });
   }
 
   async #fetchLast(stream: string, subject: string) {
@@ -165,13 +174,27 @@ export class StreamEngine implements StorageEngine {
   }
 
   async #prepare(): Promise<void> {
-    const { district, retainedBytesMax, onWarning = () => {}, onStoreLost } = this.#options;
+    const {
+      connection,
+      district,
+      retainedBytesMax,
+      onWarning = () => {},
+      onStoreLost,
+    } = this.#options;
     const manager = await this.#client.jetstreamManager(false);
     // The control centre locates the streams by this server's JetStream domain.
     this.#domain = (await manager.getAccountInfo()).domain;
-    const isNew = await prepareStreams(manager, { district, retainedBytesMax, onWarning });
-    if (isNew && this.#hadStreams) onStoreLost?.();
-    this.#hadStreams = true;
+    const serverId = connection.info?.server_id;
+    const isNewServer = serverId !== this.#serverId;
+    const isNew = await prepareStreams(manager, {
+      connection,
+      district,
+      retainedBytesMax,
+      isNewServer,
+      onWarning,
+    });
+    if (isNew && this.#serverId !== undefined) onStoreLost?.();
+    this.#serverId = serverId;
   }
 
   #reportStatus(errorMessage: string | undefined): void {

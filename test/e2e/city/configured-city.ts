@@ -3,7 +3,7 @@
  * writes. Only the store directories and the leaf's client port are substituted, because both
  * servers share this host.
  */
-import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { jetstream } from '@nats-io/jetstream';
@@ -107,14 +107,21 @@ export class ConfiguredCity {
 
   /** Copies a server's store, and returns a function that restarts the server with that copy. */
   async backUp(host: Host): Promise<() => Promise<void>> {
-    const store = join(this.folder, `store-${host}`);
     await this.stop(host);
-    cpSync(store, `${store}.backup`, { recursive: true });
+    const restore = this.copyStore(host);
     await this.start(host);
+    return restore;
+  }
+
+  /** The same for a server that keeps running: the copy is what a power cut could leave. */
+  copyStore(host: Host): () => Promise<void> {
+    const store = join(this.folder, `store-${host}`);
+    const copy = mkdtempSync(`${store}-`);
+    cpSync(store, copy, { recursive: true });
     return async () => {
       await this.stop(host);
       rmSync(store, { recursive: true });
-      cpSync(`${store}.backup`, store, { recursive: true });
+      cpSync(copy, store, { recursive: true });
       await this.start(host);
     };
   }
