@@ -8,6 +8,7 @@
  *     start[turn] ≥ start[crossing] + leadingInterval[crossing]
  *     end[turn]   ≥ end[oncoming]            for a permissive turn (no yellow trap)
  *     end[turn]   ≤ end[through] + amber     for a permissive turn without a flashing yellow arrow
+ *     start[arrow] ≥ start[parent], end[arrow] ≤ end[parent]   for the overlaps of a plan
  *
  * Every group starts as early as these rules allow, except as `holdWalks` states. Every group then
  * ends as late as it can without delaying a start. That is why a pedestrian clearance runs during
@@ -16,6 +17,7 @@
  * A change may begin before the previous one is complete, as the changes of two rings do.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import type { Overlap } from '../../protocol/district/overlaps.ts';
 import { hasPair, statedIntergreenS } from '../../protocol/district/signal-rules.ts';
 import {
   type EndingOptions,
@@ -43,6 +45,8 @@ export interface TransitionOptions extends EndingOptions {
   readonly startMs?: number;
   /** Time that is added to every minimum green, to allow for late timers. */
   readonly marginMs?: number;
+  /** Overlaps whose arrow is on only while a parent is green, or between two parents. */
+  readonly arrows?: readonly Overlap[];
 }
 
 export interface Transition {
@@ -85,6 +89,7 @@ export const transition = (
   const lastStartMs = Math.max(options.atMs, options.startMs ?? options.atMs, ...starts.values());
   if (options.startMs === undefined) holdWalks(change, starts);
   holdTurns(change, starts);
+  holdArrows(change, starts);
   const ends = computeLatestEnds(change, { earliestEnds, starts, lastStartMs });
   const outlasting = findOutlastingTurns(change, ends, starts);
   if (outlasting.length > 0) {
@@ -164,7 +169,10 @@ interface EndOrder {
   readonly slackMs: number;
 }
 
-/** A permissive turn ends after its oncoming green, and before its through signal turns red. */
+/**
+ * A permissive turn ends after its oncoming green, and before its through signal turns red. An
+ * overlap's arrow ends no later than its parent.
+ */
 const findEndOrders = (change: Change): EndOrder[] => [
   ...findEndingTurns(change).map(([second, first]) => ({ first, second, slackMs: 0 })),
   ...guardedCircularOf(change.table, change)
@@ -175,7 +183,15 @@ const findEndOrders = (change: Change): EndOrder[] => [
     .map(([first, second]) => {
       return { first, second, slackMs: change.table.groups.get(second)?.amberMs ?? 0 };
     }),
+  ...(change.arrows ?? []).flatMap(({ id: first, parents }) =>
+    parents
+      .filter((second) => isEndingProtected(change, first) && isEndingProtected(change, second))
+      .map((second) => ({ first, second, slackMs: 0 })),
+  ),
 ];
+
+const isEndingProtected = ({ ending, times }: Change, id: string): boolean =>
+  ending.has(id) && openGreenOf(times, id)?.lamp === 'green';
 
 const isEndingPermissive = ({ ending, times }: Change, id: string): boolean =>
   ending.has(id) && openGreenOf(times, id)?.lamp === 'greenPermissive';
@@ -326,6 +342,16 @@ const holdTurns = ({ table, times, wanted, atMs }: Change, starts: Instants): vo
     // The turn's red-amber must not come first, because only the through start could be cancelled.
     const [turnMs = 0, ownMs = 0] = [turn, through].map((id) => table.groups.get(id)?.redAmberMs);
     raise(starts, turn, throughMs + Math.max(0, turnMs - ownMs));
+  }
+};
+
+/** Holds each starting arrow of an overlap until one of its parents is green. */
+const holdArrows = ({ arrows = [], times, wanted }: Change, starts: Instants): void => {
+  for (const { id, parents } of arrows) {
+    const startsMs = parents
+      .filter((parent) => lampIn(wanted, parent) === 'green')
+      .flatMap((parent) => starts.get(parent) ?? openGreenOf(times, parent)?.fromMs ?? []);
+    if (startsMs.length > 0) raise(starts, id, Math.min(...startsMs));
   }
 };
 

@@ -15,7 +15,13 @@ import { createGreenTimes, hasGreenAfter, lastGreenOf } from '../intersection-mo
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { hasVehicleGreen, scheduleWalkEnds, withoutGroups } from '../intersection-model/walks.ts';
 import { hasActuation } from './actuation.ts';
-import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
+import {
+  areCompatible,
+  type Cycle,
+  nextForceOffMs,
+  type PlannedGroup,
+  planWindowsOf,
+} from './plan-windows.ts';
 import { activePriority } from './preemption-calls.ts';
 import { type ControllerState, findPlan, followsPlan } from './splits.ts';
 import {
@@ -79,11 +85,19 @@ const demandOf = (
   const transitId = activePriority(state.calls, atMs)?.group;
   const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
   if (transit) detected.add(transit.timing.id);
+  // An overlap's recall calls no parent if one of them is served in every cycle anyway.
+  const recalled = cycle.phases.filter(
+    ({ isCoordinated, timing }) => isCoordinated || timing.group.recall !== undefined,
+  );
+  const isRecalled = (planned: PlannedGroup) =>
+    planned.timing.group.recall !== undefined &&
+    !recalled.some(({ overlaps }) => overlaps.includes(planned));
   return {
-    isCalled: ({ timing: { id, group, isCrossing } }) =>
-      group.onCall
-        ? walks.includes(id)
-        : isCrossing || !expected || group.recall !== undefined || detected.has(id),
+    isCalled: (planned) => {
+      const { id, group, isCrossing } = planned.timing;
+      if (group.onCall) return walks.includes(id);
+      return isCrossing || !expected || isRecalled(planned) || detected.has(id);
+    },
     // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
     isExtended: ({ timing: { group } }) =>
       !expected || group.recall === 'maximum' || hasActuation(expected, group),
@@ -165,7 +179,8 @@ export const advance = (
   let [green, reviewMs] = [from, atMs];
   for (let k = 0; k < CHOICES_MAX && reviewMs <= untilOf(green); k += 1) {
     const choice = choose(state, cycle, green, reviewMs);
-    const next = applyChoice(state, green, choice, { atMs, reviewMs, untilMs: untilOf(green) });
+    const untilMs = untilOf(green);
+    const next = applyChoice(state, green, choice, { cycle, atMs, reviewMs, untilMs });
     if (next) green = withWalkEnds(state, cycle, next, reviewMs);
     const heldUntilMs = (next ? choose(state, cycle, green, reviewMs) : choice).reviewMs;
     reviewMs = Math.min(heldUntilMs, nextForceOffMs(cycle, reviewMs));
@@ -173,12 +188,22 @@ export const advance = (
   return { green, reviewMs };
 };
 
+interface ChoiceOptions {
+  readonly cycle: Cycle;
+  /** No lamp changes before this time. */
+  readonly atMs: number;
+  /** The time for which the choice was made. */
+  readonly reviewMs: number;
+  /** The time of the next decision. */
+  readonly untilMs: number;
+}
+
 /** Returns the green that a choice leads to, or null if nothing has to change yet. */
 const applyChoice = (
   state: ControllerState,
   green: StartedGreen,
   choice: WindowChoice,
-  { atMs, reviewMs, untilMs }: { atMs: number; reviewMs: number; untilMs: number },
+  { cycle, atMs, reviewMs, untilMs }: ChoiceOptions,
 ): StartedGreen | null => {
   const { served: calls, startMs } = choice;
   const stage = wantedStageOf(state, green, choice);
@@ -189,6 +214,7 @@ const applyChoice = (
       atMs: ms,
       calls,
       keepsFiledTraps: true,
+      arrows: cycle.arrows,
       ...(startMs !== undefined && { startMs }),
     }).next;
   // Under sensor control, a green that has gapped out may still wait for a pedestrian clearance.

@@ -4,7 +4,9 @@
  * of the intersection's cycle.
  */
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import { findOverlaps, type Overlap, withPlannedArrows } from '../../protocol/district/overlaps.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
+import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { lampIn } from '../intersection-model/green-times.ts';
 import { changeDurationMs } from '../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
@@ -41,11 +43,25 @@ export interface PlannedGroup {
   readonly hasFixedForceOff: boolean;
 }
 
+/** A signal group that is timed for itself, and for the overlaps whose parent it is. */
+export interface PlannedPhase extends PlannedGroup {
+  readonly overlaps: readonly PlannedGroup[];
+  /**
+   * The groups for whose waiting limit the phase is served. A turn that the plan also permits needs
+   * no arrow for that, but the phases beside its permissive green.
+   */
+  readonly dependants: readonly PlannedGroup[];
+}
+
 export interface PlanWindows {
   readonly cycleMs: number;
   readonly groups: readonly PlannedGroup[];
-  /** The plan's stages first, then all others. */
+  /** The groups, without the overlaps. */
+  readonly phases: readonly PlannedPhase[];
+  /** The plan's stages first, then all others, with only those arrows that the plan would show. */
   readonly stages: readonly Stage[];
+  /** The overlaps that have an arrow. */
+  readonly arrows: readonly Overlap[];
   /** The time at which each stage change begins. */
   readonly forceOffsMs: readonly number[];
 }
@@ -102,9 +118,11 @@ const buildPlanWindows = (intersection: Intersection, plan: IntersectionPlan): P
   const slots = buildSlots(intersection, plan);
   const cycleMs = slots.at(-1)?.untilMs ?? 0;
   const { stages: configured, adaptiveStages = [] } = intersection;
-  const stages = [
-    ...new Set([...slots.map(({ stage }) => stage), ...configured, ...adaptiveStages]),
-  ];
+  const planned = slots.map(({ stage }) => stage);
+  const overlaps = findOverlaps(intersection, planned);
+  const stages = [...new Set([...planned, ...configured, ...adaptiveStages])]
+    .map((stage) => withPlannedArrows(stage, overlaps))
+    .filter((stage) => greenGroupsOf(stage).length > 0);
   const served = [...timingTableOf(intersection).groups.values()].map((timing) => {
     const isProtected = slots.some(({ stage }) => lampIn(stage, timing.id) === 'green');
     const serves = (stage: Stage) =>
@@ -154,12 +172,45 @@ const buildPlanWindows = (intersection: Intersection, plan: IntersectionPlan): P
       hasFixedForceOff: plan.fixedForceOffs?.includes(id) ?? !plan.coordinated,
     };
   });
+  const scheduled = groups.filter(({ windows }) => windows.length > 0);
   return {
     cycleMs,
     stages,
-    groups: groups.filter(({ windows }) => windows.length > 0),
+    arrows: overlaps.filter(({ hasArrow }) => hasArrow),
+    groups: scheduled,
+    phases: listPhases(scheduled, overlaps, planned),
     forceOffsMs: slots.map(({ forceOffMs }) => forceOffMs),
   };
+};
+
+/** Returns the groups that are not overlaps. The parents of a coordinated overlap are coordinated. */
+const listPhases = (
+  groups: readonly PlannedGroup[],
+  overlaps: readonly Overlap[],
+  planned: readonly Stage[],
+): PlannedPhase[] => {
+  const parentsOf = ({ timing }: PlannedGroup) =>
+    overlaps.find(({ id }) => id === timing.id)?.parents;
+  const phases = groups.filter((group) => !parentsOf(group));
+  const findPermittingPhases = ({ timing, isProtected }: PlannedGroup) => {
+    const stages = planned.filter(
+      ({ permissive }) => isProtected && permissive?.includes(timing.id),
+    );
+    const isBeside = (phase: PlannedGroup) => stages.every((stage) => phase.stages.has(stage));
+    return stages.length > 0
+      ? phases.filter((one) => !one.timing.isCrossing && one.isProtected && isBeside(one))
+      : [];
+  };
+  return phases.map((phase) => {
+    const own = groups.filter((other) => parentsOf(other)?.includes(phase.timing.id));
+    const timed = [phase, ...own];
+    const dependants = groups.filter((group) => {
+      const permitting = findPermittingPhases(group);
+      return permitting.length > 0 ? permitting.includes(phase) : timed.includes(group);
+    });
+    const isCoordinated = timed.some((one) => one.isCoordinated);
+    return { ...phase, isCoordinated, overlaps: own, dependants };
+  });
 };
 
 /** A plan's windows on the node's clock. */
@@ -181,7 +232,7 @@ const shiftWindow = (window: Window, ms: number): Window => ({
 export const nextWindow = (
   { cycleMs, originMs }: Cycle,
   { windows }: PlannedGroup,
-  edge: 'opensMs' | 'forceOffMs' | 'untilMs',
+  edge: 'opensMs' | 'forceOffMs' | 'greenUntilMs' | 'untilMs',
   afterMs: number,
 ): Window =>
   windows

@@ -7,6 +7,9 @@
  * - Windows are served in the order of the plan. A group may start early if everything that
  *   conflicts with it and comes before it has ended or was skipped. Groups that do not conflict
  *   advance independently, as rings do, if a stage for the combination exists.
+ * - An overlap has no turn of its own. Its vehicles call and extend its parents.
+ * - A green that runs out of turn, only because its stage contains it, counts as a late green of its
+ *   previous window. It neither advances the cycle nor makes a stage preferable.
  *
  * The choice depends only on the time, the calls and each group's last green. After a preemption, a
  * long crossing or a change of plan, the windows that no longer fit are skipped, and the coordinated
@@ -28,6 +31,7 @@ import {
   lastOpenedWindow,
   nextWindow,
   type PlannedGroup,
+  type PlannedPhase,
   type Window,
 } from './plan-windows.ts';
 
@@ -58,7 +62,7 @@ export interface Situation {
 
 /** A signal group and the window in which it is served. */
 interface Turn {
-  readonly group: PlannedGroup;
+  readonly group: PlannedPhase;
   readonly window: Window;
 }
 
@@ -82,9 +86,9 @@ export interface WindowChoice {
 
 export const chooseWindowStage = (situation: Situation): WindowChoice => {
   const { cycle, atMs } = situation;
-  const lit = cycle.groups.flatMap((group) => findLitTurn(situation, group) ?? []);
+  const lit = listLitTurns(situation);
   const holding = lit.filter(({ holdsUntilMs }) => holdsUntilMs > atMs);
-  const waiting = cycle.groups
+  const waiting = cycle.phases
     .filter((group) => !holding.some((turn) => turn.group === group))
     .flatMap((group) => findWaitingTurn(situation, group, lit) ?? [])
     .sort((a, b) => a.window.fromMs - b.window.fromMs);
@@ -112,7 +116,9 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
     else blocked.push(group);
   }
   for (const { group } of avoided) narrow((stage) => !group.stages.has(stage));
-  const stage = preferStage(situation, candidates);
+  for (const overlap of served.flatMap(({ group }) => group.overlaps))
+    narrow((stage) => overlap.stages.has(stage));
+  const stage = preferStage(situation, candidates, served);
   const plannedMs = [
     ...lit.flatMap(({ group, followedAtMs }) =>
       group.stages.has(stage) ? [] : (followedAtMs ?? []),
@@ -132,20 +138,45 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
 };
 
 /**
- * Prefers the current stage, and otherwise the stage whose vehicle groups have the longest windows.
- * A through movement without a call therefore runs beside a called one (dual entry).
+ * Prefers the current stage, and otherwise the stage whose phases have the longest windows beside
+ * the served ones. A through movement without a call therefore runs beside a called one (dual entry).
  */
-const preferStage = ({ cycle, stage: id }: Situation, candidates: readonly Stage[]): Stage => {
+const preferStage = (
+  situation: Situation,
+  candidates: readonly Stage[],
+  served: readonly Turn[],
+): Stage => {
+  const { cycle, stage: id } = situation;
+  const current = candidates.find((stage) => stage.id === id);
+  if (current) return current;
+  const turns = cycle.phases
+    .filter(({ timing }) => !timing.isCrossing)
+    .map((group) => {
+      const endMs = estimateStartMs(situation, group) + group.timing.minGreenMs - TOLERANCE_MS;
+      return { group, window: nextWindow(cycle, group, 'greenUntilMs', endMs) };
+    })
+    .filter((turn) =>
+      served.every(
+        (other) => !isBeyondBarrier(cycle, turn, other) && !isBeyondBarrier(cycle, other, turn),
+      ),
+    );
   const weigh = (stage: Stage) =>
-    cycle.groups
-      .filter(({ stages, timing }) => stages.has(stage) && !timing.isCrossing)
-      .flatMap(({ windows }) => windows)
-      .reduce((sum, { fromMs, untilMs }) => sum + untilMs - fromMs, 0);
-  return (
-    candidates.find((stage) => stage.id === id) ??
-    candidates.reduce((best, stage) => (weigh(stage) > weigh(best) ? stage : best))
-  );
+    turns
+      .filter(({ group }) => group.stages.has(stage))
+      .reduce((sum, { window }) => sum + window.untilMs - window.fromMs, 0);
+  return candidates.reduce((best, stage) => (weigh(stage) > weigh(best) ? stage : best));
 };
+
+/** True if the plan serves a group that conflicts with both after `earlier` and before `later`. */
+const isBeyondBarrier = (cycle: Cycle, later: Turn, earlier: Turn): boolean =>
+  earlier.window.untilMs < later.window.fromMs &&
+  cycle.phases.some(
+    (other) =>
+      nextWindow(cycle, other, 'untilMs', earlier.window.untilMs + 1).untilMs <=
+        later.window.fromMs + 1 &&
+      !areCompatible(other, earlier.group) &&
+      !areCompatible(other, later.group),
+  );
 
 /** Returns the green with which a signal group is being served, if any. */
 const servingGreenOf = ({ times, atMs }: Situation, group: PlannedGroup): GreenTime | undefined => {
@@ -165,7 +196,7 @@ export const findServedWindow = (
   const window = nextWindow(cycle, group, 'untilMs', startMs + TOLERANCE_MS);
   // A green that started out of turn, for example for a preemption, must not delay a coordinated
   // group that comes first. It counts as a late green of its previous window.
-  const isOutOfTurn = cycle.groups.some((other) => {
+  const isOutOfTurn = cycle.phases.some((other) => {
     if (!other.isCoordinated || areCompatible(group, other)) return false;
     const due = nextWindow(cycle, other, 'forceOffMs', startMs + TOLERANCE_MS);
     return due.untilMs <= window.fromMs + 1 && !hasGreenAfter(times, other.timing.id, due.fromMs);
@@ -173,18 +204,33 @@ export const findServedWindow = (
   return isOutOfTurn || opened.untilMs > window.untilMs ? opened : window;
 };
 
-const findLitTurn = (situation: Situation, group: PlannedGroup): LitTurn | undefined => {
-  const green = servingGreenOf(situation, group);
-  if (!green) return undefined;
+/** Returns the phases that are green. One that is a barrier ahead of another runs out of turn. */
+const listLitTurns = (situation: Situation): LitTurn[] => {
+  const { cycle, atMs } = situation;
+  const turns = cycle.phases.flatMap((group) => {
+    const green = servingGreenOf(situation, group);
+    return green
+      ? [{ group, green, window: findServedWindow(situation, group, green.fromMs) }]
+      : [];
+  });
+  const vehicles = turns.filter(({ group }) => !group.timing.isCrossing);
+  return turns.map(({ green, ...turn }) => {
+    const { group } = turn;
+    const isAhead = vehicles.some((other) => isBeyondBarrier(cycle, turn, other));
+    const window = isAhead ? lastOpenedWindow(cycle, group, atMs) : turn.window;
+    return timeLitTurn(situation, { group, window }, green);
+  });
+};
+
+const timeLitTurn = (situation: Situation, { group, window }: Turn, green: GreenTime): LitTurn => {
   const { isCrossing, minGreenMs, flashingMs } = group.timing;
-  const window = findServedWindow(situation, group, green.fromMs);
   const minimumMs = green.sinceMs + minGreenMs - flashingMs;
   if (isCrossing) {
     const holdsUntilMs = Math.min(green.untilMs ?? minimumMs, window.forceOffMs);
     return { group, window, holdsUntilMs, followedAtMs: undefined };
   }
   const { isCoordinated, hasFixedForceOff } = group;
-  if (!isCoordinated && !situation.demand.isExtended(group))
+  if (!isCoordinated && ![group, ...group.overlaps].some(situation.demand.isExtended))
     return { group, window, holdsUntilMs: minimumMs, followedAtMs: undefined };
   // A floating force-off moves forward with an early start, so unused time goes to the coordinated
   // groups.
@@ -206,7 +252,7 @@ const findLitTurn = (situation: Situation, group: PlannedGroup): LitTurn | undef
 /** Returns the next window in which a signal group can be served, if the group needs it. */
 const findWaitingTurn = (
   situation: Situation,
-  group: PlannedGroup,
+  group: PlannedPhase,
   lit: readonly LitTurn[],
 ): Turn | undefined => {
   const { cycle, demand, times, atMs } = situation;
@@ -222,7 +268,8 @@ const findWaitingTurn = (
   let window = nextWindow(cycle, group, 'untilMs', passedMs);
   const startMs = estimateStartMs(situation, group);
   const following = nextWindow(cycle, group, 'untilMs', window.untilMs + 1);
-  const isUrgent = demand.deadlineMs(group) < following.fromMs;
+  const deadlineMs = Math.min(...group.dependants.map(demand.deadlineMs));
+  const isUrgent = deadlineMs < following.fromMs;
   // A crossing that is longer than its window gets a walk only at the start of the window.
   const latestStartMs = Math.max(window.fromMs, window.greenUntilMs - minGreenMs) + TOLERANCE_MS;
   const hasWalked =
@@ -240,9 +287,9 @@ const findWaitingTurn = (
   const isLate = waitsForWindow && atMs > window.fromMs + TOLERANCE_MS;
   if (!fits || hasWalked || isLate) window = following;
   if (waitsForWindow && window.opensMs > atMs) return undefined;
-  const isDue =
-    demand.deadlineMs(group) < nextWindow(cycle, group, 'untilMs', window.untilMs + 1).fromMs;
-  if (!group.isCoordinated && !demand.isCalled(group) && !isDue) return undefined;
+  const isDue = deadlineMs < nextWindow(cycle, group, 'untilMs', window.untilMs + 1).fromMs;
+  const isCalled = [group, ...group.overlaps].some(demand.isCalled);
+  if (!group.isCoordinated && !isCalled && !isDue) return undefined;
   // A leading turn that has a permissive green waits for the side street (backup prevention).
   const wouldBackUp =
     !servingGreenOf(situation, group) &&
