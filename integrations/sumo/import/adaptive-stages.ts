@@ -4,7 +4,9 @@
  * red for all compatible movements. A stage generated here contains as many compatible signal
  * groups as possible.
  * A group that the program only ever permits stays permissive, because the street may have no arrow
- * for it, unless the user asks for new phasing.
+ * for it, unless the user asks for new phasing. Likewise, an overlap that the program also permits
+ * gets its arrow only beside a parent. Elsewhere it may have to yield to traffic that the network
+ * keeps in other lanes, such as the oncoming left turn.
  * Pedestrian greens are never added to a stage, because they lengthen the transition by the
  * crossing time. A permissive turn is never green beside its own red through signal, because only a
  * flashing yellow arrow could display that.
@@ -14,6 +16,7 @@
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
+import type { Overlap } from '../../../protocol/district/overlaps.ts';
 import { computeApproach } from '../approach-names.ts';
 import type { SumoNetwork } from '../sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
@@ -31,6 +34,12 @@ type GreenGroups = Map<string, boolean>;
  */
 const SAME_STREET_DEGREES = 45;
 
+interface StageOptions {
+  readonly allowsNewPhasing?: boolean;
+  /** The overlaps of the program. */
+  readonly overlaps?: readonly Overlap[];
+}
+
 /**
  * Adds all compatible signal groups to every stage. Then adds new stages until every two
  * non-conflicting signal groups on the same street have a protected green together in some stage.
@@ -40,7 +49,7 @@ export const generateAdaptiveStages = (
   { light, groups, pairs }: GroupedLight,
   stages: readonly Stage[],
   edges: SumoNetwork['edges'],
-  { allowsNewPhasing = false } = {},
+  { allowsNewPhasing = false, overlaps = [] }: StageOptions = {},
 ): Stage[] => {
   const table = conflictsOf(pairs);
   const vehicleGroups = groups
@@ -49,23 +58,30 @@ export const generateAdaptiveStages = (
   const permissiveOnly = new Set(
     groups.filter((group) => hasInternalConflict(light, group)).map(({ id }) => id),
   );
+  const tied = overlaps.filter(
+    ({ hasArrow, permittedBeside }) => !allowsNewPhasing && hasArrow && permittedBeside.length > 0,
+  );
   const protectable = vehicleGroups.filter(
     (id) =>
       !permissiveOnly.has(id) &&
+      tied.every((overlap) => overlap.id !== id) &&
       (allowsNewPhasing || stages.some(({ green }) => green.includes(id))),
   );
   const throughGroups = new Map(
     groups.map((group) => [group.id, findThroughGroups(group, groups)]),
   );
   const fill = (greens: GreenGroups): GreenGroups => {
-    for (const permissive of [false, true]) {
-      for (const id of permissive ? vehicleGroups : protectable) {
-        const fits = [...greens].every(([other, isPermissive]) =>
-          table.allows(id, permissive, other, isPermissive),
-        );
-        if (!greens.has(id) && fits) greens.set(id, permissive);
-      }
+    const add = (id: string, { permissive }: { permissive: boolean }) => {
+      const fits = [...greens].every(([other, isPermissive]) =>
+        table.allows(id, permissive, other, isPermissive),
+      );
+      if (!greens.has(id) && fits) greens.set(id, permissive);
+    };
+    for (const id of protectable) add(id, { permissive: false });
+    for (const { id, parents } of tied) {
+      if (parents.some((parent) => greens.get(parent) === false)) add(id, { permissive: false });
     }
+    for (const id of vehicleGroups) add(id, { permissive: true });
     for (const [id, permissive] of greens) {
       if (permissive && throughGroups.get(id)?.some((other) => !greens.has(other)))
         greens.delete(id);

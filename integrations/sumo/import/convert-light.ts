@@ -3,6 +3,7 @@
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Lane } from '../../../protocol/district/lane.ts';
+import { findOverlaps } from '../../../protocol/district/overlaps.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { checkTimetable } from '../../../protocol/district/timetable.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
@@ -146,7 +147,7 @@ export const convertLight = (
   const lanes = listIncomingLanes(groups, roads);
   const adaptive = keepsProgram
     ? []
-    : listAdaptiveStages({ ...grouped, phases, description: { stages } }, edges, options);
+    : listAdaptiveStages({ ...grouped, phases, description: { groups, stages } }, edges, options);
   const [x, y] = light.position;
   const description = {
     position: [roundToHundredths(x), roundToHundredths(y)] as [number, number],
@@ -203,9 +204,9 @@ export const listAdaptiveStages = (
     light,
     groups,
     phases,
-    description: { stages },
+    description,
   }: Pick<ConvertedLight, 'light' | 'groups' | 'phases'> & {
-    readonly description: Pick<Intersection, 'stages'>;
+    readonly description: Pick<Intersection, 'groups' | 'stages'>;
   },
   edges: SumoNetwork['edges'],
   { dropped = [], ...options }: TimingOverrides & { readonly dropped?: readonly Pair[] },
@@ -214,11 +215,12 @@ export const listAdaptiveStages = (
   // Ignore transition phases here. Otherwise, a permissive green that exists only during a
   // transition could be extended to a whole stage.
   const pairs = computeGroupRelations(light, groups, filterStagePhases(phases));
+  const { stages } = description;
   return generateAdaptiveStages(
     { light, groups, pairs: withoutConflicts(pairs, dropped) },
     stages,
     edges,
-    options,
+    { ...options, overlaps: findOverlaps({ ...pairs, groups: description.groups }, stages) },
   );
 };
 
