@@ -20,7 +20,11 @@ const VEHICLE_TYPES = [
   { id: 'heavy', vClass: 'truck', length: 11.2, ...DRIVER },
 ];
 
-export const formatRouteFile = (routes: readonly Route[], edgesOf: EdgesOf): string => {
+export const formatRouteFile = (
+  routes: readonly Route[],
+  edgesOf: EdgesOf,
+  durationS = HOUR_S,
+): string => {
   const flows = routes.flatMap(({ turns, isHeavy, volumeVph }, k) => {
     const { node, key } = turns[0].column;
     const id = `${node}-${key.toUpperCase()}-${k}`;
@@ -36,7 +40,7 @@ export const formatRouteFile = (routes: readonly Route[], edgesOf: EdgesOf): str
           route: id,
           type: isHeavy ? 'heavy' : 'car',
           begin: 0,
-          end: HOUR_S,
+          end: durationS,
           probability: (volumeVph / parts / HOUR_S).toPrecision(5),
           departLane: 'best',
           departSpeed: 'max',

@@ -73,7 +73,11 @@ const FILES = {
 };
 
 /** Writes a scenario into an existing folder, and returns the paths of its files. */
-export const writeScenario = (folder: string, scenario: CorridorScenario): typeof FILES => {
+export const writeScenario = (
+  folder: string,
+  scenario: CorridorScenario,
+  durationS = HOUR_S,
+): typeof FILES => {
   const write = (name: string, text: string) => {
     const path = join(folder, name);
     writeOutputFile(path, text);
@@ -84,11 +88,11 @@ export const writeScenario = (folder: string, scenario: CorridorScenario): typeo
     'route-files': FILES.routes,
     'additional-files': FILES.programs,
     begin: 0,
-    end: HOUR_S,
+    end: durationS,
   }).map(([name, value]) => formatElement(name, { value }));
   return {
     network: write(FILES.network, scenario.networkText),
-    routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf)),
+    routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
     programs: write(FILES.programs, formatProgramFile(scenario.programs)),
     scenario: write(FILES.scenario, formatDocument('configuration', options)),
   };

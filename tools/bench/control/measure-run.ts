@@ -46,9 +46,15 @@ const measureWithDilemmas = async (): Promise<MeasuredRun> => {
 
 const measureRetimed = async (stored: string): Promise<MeasuredRun> => {
   const { programs } = JSON.parse(await readFile(stored, 'utf8'));
-  const { seed = DRIVE_DEFAULTS.seed, endS } = options;
+  const { seed = DRIVE_DEFAULTS.seed, endS, warmUpS } = options;
   const scenario = { ...(await readScenario(file)), ...(endS !== undefined && { endS }) };
-  return runPlain(scenario, { seed, programs, teleportS: DRIVE_DEFAULTS.teleportAfterS });
+  return runPlain(scenario, {
+    seed,
+    programs,
+    teleportS: DRIVE_DEFAULTS.teleportAfterS,
+    byIntersection: true,
+    measuredFromS: warmUpS && scenario.beginS + warmUpS,
+  });
 };
 
 const measure = async (): Promise<MeasuredRun> => {

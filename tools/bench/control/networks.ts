@@ -18,7 +18,8 @@ export type Network = {
   readonly resco?: { readonly amberS: number; readonly bestDelayS: number };
 } & (
   | {
-      readonly kind: 'corridor';
+      /** A corridor has actuated controllers. A pretimed one has fixed times, and a longer demand. */
+      readonly kind: 'corridor' | 'pretimed corridor';
       /** In their order along the street. */
       readonly signals: readonly number[];
       /** The names of the main street's approaches. */
@@ -30,6 +31,8 @@ export type Network = {
 const TEMPE = 'field/tempe/UTDF.csv';
 const EAST_WEST = ['E', 'W'];
 const TOWN_SEED = 'evaluation 2026-12-28';
+/** The demand period of a pretimed corridor, which gives automatic retiming time to converge. */
+export const PRETIMED_DEMAND_S = 5400;
 
 export const NETWORKS: readonly Network[] = [
   {
@@ -58,6 +61,38 @@ export const NETWORKS: readonly Network[] = [
     kind: 'corridor',
     name: 'tempe-broadway',
     signals: [94, 96, 97],
+    approaches: EAST_WEST,
+    isHeldOut: true,
+  },
+  {
+    kind: 'pretimed corridor',
+    name: 'priest-pretimed',
+    signals: [105, 109, 104],
+    approaches: ['N', 'S'],
+  },
+  {
+    kind: 'pretimed corridor',
+    name: 'elliot-pretimed',
+    signals: [213, 215, 216, 219],
+    approaches: EAST_WEST,
+  },
+  {
+    kind: 'pretimed corridor',
+    name: 'broadway-pretimed',
+    signals: [94, 96, 97],
+    approaches: EAST_WEST,
+  },
+  {
+    kind: 'pretimed corridor',
+    name: 'warner-pretimed',
+    signals: [229, 231, 232],
+    approaches: EAST_WEST,
+    isHeldOut: true,
+  },
+  {
+    kind: 'pretimed corridor',
+    name: 'guadalupe-pretimed',
+    signals: [183, 184, 186],
     approaches: EAST_WEST,
     isHeldOut: true,
   },
@@ -101,10 +136,12 @@ const writeFiles = async (
   const { name } = network;
   const folder = join(work, name);
   await mkdir(folder, { recursive: true });
-  if (network.kind === 'corridor') {
+  if ('signals' in network) {
     const signals = network.signals.map(String);
     const { tables, ids } = await readSynchroInput(join(data, TEMPE), { signals });
-    return writeScenario(folder, await buildScenario(tables, { ids, nema: true })).scenario;
+    const nema = network.kind === 'corridor';
+    const scenario = await buildScenario(tables, { ids, nema });
+    return writeScenario(folder, scenario, nema ? undefined : PRETIMED_DEMAND_S).scenario;
   }
   if (network.kind === 'town') return generateScenario(folder, TOWN_SEED, name, 'joined');
   const source = join(data, 'scenarios', name);

@@ -1,12 +1,13 @@
 /** The tables that `tables.ts` can measure: their networks, the controls to compare, and columns. */
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
-import type { Network } from './networks.ts';
+import { type Network, PRETIMED_DEMAND_S } from './networks.ts';
 import {
   type Columns,
   DELAY_COLUMNS,
   MAIN_STREET_COLUMNS,
   RELAXED_PAIR_COLUMNS,
   RESCO_COLUMNS,
+  RETIMING_COLUMNS,
 } from './table-text.ts';
 
 /** One control. Tables share their stored runs if `name` and `counts` are the same. */
@@ -126,6 +127,20 @@ export const TABLES = {
     },
     columns: RELAXED_PAIR_COLUMNS,
     countSeeds: () => 20,
+  },
+  'automatic-retiming': {
+    includes: isKind('pretimed corridor'),
+    listVariants: () => {
+      const secondHalf = { warmUpS: PRETIMED_DEMAND_S / 2 };
+      const leader = withLoops('leader', { ...secondHalf, control: 'coordinated' });
+      return [
+        withLoops('existing', { ...secondHalf, control: 'filed' }),
+        { name: 'retimed', options: secondHalf, uses: 'retimed programs' },
+        leader,
+        { ...leader, name: 'earlier', uses: 'earlier release' },
+      ];
+    },
+    columns: RETIMING_COLUMNS,
   },
   resco: {
     includes: ({ resco }) => resco !== undefined,

@@ -93,7 +93,7 @@ const stopsFrom =
 /** The side approach with the highest mean delay under this row's control, and that delay. */
 const describeWorstSideApproach: Cell = (row) => {
   const { network, runs } = row;
-  if (network.kind !== 'corridor') return undefined;
+  if (!('approaches' in network)) return undefined;
   const listSideApproaches = ({ intersections }: MeasuredRun) =>
     intersections.flatMap(({ id, approaches }) =>
       approaches
@@ -109,6 +109,20 @@ const describeWorstSideApproach: Cell = (row) => {
   const figure: Figure = (run) =>
     listSideApproaches(run).find(({ name }) => name === worst?.name)?.meanDelayS;
   return worst && `${worst.name}: ${withDifference(figure, 0)(row)}`;
+};
+
+/** The delay per vehicle on all side approaches together. */
+const describeSideStreets: Cell = (row) => {
+  const { network } = row;
+  if (!('approaches' in network)) return undefined;
+  const figure: Figure = ({ intersections }) => {
+    const sides = intersections
+      .flatMap(({ approaches }) => approaches)
+      .filter(({ name }) => !network.approaches.includes(name));
+    const delayS = sides.reduce((sum, one) => sum + one.vehicles * one.meanDelayS, 0);
+    return delayS / sides.reduce((sum, { vehicles }) => sum + vehicles, 0);
+  };
+  return withDifference(figure, 0)(row);
 };
 
 /** Lists the relaxed pairs that have more collisions in all runs than in those of the baseline. */
@@ -153,6 +167,13 @@ export const MAIN_STREET_COLUMNS: Columns = {
   ...COMMON_COLUMNS,
   'Stops from the first signal': stopsFrom(0),
   'Stops from the last signal': stopsFrom(-1),
+  'Worst side approach (s)': describeWorstSideApproach,
+  'Runs that jam': countJams,
+};
+
+export const RETIMING_COLUMNS: Columns = {
+  ...COMMON_COLUMNS,
+  'Side streets (s)': describeSideStreets,
   'Worst side approach (s)': describeWorstSideApproach,
   'Runs that jam': countJams,
 };
