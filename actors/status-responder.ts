@@ -18,6 +18,7 @@ import { AlarmTracker } from './observability/alarm-tracker.ts';
 import { ForecastPublisher } from './observability/forecast-publisher.ts';
 import { IntersectionStatus } from './observability/intersection-status.ts';
 import { computeNodeForecast } from './observability/node-forecast.ts';
+import { readRetimingExclusions } from './retiming-view.ts';
 import { watchRoster } from './roster-alarms.ts';
 import { readQuorumStatus } from './roster-view.ts';
 
@@ -85,6 +86,10 @@ export const createStatusResponder = (
     const orders = replica?.leader === id ? replica.state.orders : undefined;
     return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
   };
+  const getNotRetimed = () => {
+    const notRetimed = readRetimingExclusions(wiring.stateOf);
+    return notRetimed && { notRetimed };
+  };
 
   const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());
   const forecastPublisher = new ForecastPublisher({
@@ -106,7 +111,7 @@ export const createStatusResponder = (
       if (event.alarms) sendAlarms(event.reply, getDetails());
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
-      if (event.alarms) sendAlarms(event, getCommittedOrders());
+      if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getNotRetimed() });
     } else if (event.type === 'node.acknowledge') {
       if (alarms.acknowledge(event.about, event.by, event.alarm)) sendAlarms(event.reply);
     }

@@ -58,6 +58,7 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
       'φ is the failure detector’s suspicion level for a node; peers suspect the node when ' +
         'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
         'that all nodes of a district share. The table is followed by the control modes, the ' +
+        'intersections that the leader does not retime, the ' +
         'times to green, active alarms and active overrides, if there are any.',
     ],
     examples: [

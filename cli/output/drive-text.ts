@@ -5,6 +5,7 @@ import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
 import { formatFallback } from '../../integrations/sumo/drive/fallback-time.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
+import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
 import type { RedClearance } from '../options/options.ts';
@@ -141,6 +142,9 @@ export const formatDriveOutcome = (
     ...outcome.failedSensors.map(formatSimulatedFailure),
     ...formatRequests(outcome),
     ...formatFallback(outcome.fallbackPercent),
+    ...(outcome.notRetimed ?? []).map(
+      (one) => `the leader does not retime ${formatExclusion(one)}`,
+    ),
     ...formatFaults(outcome),
     ...diagrams.map((file) => `diagram: ${file}`),
     ...formatBreakdown(outcome),

@@ -6,6 +6,7 @@ import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { formatMode } from '../../protocol/control-mode.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
+import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { describeStartupStatus } from '../../protocol/startup-status.ts';
 import type {
   ClusterStatus,
@@ -32,6 +33,7 @@ export const formatStatusLines = (
   ...formatClusterTables(status, { isRejected, district }),
   ...formatStartup(status.nodes).map(fitText),
   ...formatModes(status.nodes).map(fitText),
+  ...formatExclusions(status.groups).map(fitText),
   ...formatForecasts(status.forecasts, district).map(fitText),
   ...formatAlarms(status, district),
   ...formatOrders(status.orders, district),
@@ -115,6 +117,11 @@ const formatModes = (nodes: readonly NodeStatus[]): string[] => {
   }
   const rows = [...byText].map(([text, ids]) => `${text}: ${[...ids].join(', ')}`);
   return rows.length > 0 ? [`\nControl mode\n${rows.join('\n')}`] : [];
+};
+
+const formatExclusions = (clusters: readonly ClusterStatus[]): string[] => {
+  const rows = clusters.flatMap(({ notRetimed = [] }) => notRetimed.map(formatExclusion));
+  return rows.length > 0 ? [`\nNot retimed by the leader\n${rows.join('\n')}`] : [];
 };
 
 /**

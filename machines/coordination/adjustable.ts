@@ -1,35 +1,39 @@
 /**
  * Decides whether the leader may retime an intersection. It leaves alone what the delay estimate
- * cannot judge, and what stages and splits cannot express.
+ * cannot judge, and what would lose green by running stages in place of its timetable.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
-import { streetOf } from '../../protocol/district/queries.ts';
-import { findFiledTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
+import { hasInnerStopLines } from '../../protocol/district/queries.ts';
+import type { ExclusionReason } from '../../protocol/retiming-exclusion.ts';
+import { findTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
 import { followsPlan } from '../signal-control/splits.ts';
 import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
 
 /** The green per cycle that vehicles may lose when stages replace a timetable. */
 const GREEN_LOSS_S_MAX = 2;
 
-export const isAdjustable = (intersection: Intersection, timing: SignalTiming): boolean =>
-  followsPlan(intersection) &&
-  !hasInnerStopLines(intersection) &&
-  doStagesMatchTimetable(intersection, timing);
-
-/**
- * True if vehicles pass two signals of the intersection in a row. Its timing then holds a green
- * wave between them, which no link describes.
- */
-const hasInnerStopLines = ({ groups }: Intersection): boolean => {
-  const movements = groups.flatMap(({ kind, movements = [] }) =>
-    kind === 'pedestrian' ? [] : movements,
-  );
-  const entered = new Set(movements.map(({ to }) => streetOf(to)));
-  return movements.some(({ from }) => entered.has(streetOf(from)));
+/** Returns why the leader must keep an intersection's timing, or undefined if it may change it. */
+export const findObstacle = (
+  intersection: Intersection,
+  timing: SignalTiming,
+): ExclusionReason | undefined => {
+  if (!followsPlan(intersection)) return 'controlMode';
+  if (hasInnerStopLines(intersection)) return 'innerStopLines';
+  if (isStretchable(intersection, timing) || doStagesMatchTimetable(intersection, timing)) {
+    return undefined;
+  }
+  return timing.stretchesTimetable ? 'unstretchableTimetable' : 'earlierRelease';
 };
 
+/** Returns the timing with an offset that no existing program has, as after any retiming. */
+export const asRetimed = (timing: SignalTiming): SignalTiming => ({ ...timing, offsetS: -1 });
+
+/** True if the intersection still runs its timetable once it has been retimed. */
+export const isStretchable = (intersection: Intersection, timing: SignalTiming): boolean =>
+  findTimetable(intersection, asRetimed(timing)) !== undefined;
+
 const doStagesMatchTimetable = (intersection: Intersection, timing: SignalTiming): boolean => {
-  const { greens = {} } = findFiledTimetable(intersection, timing) ?? {};
+  const { greens = {} } = findTimetable(intersection, timing) ?? {};
   const stages = computeStageWindows(intersection, timing.splits);
   return intersection.groups.every(({ id, kind }) => {
     const filedS = (greens[id] ?? []).reduce((sum, { fromS, untilS }) => sum + untilS - fromS, 0);

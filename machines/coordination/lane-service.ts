@@ -15,7 +15,7 @@ import {
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
-import { findFiledTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
+import { findTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
 import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 
@@ -150,7 +150,7 @@ const listGreens = (
   timing: SignalTiming,
   { groups: [group = ''], greenWeights }: LaneGroup,
 ): { fromS: number; untilS: number; weight: number }[] => {
-  const timetable = findFiledTimetable(intersection, timing);
+  const timetable = findTimetable(intersection, timing);
   if (timetable) {
     const rows = timetable.greens[group] ?? [];
     return rows.map(({ fromS, untilS, permissive }) => {

@@ -14,6 +14,7 @@
 import { mod } from '../../protocol/arithmetic.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
+import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import {
@@ -24,7 +25,7 @@ import {
   type SignalTiming,
   wrapOffsetS,
 } from '../signal-control/filed-timing.ts';
-import { isAdjustable } from './adjustable.ts';
+import { findObstacle } from './adjustable.ts';
 import {
   countVehicles,
   createDelayModel,
@@ -40,7 +41,7 @@ import { searchSplits } from './split-search.ts';
 /** The time that a vehicle loses by braking and accelerating, in addition to its wait. */
 const STOP_S = 5;
 /** The cycles to choose from. With fixed steps, regions can return to a common cycle. */
-const CYCLES_S = [40, 48, 60, 72, 90, 108, 120];
+const CYCLES_S = [40, 48, 60, 72, 90, 108, 120, 135, 150];
 /** A step to another cycle changes it by at least this share. */
 const CYCLE_STEP_MIN = 0.08;
 /** The share by which a cycle may differ from the existing one while measurements are few. */
@@ -74,9 +75,10 @@ interface RefinementOptions {
 
 /** Returns a plan that is clearly better than `plan`, or null if none was found. */
 export const refinePlan = (state: State, plan: Plan, options: RefinementOptions): Plan | null => {
-  const before = indexTimings(plan);
+  // The id of the new plan decides whether its intersections stretch their timetables.
+  const before = indexTimings({ ...plan, id: options.id });
   const [filed, measured] = [new Map(before), new Map<string, Flows>()];
-  const configured = options.configured && indexTimings(options.configured);
+  const configured = options.configured && indexTimings({ ...options.configured, id: options.id });
   for (const intersection of intersectionsOf(state)) {
     const { id } = intersection;
     const [timing, flows] = [before.get(id), options.measured.get(id)];
@@ -100,7 +102,7 @@ const findRegions = ({ sites }: DelayModel, timings: Timings): Site[][] => {
   const open = new Map(
     [...sites].filter(([id, { intersection }]) => {
       const timing = timings.get(id);
-      return timing && isAdjustable(intersection, timing);
+      return timing && !findObstacle(intersection, timing);
     }),
   );
   const regions: Site[][] = [];
@@ -206,7 +208,8 @@ const retimeRegion = (search: Search, cycleS: number): Trial => {
     cycleS === reference.cycleS ? reference.offsetS : Math.round(nowS - position * cycleS);
   for (const site of region) {
     const timing = before.get(idOf(site));
-    if (!timing || cycleS > Math.max(timing.cycleS, site.intersection.maxWaitS ?? cycleS)) continue;
+    const { maxWaitS = DEFAULT_MAX_WAIT_S } = site.intersection;
+    if (!timing || cycleS > Math.max(timing.cycleS, maxWaitS)) continue;
     const filed = search.filed.get(timing.id) ?? timing;
     const isEarly = !wellMeasured.has(timing.id);
     const isFar = Math.abs(cycleS / filed.cycleS - 1) > EARLY_CYCLE_CHANGE_MAX;

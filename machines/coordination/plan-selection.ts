@@ -13,12 +13,14 @@
  * id, however, because a plan with identical timings may have no schedule.
  */
 
-import { findUnsupported } from '../../protocol/cluster/features.ts';
+import { findUnsupported, isCommonFeature } from '../../protocol/cluster/features.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { computePrecedence, type Days } from '../../protocol/district/calendar.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
+import type { ExclusionReason, RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
 import {
   type Absence,
@@ -30,10 +32,21 @@ import {
   appendSuffix,
   isAutomaticPlan,
   isPlanReleased,
+  MEASURED_NAME,
+  planNameOf,
+  STRETCHING_NAME,
+  stretchesTimetables,
   suffixOf,
 } from '../replicated-state/plan-ids.ts';
-import { assemblePlan, filedTimingOf, listTimings } from '../signal-control/filed-timing.ts';
-import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
+import {
+  assemblePlan,
+  filedTimingOf,
+  keepsFiledActuation,
+  listTimings,
+} from '../signal-control/filed-timing.ts';
+import { followsPlan } from '../signal-control/splits.ts';
+import { findObstacle } from './adjustable.ts';
+import { estimateDelayS, indexTimings, type MeasuredFlows } from './delay-estimate.ts';
 import {
   computeDesignFlows,
   isWellMeasured,
@@ -73,8 +86,6 @@ export interface PlanningState {
  * cycles, and the delay estimate is rough.
  */
 const DELAY_SAVING_MIN = 0.1;
-/** Id prefix of plans that were computed from measured flows. */
-const MEASURED_PREFIX = 'measured';
 
 /** True if the plan times exactly the district's intersections, except those an operator omitted. */
 export const coversDistrict = (plan: Plan | undefined, state: State): boolean => {
@@ -103,7 +114,8 @@ const isOperatorPlan = (plan: Plan, state: State): boolean =>
   suffixOf(plan) === undefined && coversDistrict(plan, state);
 
 /** True if the plan was computed from measured flows. A new leader keeps such a plan. */
-const isMeasured = ({ id }: Plan): boolean => id.startsWith(`${MEASURED_PREFIX}.t`);
+const isMeasured = (plan: Plan): boolean =>
+  [MEASURED_NAME, STRETCHING_NAME].includes(planNameOf(plan));
 
 /**
  * Restricts a configured plan to the district's current intersections, which may be fewer than the
@@ -239,6 +251,52 @@ export const selectDesiredPlan = (planning: PlanningState): Plan => {
   return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
 };
 
+const hasExistingTimings = (state: State): boolean => intersectionsOf(state).some(filedTimingOf);
+
+const canStretch = (state: State): boolean => isCommonFeature(state, 'stretchedTimetables');
+
+const nameMeasuredPlan = (state: State): string =>
+  canStretch(state) && intersectionsOf(state).some((one) => one.programs?.[0]?.timetable)
+    ? STRETCHING_NAME
+    : MEASURED_NAME;
+
+/** Returns why measured flows must not change any part of a plan, if that is so. */
+const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason | undefined => {
+  if (isOperatorPlan(plan, planning.state)) return 'operatorPlan';
+  if (findDuePlan(planning)) return 'timeOfDayPlan';
+  // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
+  return plan.intersections.some(({ coordinated }) => coordinated)
+    ? 'actuatedCoordination'
+    : undefined;
+};
+
+/** Lists the intersections whose timing `findBetterPlan` keeps whatever their traffic, by reason. */
+export const listRetimingExclusions = (planning: PlanningState): RetimingExclusion[] => {
+  const { state } = planning;
+  const { plan } = state;
+  if (!plan) return [];
+  const planObstacle = findPlanObstacle(planning, plan);
+  const timings = indexTimings({ ...plan, id: nameMeasuredPlan(state) });
+  const measured = new Set(listRecentReports(planning).map(([id]) => id));
+  const isRefined = hasExistingTimings(state);
+  const findReason = (intersection: Intersection): ExclusionReason | undefined => {
+    const timing = timings.get(intersection.id);
+    if (!followsPlan(intersection)) return 'controlMode';
+    if (planObstacle) return planObstacle;
+    // A whole new plan also times the intersections without measurements.
+    if (!isRefined) return measured.size > 0 ? undefined : 'noMeasurements';
+    if (keepsFiledActuation(intersection, plan)) return 'actuatedProgram';
+    const obstacle = timing && findObstacle(intersection, timing);
+    return obstacle ?? (measured.has(intersection.id) ? undefined : 'noMeasurements');
+  };
+  const byReason = new Map<ExclusionReason, string[]>();
+  for (const intersection of intersectionsOf(state)) {
+    const reason = findReason(intersection);
+    if (reason) byReason.set(reason, [...(byReason.get(reason) ?? []), intersection.id]);
+  }
+  return [...byReason].map(([reason, ids]) => ({ reason, intersections: ids.sort() }));
+};
+
 /**
  * Computes a plan from measured flows. Returns it if it is expected to cause clearly less delay
  * than `plan`, which defaults to the active plan. Returns null otherwise.
@@ -249,12 +307,12 @@ export const findBetterPlan = (
 ): Plan | null => {
   const { state, term, count } = planning;
   const reports = listRecentReports(planning);
-  if (!plan || reports.length === 0 || isOperatorPlan(plan, state) || findDuePlan(planning))
-    return null;
-  // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
-  if (plan.intersections.some(({ coordinated }) => coordinated)) return null;
-  const id = `${MEASURED_PREFIX}.t${term}.${count}`;
-  if (intersectionsOf(state).some(filedTimingOf)) return findRefinedPlan(planning, plan, id);
+  if (!plan || findPlanObstacle(planning, plan)) return null;
+  // A member of an earlier release has joined, and runs this plan stage by stage.
+  if (stretchesTimetables(plan) && !canStretch(state)) return selectInitialPlan(planning);
+  if (reports.length === 0) return null;
+  const id = appendSuffix(nameMeasuredPlan(state), `t${term}.${count}`);
+  if (hasExistingTimings(state)) return findRefinedPlan(planning, plan, id);
   const measured: MeasuredFlows = new Map(
     reports.map(([of, { flows }]) => [of, new Map(flows.map((one) => [one.group, one]))]),
   );

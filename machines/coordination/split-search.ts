@@ -5,8 +5,13 @@
  * The search minimises delay instead of balancing saturation as Webster's method does, which would
  * give a nearly empty side street the same degree of saturation as the main street.
  */
+import { sumOf } from '../../protocol/arithmetic.ts';
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
-import type { SignalTiming } from '../signal-control/filed-timing.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { filedTimingOf, type SignalTiming } from '../signal-control/filed-timing.ts';
+import { computeSplitCutsS } from '../signal-control/stretched-program.ts';
+import { asRetimed, isStretchable } from './adjustable.ts';
+import type { TargetSplit } from './cycle-and-splits.ts';
 import type { Site } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
 import {
@@ -33,26 +38,45 @@ interface SplitSearchOptions {
   readonly filedShareMin: number;
 }
 
-/** Returns the best splits near those of `timing`, or undefined if the cycle is too short. */
-export const searchSplits = (
-  { intersection, flows }: Site,
-  timing: SignalTiming,
-  { cycleS, stopS, filed, filedShareMin }: SplitSearchOptions,
-): SignalTiming['splits'] | undefined => {
+/** Returns the splits that may change, each with its minimum. */
+const listAdjustableSplits = (intersection: Intersection, timing: SignalTiming): TargetSplit[] => {
   const targets = computeStageWindows(intersection, timing.splits).map(({ stage, splitS }) => ({
     stage: stage.id,
     splitS,
     // A shorter split relies on its neighbours for its minimum greens, and is never shortened.
     minS: Math.min(splitS, stageSecondsMin(intersection, stage) + SLACK_S),
   }));
-  if (targets.reduce((sum, { minS }) => sum + minS, 0) > cycleS) return undefined;
-  const start = fitToCycle(targets, cycleS);
+  if (!isStretchable(intersection, timing)) return targets;
+  const cutsS = computeSplitCutsS(intersection, SLACK_S);
+  return targets.flatMap((target, k) => {
+    const [filed, cutS] = [filedTimingOf(intersection)?.splits[k], cutsS.get(target.stage)];
+    if (!filed || cutS === undefined) return [];
+    return { ...target, minS: Math.max(target.minS, Math.min(target.splitS, filed.splitS - cutS)) };
+  });
+};
+
+/** Returns the best splits near those of `timing`, or undefined if the cycle is too short. */
+export const searchSplits = (
+  { intersection, flows }: Site,
+  timing: SignalTiming,
+  { cycleS, stopS, filed, filedShareMin }: SplitSearchOptions,
+): SignalTiming['splits'] | undefined => {
+  const targets = listAdjustableSplits(intersection, timing);
+  const availableS = sumOf(targets.map(({ splitS }) => splitS)) + cycleS - timing.cycleS;
+  if (sumOf(targets.map(({ minS }) => minS)) > availableS + 1e-6) return undefined;
+  const withSplits = (changed: SignalTiming['splits']) => {
+    const splits = timing.splits.map(
+      (one) => changed.find(({ stage }) => stage === one.stage) ?? one,
+    );
+    return asRetimed({ ...timing, cycleS, splits });
+  };
+  const start = fitToCycle(targets, availableS);
   const filedSplits = fitToCycle(
     targets.map((target) => {
       const filedS = filed.splits.find(({ stage }) => stage === target.stage)?.splitS ?? 0;
       return { ...target, splitS: Math.max(target.minS, filedS) };
     }),
-    cycleS,
+    availableS,
   );
   const floorsS = targets.map(({ minS }, k) =>
     Math.max(
@@ -60,10 +84,8 @@ export const searchSplits = (
       (start[k]?.splitS ?? 0) * (1 - SPLIT_CUT_MAX),
     ),
   );
-  // An offset that no existing program has makes the profile follow the stages, not the timetable.
-  const scaled = { ...timing, cycleS, offsetS: -1, splits: start };
   const filedLanes = serveLanes(intersection, filed, flows);
-  const laneGroups = serveLanes(intersection, scaled, flows).map((laneGroup) => ({
+  const laneGroups = serveLanes(intersection, withSplits(start), flows).map((laneGroup) => ({
     laneGroup,
     filedShare: findFiledShare(laneGroup, filedLanes),
     greenS: cycleS * computeGreenShare(laneGroup.capacity),
@@ -95,5 +117,10 @@ export const searchSplits = (
     addedS[taker] = (addedS[taker] ?? 0) + STEP_S;
     addedS[giver] = (addedS[giver] ?? 0) - STEP_S;
   }
-  return start.map(({ stage }, k) => ({ stage, splitS: Math.round(splitAt(k) * 1e6) / 1e6 }));
+  const found = withSplits(
+    start.map(({ stage }, k) => ({ stage, splitS: Math.round(splitAt(k) * 1e6) / 1e6 })),
+  );
+  // An intergreen that spans a whole stage can forbid a cut that the minimum greens allow.
+  const losesTimetable = isStretchable(intersection, timing) && !isStretchable(intersection, found);
+  return losesTimetable ? undefined : found.splits;
 };

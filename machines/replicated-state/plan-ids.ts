@@ -49,6 +49,17 @@ export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, ''
  */
 export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
 
+/** The name of a plan that a leader computed from measured flows. */
+export const MEASURED_NAME = 'measured';
+/**
+ * The name of such a plan if intersections stretch their timetables to its splits. It is a name and
+ * not a field, because the nodes and clients of earlier releases reject a plan with a new field.
+ */
+export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
+
+/** True for a plan of that name, and for a plan that an operator derived from it. */
+export const stretchesTimetables = ({ id }: Plan): boolean => id.startsWith(STRETCHING_NAME);
+
 /** The plan that an operator selected. A control centre renews a corridor plan by itself. */
 export const operatorPlanOf = (state: State): Plan | undefined =>
   state.plan && !isAutomaticPlan(state.plan) && !hasCorridorPlan(state) ? state.plan : undefined;

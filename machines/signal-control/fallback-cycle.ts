@@ -25,8 +25,8 @@ import { findCycle, nextWindowGreen } from './actuated-coordination.ts';
 import {
   assemblePlan,
   filedTimingOf,
-  keepsFiledTimetable,
   listTimings,
+  plannedProgramOf,
   type SignalTiming,
 } from './filed-timing.ts';
 import { ownProgramOf } from './own-program.ts';
@@ -60,7 +60,7 @@ export const fallbackCycleOf = (
 export const recordingOf = (intersection: Intersection, plan: Plan | null): Recording | null => {
   const cached = cache.get(intersection);
   // Most new plans leave the timing of this intersection as it is.
-  const key = JSON.stringify([plan?.cycleS, findPlan({ intersection, plan })]);
+  const key = JSON.stringify(plan && listTimings(plan).filter(({ id }) => id === intersection.id));
   if (cached?.key === key) return cached.recording;
   const recording = computeCycle(intersection, followsPlan(intersection) ? plan : null);
   cache.set(intersection, { key, recording });
@@ -94,10 +94,11 @@ const computeCycle = (described: Intersection, plan: Plan | null): Recording | n
  */
 const listSources = (intersection: Intersection, plan: Plan | null): Source[] => {
   const planned = plan && listTimings(plan).find(({ id }) => id === intersection.id);
-  const program = ownProgramOf(intersection);
+  const plannedProgram = plannedProgramOf(intersection, plan);
+  const program = plannedProgram ?? ownProgramOf(intersection);
   const filed = filedTimingOf(intersection);
   return [
-    ...(planned && !keepsFiledTimetable(intersection, plan) ? listStretched(planned) : []),
+    ...(planned && !plannedProgram ? listStretched(planned) : []),
     ...(program ? [{ plan: null, program }] : []),
     ...(filed ? listStretched(filed) : []),
     { plan: null },

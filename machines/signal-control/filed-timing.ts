@@ -3,25 +3,38 @@
  *
  * A plan has only stages and splits, whereas a program's timetable times each signal group. A node
  * whose entry equals the existing timing therefore runs the timetable itself, so that a plan can leave
- * an intersection exactly as it was. Rejected alternative: a flag in the entry, which a node of an
- * earlier release would drop, and an operator's edit would have to clear.
+ * an intersection exactly as it was. Under the plans of automatic retiming, it also runs the timetable
+ * with other splits and offsets (`stretched-program.ts`). Any other entry runs stage by stage.
  */
 
 import { mod, roundToMs } from '../../protocol/arithmetic.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
-import type { Intersection, Timetable } from '../../protocol/district/district.ts';
+import type { Intersection, Program, Timetable } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { findShortWindows } from '../../protocol/district/plan-windows.ts';
-import { isShared } from '../../protocol/district/queries.ts';
+import { hasInnerStopLines, isShared } from '../../protocol/district/queries.ts';
+import { stretchesTimetables } from '../replicated-state/plan-ids.ts';
+import { compileProgram, ownProgramOf } from './own-program.ts';
+import type { OwnProgram } from './splits.ts';
+import { stretchProgram } from './stretched-program.ts';
 
 /** The range of cycle lengths that a plan can state. */
 export const PLAN_CYCLE_S = { min: 5, max: 600 };
 
-/** An intersection's entry in a plan, with the cycle that applies to it. */
-export type SignalTiming = IntersectionPlan & { readonly cycleS: number };
+/** An intersection's entry in a plan, with the settings of the plan that apply to it. */
+export type SignalTiming = IntersectionPlan & {
+  readonly cycleS: number;
+  readonly stretchesTimetable?: true;
+};
 
-export const listTimings = ({ cycleS, intersections }: Plan): SignalTiming[] =>
-  intersections.map((planned) => ({ cycleS, ...planned }));
+const toTiming = (plan: Plan, planned: IntersectionPlan): SignalTiming => ({
+  cycleS: plan.cycleS,
+  ...planned,
+  ...(stretchesTimetables(plan) && { stretchesTimetable: true }),
+});
+
+export const listTimings = (plan: Plan): SignalTiming[] =>
+  plan.intersections.map((planned) => toTiming(plan, planned));
 
 /** Builds a plan whose common cycle is the one that most intersections have. */
 export const assemblePlan = (id: string, timings: readonly SignalTiming[]): Plan => {
@@ -29,7 +42,7 @@ export const assemblePlan = (id: string, timings: readonly SignalTiming[]): Plan
   for (const { cycleS } of timings) counts.set(cycleS, (counts.get(cycleS) ?? 0) + 1);
   const [mostFrequent] = [...counts].sort((a, b) => b[1] - a[1] || b[0] - a[0]);
   const commonS = mostFrequent?.[0] ?? PLAN_CYCLE_S.min;
-  const intersections = timings.map(({ cycleS, ...planned }) =>
+  const intersections = timings.map(({ cycleS, stretchesTimetable: _, ...planned }) =>
     cycleS === commonS ? planned : { ...planned, cycleS },
   );
   return { id, cycleS: commonS, intersections };
@@ -93,32 +106,64 @@ export const isSameTiming = (a: SignalTiming, b: SignalTiming): boolean =>
     ({ stage, splitS }, k) => stage === b.splits[k]?.stage && splitS === b.splits[k]?.splitS,
   );
 
+const stretchedCache = new WeakMap<
+  SignalTiming['splits'],
+  { readonly intersection: Intersection; readonly program: Program | undefined }
+>();
+
 /**
- * Returns the timetable that an intersection runs under a timing, if any. A timetable ignores
- * calls, so an intersection with a signal group on call runs its stages instead.
+ * Returns the program whose timetable an intersection runs under a timing, if any. A timetable
+ * ignores calls, so an intersection with a signal group on call runs its stages instead.
  */
-export const findFiledTimetable = (
-  intersection: Intersection,
-  timing: SignalTiming,
-): Timetable | undefined => {
+const findProgram = (intersection: Intersection, timing: SignalTiming): Program | undefined => {
   const filed = filedTimingOf(intersection);
-  const isExact = filed && isSameTiming(timing, filed);
-  if (!isExact || isShared(intersection) || intersection.groups.some(({ onCall }) => onCall)) {
+  if (!filed || isShared(intersection) || intersection.groups.some(({ onCall }) => onCall)) {
     return undefined;
   }
-  return intersection.programs?.[0]?.timetable;
+  if (isSameTiming(timing, filed)) return intersection.programs?.[0];
+  if (!timing.stretchesTimetable || timing.coordinated) return undefined;
+  const { splits, offsetS } = timing;
+  if (stretchedCache.get(splits)?.intersection !== intersection) {
+    const program = hasInnerStopLines(intersection)
+      ? undefined
+      : stretchProgram(intersection, { filed: filed.splits, splits });
+    stretchedCache.set(splits, { intersection, program });
+  }
+  const stretched = stretchedCache.get(splits)?.program;
+  return stretched && { ...stretched, offsetS };
 };
+
+/** Returns the timetable that an intersection runs under a timing, or undefined if it runs stages. */
+export const findTimetable = (
+  intersection: Intersection,
+  timing: SignalTiming,
+): Timetable | undefined => findProgram(intersection, timing)?.timetable;
 
 /** Returns an intersection's timing in a plan, or its existing timing if the plan has none for it. */
 const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming | null => {
   const planned = plan?.intersections.find(({ id }) => id === intersection.id);
-  return plan && planned ? { cycleS: plan.cycleS, ...planned } : filedTimingOf(intersection);
+  return plan && planned ? toTiming(plan, planned) : filedTimingOf(intersection);
 };
 
-/** True if the plan leaves the intersection on its timetable. */
-export const keepsFiledTimetable = (intersection: Intersection, plan: Plan | null): boolean => {
+const plannedCache = new WeakMap<
+  Intersection,
+  { readonly plan: Plan | null; readonly program: OwnProgram | null }
+>();
+
+/** Returns the steps of the timetable that a plan makes the intersection run, or null for stages. */
+export const plannedProgramOf = (
+  intersection: Intersection,
+  plan: Plan | null,
+): OwnProgram | null => {
+  const cached = plannedCache.get(intersection);
+  if (cached?.plan === plan) return cached.program;
   const timing = findTiming(intersection, plan);
-  return timing !== null && findFiledTimetable(intersection, timing) !== undefined;
+  const found = timing && findProgram(intersection, timing);
+  const isFiled = found === intersection.programs?.[0];
+  const program =
+    found && (isFiled ? ownProgramOf(intersection) : compileProgram(intersection, found));
+  plannedCache.set(intersection, { plan, program: program ?? null });
+  return program ?? null;
 };
 
 /** True if the plan leaves the intersection on an existing program that is actuated. */

@@ -3,7 +3,7 @@ import type { FactOf } from '../../protocol/cluster/event.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import { findEstimateDefect } from './estimate-quality.ts';
-import { keepsFiledActuation, keepsFiledTimetable } from './filed-timing.ts';
+import { keepsFiledActuation, plannedProgramOf } from './filed-timing.ts';
 import { type ForecastCheck, isInFallback } from './forecast-check.ts';
 import { ownProgramOf } from './own-program.ts';
 import { activePreemption } from './preemption-calls.ts';
@@ -35,7 +35,7 @@ export const assessConditions = (situation: Situation, at: number): Conditions =
     hasProgram: !!ownProgramOf(intersection),
     hasPlan: findPlan(situation) !== undefined,
     isSynced: situation.offsetMs !== null,
-    keepsTimetable: keepsFiledTimetable(intersection, plan),
+    keepsTimetable: !!plannedProgramOf(intersection, plan),
     keepsActuation: keepsFiledActuation(intersection, plan),
   };
 };

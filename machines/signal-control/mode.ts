@@ -23,6 +23,8 @@ export interface GreenTiming {
   /** Set if sensors, not a plan, select the stages. */
   readonly sensorMode?: 'adaptive' | 'actuated';
   readonly runsProgram?: boolean;
+  /** True if the program has the splits and the offset of the plan. */
+  readonly followsPlannedProgram?: boolean;
 }
 
 export interface Limit {
@@ -101,9 +103,11 @@ export const modeMachine = setup({
       (now) =>
         now.hasProgram &&
         now.keepsTimetable &&
-        canCoordinate(now) &&
         (now.hasFixedOrder || !hasEstimate(now) || !isUnreliable(now)),
     ),
+    canCoordinateProgram: and(['isProgramPlanned', 'canCoordinate']),
+    lacksOnlyClusterTime: and(['isProgramPlanned', 'wouldCoordinate']),
+    wouldCoordinate: when((now) => canCoordinate({ ...now, isSynced: true })),
     needsProgram: when(
       (now) =>
         now.hasProgram &&
@@ -195,9 +199,14 @@ export const modeMachine = setup({
             target: '.actuated',
           },
           {
-            description: 'The plan leaves the program unchanged.',
-            guard: 'isProgramPlanned',
+            description: 'The plan keeps the program’s timetable.',
+            guard: 'canCoordinateProgram',
             target: '.timetable',
+          },
+          {
+            description: 'The plan keeps the timetable, but cluster time is unknown.',
+            guard: 'lacksOnlyClusterTime',
+            target: '.uncoordinatedTimetable',
           },
           {
             description: 'The program takes precedence over the plan.',
@@ -228,7 +237,17 @@ export const modeMachine = setup({
         },
         timetable: {
           description: 'The program runs as part of the plan.',
-          entry: { type: 'setTiming', params: { mode: 'coordinated', runsProgram: true } },
+          entry: {
+            type: 'setTiming',
+            params: { mode: 'coordinated', runsProgram: true, followsPlannedProgram: true },
+          },
+        },
+        uncoordinatedTimetable: {
+          description: 'The program runs with the plan’s splits, without coordination.',
+          entry: {
+            type: 'setTiming',
+            params: { mode: 'fixed', runsProgram: true, followsPlannedProgram: true },
+          },
         },
         program: {
           description: 'The program runs with its exact times.',

@@ -41,7 +41,7 @@ import { changeStage, type StartedGreen, startStage } from './stage-change.ts';
  * Minimum duration of a program step (an interval with constant signal states). A shorter interval
  * becomes part of the surrounding stage change.
  */
-const MIN_STEP_MS = 3000;
+export const MIN_STEP_MS = 3000;
 /**
  * Maximum duration of a program step (an interval with constant signal states). A longer green is
  * split, because a lamp sequence may only extend a limited time ahead.
@@ -65,9 +65,7 @@ export const ownProgramOf = (intersection: Intersection): OwnProgram | null => {
   const cached = programCache.get(intersection);
   if (cached !== undefined) return cached;
   const [program] = intersection.programs ?? [];
-  const compiled = program?.timetable
-    ? compileProgram(intersection, program, program.timetable)
-    : null;
+  const compiled = program ? compileProgram(intersection, program) : null;
   programCache.set(intersection, compiled);
   return compiled;
 };
@@ -107,11 +105,10 @@ const lacksMutualClearance = (
   });
 };
 
-const compileProgram = (
-  intersection: Intersection,
-  program: Program,
-  timetable: Timetable,
-): OwnProgram | null => {
+/** Divides a program into steps. Returns null if it must run stage by stage. */
+export const compileProgram = (intersection: Intersection, program: Program): OwnProgram | null => {
+  const { timetable } = program;
+  if (!timetable) return null;
   const cycleMs = timetable.cycleS * 1000;
   const runs = intersection.groups.flatMap((group) => computeGreenRuns(timetable, group));
   if (lacksMutualClearance(intersection, runs, timetable)) return null;

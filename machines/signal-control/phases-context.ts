@@ -10,6 +10,7 @@ import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import { plannedProgramOf } from './filed-timing.ts';
 import type { ForecastCheck } from './forecast-check.ts';
 import type { ModeDecision } from './mode.ts';
 import type { Conditions } from './mode-conditions.ts';
@@ -126,13 +127,15 @@ export const activePlanOf = (intersection: Intersection, plan: Plan | null): Pla
 export const controllerStateOf = (context: Context, at: number): ControllerState | null => {
   const { intersection, plan, mode } = context;
   if (!intersection) return null;
+  const activePlan = activePlanOf(intersection, plan);
+  const planned = mode.followsPlannedProgram && plannedProgramOf(intersection, activePlan);
   return {
     ...context,
     intersection,
-    plan: activePlanOf(intersection, plan),
+    plan: activePlan,
     current: confirmedGreen(context, at),
     sensorMode: mode.sensorMode,
-    program: mode.runsProgram ? ownProgramOf(intersection) : null,
+    program: mode.runsProgram ? planned || ownProgramOf(intersection) : null,
     expected: mode.ignoresSensors ? null : context.expected,
   };
 };

@@ -15,7 +15,7 @@ import {
   endWalksBefore,
 } from '../intersection-model/walks.ts';
 import { findCycle, nextWindowGreen, planFieldOf } from './actuated-coordination.ts';
-import { keepsFiledTimetable } from './filed-timing.ts';
+import { plannedProgramOf } from './filed-timing.ts';
 import { nextProgramGreen, startProgramAt } from './own-program.ts';
 import { activePreemption, activePriority, type Call } from './preemption-calls.ts';
 import { canServe, firstCallGreen, preempt } from './preemption-stage.ts';
@@ -181,7 +181,7 @@ const nextGreenInSequence = (state: ControllerState, fromMs: number): Green => {
 
 const withTimetablePlan = (state: ControllerState, green: Green): Green => ({
   ...green,
-  ...(keepsFiledTimetable(state.intersection, state.plan) && planFieldOf(state)),
+  ...(state.program === plannedProgramOf(state.intersection, state.plan) && planFieldOf(state)),
 });
 
 const withPlannedEnd = (

@@ -21,6 +21,7 @@ import { CONTROLS, GROUPS_MAX, intersectionSchema } from '../district/district.t
 import { configuredPlanSchema } from '../district/plan.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
+import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
@@ -268,6 +269,7 @@ export const messages = {
       ended: Type.Optional(Type.Array(endedAlarmSchema, { maxItems: ENDED_ALARMS_MAX })),
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
       committedOrders: Type.Optional(Type.Array(orderSchema, { maxItems: REPORTED_ORDERS_MAX })),
+      notRetimed: Type.Optional(retimingExclusionsSchema),
       quorum: Type.Optional(quorumStatusSchema),
       control: Type.Optional(modeReportSchema),
       /** The start-up status. Later releases may add values. */

@@ -31,6 +31,8 @@ const DESCRIPTIONS = {
   mainStreetPriority: 'intersections with main-street priority',
   roster: 'retirements and changes of nodes',
   registers: 'the origins of commands',
+  // No command needs this. The leader checks it before it computes a plan.
+  stretchedTimetables: 'timetables that are stretched to the splits of a plan',
   // The following depend on the cabinet, and are needed only where a command applies.
   lampOverrides: 'flash and dark orders',
   controlOverrides: 'stage, fixed, input and output orders',
@@ -133,6 +135,10 @@ const isTimedByGroup = (plan: Plan, members: readonly Member[]): boolean => {
 
 const lacks = (member: Member, feature: NodeFeature) =>
   !isVacant(member) && !member.features?.includes(feature);
+
+/** True if every member, running or not, has a feature. */
+export const isCommonFeature = ({ members }: State, feature: NodeFeature): boolean =>
+  !members.some((member) => lacks(member, feature));
 
 const hasAllFeatures = (member: Member) => NODE_FEATURES.every((one) => !lacks(member, one));
 

@@ -137,6 +137,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       startup: 'The start-up status of the node, such as `verified` or `damagedStore`.',
       committedOrders:
         'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',
+      notRetimed:
+        'The `intersections` that automatic retiming leaves alone, by `reason`. Only the leader includes them, in response to an announcement.',
       wallMs: 'The time on which most hosts agree, in milliseconds since the Unix epoch.',
       alarms:
         'Active alarms, oldest first. Each alarm has a kind (`alarm`), a subject (`about`), a `reason`, a start time (`sinceMs`) and the name of the operator who acknowledged it (`by`).',

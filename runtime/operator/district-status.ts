@@ -11,6 +11,7 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
+import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
 
@@ -67,6 +68,8 @@ export interface ClusterStatus {
   readonly stopped?: readonly string[];
   /** The members, running or not, whose release does not keep the roster. */
   readonly outdated?: readonly string[];
+  /** The intersections that automatic retiming leaves alone. Absent unless the leader reports them. */
+  readonly notRetimed?: readonly RetimingExclusion[];
   /** The ids of the nodes, grouped by the digest of their cluster configuration. */
   readonly contract: Readonly<Record<string, readonly string[]>>;
   readonly nextContract: Readonly<Record<string, readonly string[]>>;
@@ -96,7 +99,9 @@ export const computeStatus = (
     (entry) => !only || entry.district === only.name,
   );
   return {
-    groups: summariseClusters(nodes).map((cluster) => withQuorum(cluster, received)),
+    groups: summariseClusters(nodes).map((cluster) =>
+      withExclusions(withQuorum(cluster, received), received),
+    ),
     nodes,
     alarms: mergeAlarms(
       reports.flatMap(({ from: node, alarms }) => alarms.map((alarm) => ({ ...alarm, node }))),
@@ -175,6 +180,11 @@ const withQuorum = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): Clust
   return quorum
     ? { ...cluster, ...quorum, failuresTolerated: countToleratedFailures(quorum.voters) }
     : cluster;
+};
+
+const withExclusions = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): ClusterStatus => {
+  const notRetimed = alarms.get(cluster.leader ?? '')?.notRetimed;
+  return notRetimed ? { ...cluster, notRetimed } : cluster;
 };
 
 /**

@@ -1,4 +1,5 @@
 /** Summarises the runs of a traffic study by scenario and configuration, over their seeds. */
+import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import { computeMean, estimateChangePercent, estimateMean } from './statistics.ts';
 import type { StudyFigures } from './study-run.ts';
 
@@ -35,6 +36,8 @@ export interface StudyMean extends ConfigurationName {
   readonly endToEnd?: { readonly meanTripS: number; readonly meanStops: number };
   readonly meanPeopleDelayS?: number;
   readonly fallbackPercent?: number;
+  /** The intersections that automatic retiming left alone, with the first seed. */
+  readonly notRetimed?: readonly RetimingExclusion[];
   readonly co2Kg: number;
   /** This and the following fields are the maximum over the seeds. */
   readonly teleports: number;
@@ -69,7 +72,7 @@ export const computeMeans = (rows: readonly StudyRow[]): StudyMean[] => {
 const delayOf = ({ meanDelayS }: { readonly meanDelayS: number }): number => meanDelayS;
 
 const summariseGroup = (rows: readonly [StudyRow, ...StudyRow[]]): StudyMean => {
-  const [{ scenario, control, sense }] = rows;
+  const [{ scenario, control, sense, notRetimed }] = rows;
   const delays = rows.map(delayOf);
   const { n, mean, margin } = estimateMean(delays);
   const max = (select: (row: StudyRow) => number) => Math.max(...rows.map(select));
@@ -95,6 +98,7 @@ const summariseGroup = (rows: readonly [StudyRow, ...StudyRow[]]): StudyMean => 
     }),
     ...(peopleDelays.length > 0 && { meanPeopleDelayS: computeMean(peopleDelays) }),
     ...(fallbacks.length > 0 && { fallbackPercent: computeMean(fallbacks) }),
+    ...(notRetimed && { notRetimed }),
     co2Kg: computeMean(rows.map(({ co2Kg }) => co2Kg)),
     teleports: max(({ teleports }) => teleports),
     emergencyStops: max(({ emergencyStops }) => emergencyStops),

@@ -1,4 +1,5 @@
 /** Lists what the mean delay hides, and what could change a reader's mind about a result. */
+import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { compare, type Figure, formatNumber, levelOfServiceOf, type Pair } from './comparison.ts';
 import { type Content, html } from './html.ts';
@@ -11,6 +12,7 @@ const APPROACHES_MAX = 10;
 export const listFindingCaveats = (pair: Pair): Content[] =>
   [
     describeFallback(pair),
+    ...describeNotRetimed(pair),
     describeFailingApproaches(pair),
     describeCount(
       pair,
@@ -35,6 +37,11 @@ const describeFallback = ({ after: { runs } }: Pair): Content => {
     `The signals ran in a fallback mode for ${formatNumber(fallback, 1)} % of the time.`
   );
 };
+
+const describeNotRetimed = ({ after: { runs } }: Pair): Content[] =>
+  [...new Set(runs.flatMap(({ notRetimed = [] }) => notRetimed.map(formatExclusion)))].map(
+    (text) => `The leader does not retime ${text}.`,
+  );
 
 const describeFailingApproaches = (pair: Pair): Content => {
   const falls = compareIntersections(pair)

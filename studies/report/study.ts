@@ -1,5 +1,6 @@
 /** The input of a report: traffic studies that compare signal controls on the same seeds. */
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import type { Markup } from './html.ts';
 
@@ -8,6 +9,7 @@ export interface ReportRun extends RunFigures {
   readonly unsafe?: number;
   readonly longestRedS?: number;
   readonly fallbackPercent?: number;
+  readonly notRetimed?: readonly RetimingExclusion[];
   readonly controller?: { readonly fallbackPercent: number } | undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Formats the means of a traffic study as tables. */
 import Table from 'cli-table3';
+import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { type ConfigurationName, findReference, type StudyMean } from '../comparison/means.ts';
 
 interface Column {
@@ -81,7 +82,9 @@ const formatScenario = (scenario: string, means: readonly StudyMean[]): string =
   for (const mean of means) {
     table.push([formatConfiguration(mean), ...columns.map(({ format }) => format(mean) ?? '')]);
   }
-  return table.toString();
+  const exclusions = means.flatMap(({ notRetimed = [] }) => notRetimed.map(formatExclusion));
+  const notes = [...new Set(exclusions)].map((text) => `the leader does not retime ${text}`);
+  return [table.toString(), ...notes].join('\n');
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {

@@ -3,7 +3,13 @@ import { readFileSync } from 'node:fs';
 import type { Description } from '../../integrations/intersection-design/description.ts';
 import { designIntersection } from '../../integrations/intersection-design/design.ts';
 import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { STRETCHING_NAME } from '../../machines/replicated-state/plan-ids.ts';
 import { fallbackCycleOf } from '../../machines/signal-control/fallback-cycle.ts';
+import {
+  assemblePlan,
+  filedTimingOf,
+  type SignalTiming,
+} from '../../machines/signal-control/filed-timing.ts';
 import { isGreen, isOutOfService, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Control, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -48,7 +54,21 @@ const importSignal = () =>
   );
 const design = (description: Description) => designIntersection(description).district;
 
+/** Lengthens the longest stage of the existing program, as automatic retiming does. */
+const withStretchedPlan = (source: District): District => {
+  const filed = filedTimingOf(source.intersections[0] as Intersection) as SignalTiming;
+  const longestS = Math.max(...filed.splits.map(({ splitS }) => splitS));
+  const longest = filed.splits.find(({ splitS }) => splitS === longestS);
+  const splits = filed.splits.map((one) =>
+    one === longest ? { ...one, splitS: longestS + 15 } : one,
+  );
+  const timing = { ...filed, cycleS: filed.cycleS + 15, offsetS: 7, splits };
+  return { ...source, plans: [assemblePlan(`${STRETCHING_NAME}.t1.2`, [timing])] };
+};
+
 export const LAYOUTS = {
+  'a timetable that the leader has stretched': () =>
+    createLayout(withStretchedPlan(importSignal())),
   'a dual-ring signal under a plan': () => createLayout(importSignal()),
   'a timetable with long pedestrian clearances': () => createLayout(importSignal(), 'fixed'),
   'an arterial junction under a plan': () => createLayout(readDistrict('districts/arterial.json')),

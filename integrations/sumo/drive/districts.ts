@@ -1,6 +1,9 @@
 /** Runs one simulation for each district of a scenario and keeps them at the same virtual time. */
+import { readRetimingExclusions } from '../../../actors/retiming-view.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import type { RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
 import { Simulation, type SimulationOptions } from '../../../simulation/district/simulation.ts';
 
 export class Districts {
@@ -17,6 +20,22 @@ export class Districts {
 
   get violations() {
     return this.all.flatMap(({ violations }) => violations);
+  }
+
+  /** Lists the `coordinated` intersections that the leaders leave alone. Others ignore the plan. */
+  listNotRetimed(): RetimingExclusion[] {
+    return this.all.flatMap((simulation) => {
+      const { intersections } = simulation.district;
+      const coordinated = intersections.filter(({ control }) => control === 'coordinated');
+      const [reported = []] = intersections
+        .flatMap(nodesOf)
+        .map((node) => readRetimingExclusions(simulation.node(node).getSnapshot))
+        .filter((exclusions) => exclusions !== undefined);
+      return reported.flatMap(({ reason, intersections: ids }) => {
+        const own = ids.filter((id) => coordinated.some((one) => one.id === id));
+        return own.length > 0 ? { reason, intersections: own } : [];
+      });
+    });
   }
 
   start(): void {

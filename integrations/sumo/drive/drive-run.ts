@@ -14,6 +14,7 @@ import { SENSOR_RANGE_M, type Sensing } from '../../../protocol/cabinet/sensor-r
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
 import { withStudyTiming } from '../../../simulation/district/study-timing.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker, type RoadUser } from '../../../simulation/traffic/longest-red.ts';
@@ -86,6 +87,8 @@ export interface DriveOutcome extends FaultOutcome, RequestOutcome, RunFigures {
   readonly arrivalsOnGreenPercent: number;
   /** Percentage of intersection-seconds spent below the preferred control mode. */
   readonly fallbackPercent: number;
+  /** The `coordinated` intersections that automatic retiming left alone at the end of the run. */
+  readonly notRetimed?: readonly RetimingExclusion[];
   readonly longestRedS: number;
   readonly longestRedAt: string;
   /**
@@ -211,6 +214,7 @@ const driveInDirectory = async (
   const { unsafe, unlisted } = safetyChecker.verdict();
   const wallMs = performance.now() - startedMs;
   const trips = await results.read();
+  const notRetimed = districts.listNotRetimed();
   const violations = districts.violations.map(({ node, message }) => `${node}: ${message}`);
   return {
     ...trips,
@@ -219,6 +223,7 @@ const driveInDirectory = async (
     ...faultEffects.end(),
     ...requests.summarise(),
     fallbackPercent: timing.fallbackPercent,
+    ...(notRetimed.length > 0 && { notRetimed }),
     arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
     recording,
     longestRedS: redWaits.longestS,

@@ -5,14 +5,19 @@ import { describe, expect, test } from 'vitest';
 import { addReport, type TrafficReport } from '../../../machines/coordination/flow-history.ts';
 import {
   findBetterPlan,
+  listRetimingExclusions,
   type PlanningState,
   selectNextPlan,
 } from '../../../machines/coordination/plan-selection.ts';
-import { filedTimingOf, listTimings } from '../../../machines/signal-control/filed-timing.ts';
+import {
+  filedTimingOf,
+  findTimetable,
+  listTimings,
+} from '../../../machines/signal-control/filed-timing.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
-import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import {
   adopt,
@@ -127,7 +132,7 @@ describe('measured traffic', () => {
     );
     const [quiet, other] = timingsOf(plans.at(-1));
     expect(quiet?.cycleS).toBeLessThanOrEqual(60);
-    expect(other).toEqual(filedTimingOf(busy));
+    expect(other).toEqual({ ...filedTimingOf(busy), stretchesTimetable: true });
   });
 
   test('moves the cycle by only one step in the first twenty minutes', () => {
@@ -186,21 +191,110 @@ describe('measured traffic', () => {
     expect(Math.abs(lagS - 20)).toBeLessThan(10);
   });
 
-  test.each<[string, Intersection]>([
-    ['an actuated program', filed('x', 90, 0, { actuated: true })],
-    [
-      'two stop lines in a row',
-      {
-        ...filed('x'),
-        groups: crossroads.groups.map((group, link) => ({
-          ...group,
-          movements: [{ link, from: `e${link}_0`, to: `e${link + 1}_0` }],
-        })),
-      },
+  test('steps beyond a cycle of 120 s only under overload, and within the waiting limit', () => {
+    const lastCycleS = (volumes: Volumes, more = {}) =>
+      cyclesOf(runLeader(planningOf([{ ...filed('x', 120), ...more }]), 60, () => volumes)).at(
+        -1,
+      )?.[0];
+    expect(lastCycleS([1400, 300])).toBe(150);
+    expect(lastCycleS([1400, 300], { maxWaitS: 140 })).toBe(135);
+    expect(lastCycleS([900, 300])).toBeLessThanOrEqual(120);
+  });
+});
+
+/** `c` shares stage A, but its timetable starts it 6 s early, which the stages cannot express. */
+const withLead = (id: string): Intersection => {
+  const greens = {
+    a: [{ fromS: 0, untilS: 40 }],
+    b: [{ fromS: 45, untilS: 79 }],
+    c: [{ fromS: 84, untilS: 130 }],
+  };
+  const base = filed(id);
+  return {
+    ...base,
+    groups: [...base.groups, { ...(base.groups[0] as Group), id: 'c' }],
+    conflicts: [...base.conflicts, ['b', 'c']],
+    stages: [
+      { id: 'A', green: ['a', 'c'] },
+      { id: 'B', green: ['b'] },
     ],
-    ['fixed control', { ...filed('x'), control: 'fixed' }],
-  ])('does not retime an intersection with %s', (_, intersection) => {
-    expect(runLeader(planningOf([intersection]), 30, () => [100, 100])).toHaveLength(1);
+    programs: base.programs.map((program) => ({ ...program, timetable: { cycleS: 90, greens } })),
+  };
+};
+
+const EARLIER_FEATURES = NODE_FEATURES.filter((feature) => feature !== 'stretchedTimetables');
+
+describe('a timetable that stages cannot express', () => {
+  const both = [withLead('x'), filed('y')];
+  const volumes = (): Volumes => [900, 150];
+
+  test('is retimed, and keeps its lead', () => {
+    const [timing] = timingsOf(runLeader(planningOf(both), 60, volumes).at(-1));
+    const { cycleS = 0, greens = {} } = (timing && findTimetable(withLead('x'), timing)) ?? {};
+    const [a, b, c] = ['a', 'b', 'c'].map((id) => greens[id]?.[0] ?? { fromS: 0, untilS: 0 });
+    expect(timing?.splits[0]?.splitS).toBeGreaterThan(0.6 * cycleS);
+    expect(a?.untilS).toBeCloseTo((timing?.splits[0]?.splitS ?? 0) - 5);
+    expect(b?.untilS).toBeCloseTo(cycleS - 11);
+    expect(c?.fromS).toBeCloseTo(cycleS - 6);
+  });
+
+  test('is left alone while a member cannot stretch it, but its neighbour is retimed', () => {
+    const plan = runLeader(planningOf(both, { features: EARLIER_FEATURES }), 60, volumes).at(-1);
+    const [x, y] = timingsOf(plan);
+    expect(plan?.id).toBe('measured.t1.1');
+    expect(x).toEqual(filedTimingOf(withLead('x')));
+    expect(y?.splits[0]?.splitS).toBeGreaterThan(0.6 * (y?.cycleS ?? Number.NaN));
+  });
+
+  test('returns to its existing timing when such a member joins', () => {
+    const retimed = runLeader(planningOf(both), 60, volumes).at(-1);
+    const plan = findBetterPlan(planningOf(both, { features: EARLIER_FEATURES }), retimed);
+    expect(timingsOf(plan ?? undefined)).toEqual(both.map(filedTimingOf));
+  });
+});
+
+describe('the leader leaves an intersection alone, and says why', () => {
+  const inRow = crossroads.groups.map((group, link) => ({
+    ...group,
+    movements: [{ link, from: `e${link}_0`, to: `e${link + 1}_0` }],
+  }));
+  const unequal = withLead('x').programs?.map((program) => ({
+    ...program,
+    steps: program.steps.map((step) => ({ ...step, splitS: 44 })),
+  }));
+  const planning = planningOf([filed('x')]);
+  const first = selectNextPlan(planning);
+  const coordinated = first.intersections.map((one) => ({ ...one, coordinated: ['a'] }));
+  const allDay = { ...first, id: 'day', hours: { from: '00:00', to: '23:59' } };
+  const review = (state: PlanningState, plan = selectNextPlan(state), isMeasured = true) => {
+    const flows = ['a', 'b'].map((group) => ({ group, perHour: 100, used: 0.05 }));
+    const reports: PlanningState['reports'] = isMeasured ? [['x', { flows, atMs: 0 }]] : [];
+    const active = { ...state, reports, state: { ...state.state, plan } };
+    return { exclusions: listRetimingExclusions(active), better: findBetterPlan(active) };
+  };
+
+  test.each<[string, Parameters<typeof review>]>([
+    ['actuatedProgram', [planningOf([filed('x', 90, 0, { actuated: true })])]],
+    ['innerStopLines', [planningOf([{ ...filed('x'), groups: inRow }])]],
+    ['controlMode', [planningOf([{ ...filed('x'), control: 'fixed' }])]],
+    ['earlierRelease', [planningOf([withLead('x')], { features: EARLIER_FEATURES })]],
+    ['unstretchableTimetable', [planningOf([{ ...withLead('x'), programs: unequal ?? [] }])]],
+    ['operatorPlan', [planning, { ...first, id: 'mine' }]],
+    ['actuatedCoordination', [planning, { ...first, intersections: coordinated }]],
+    ['timeOfDayPlan', [{ ...planning, filed: [allDay], minute: 600 }]],
+    ['noMeasurements', [planning, first, false]],
+  ])('%s', (reason, args) => {
+    expect(review(...args)).toEqual({
+      exclusions: [{ reason, intersections: ['x'] }],
+      better: null,
+    });
+  });
+
+  test('but names none that it retimes', () => {
+    expect(review(planning)).toEqual({
+      exclusions: [],
+      better: expect.objectContaining({ cycleS: 72 }),
+    });
   });
 });
 
@@ -230,6 +324,23 @@ describe('a coordinated intersection', () => {
       fromMs: 22_000,
       greenMs: 40_000,
     });
+  });
+
+  test('runs its timetable with the splits and the offset of a plan from automatic retiming', () => {
+    const splits = [
+      { stage: 'A', splitS: 60 },
+      { stage: 'B', splitS: 30 },
+    ];
+    const intersections = [{ id: 'x', offsetS: 22, splits }];
+    const lastGreenUnder = (id: string) =>
+      lastGreenOfA(intersection, { ...plan, id, intersections });
+    expect(lastGreenUnder('measured.timetables.t1.2')).toMatchObject({
+      fromMs: 22_000,
+      greenMs: 53_000,
+      mode: 'coordinated',
+    });
+    // A plan that an earlier release has stored keeps its meaning.
+    expect(lastGreenUnder('measured.t1.2')).toMatchObject({ greenMs: 55_000 });
   });
 
   test('runs actuated control while the plan leaves it on an actuated program', () => {
