@@ -27,6 +27,9 @@ const SHARE_MIN = 1e-3;
 /** From this degree of saturation, demand is taken to exceed utilisation by the factor below. */
 const SATURATED_DEGREE = 0.8;
 const HIDDEN_DEMAND_FACTOR = 1.5;
+/** From this degree, the queue never clears, and even a quiet period has more demand than capacity. */
+const OVERLOADED_DEGREE = 0.95;
+const OVERLOAD_FACTOR = 1.1;
 /** A movement with this many times the flow of the other in its lane is rarely blocked. */
 const BLOCKING_FLOW_RATIO = 10;
 
@@ -290,8 +293,8 @@ export const findFiledShare = (laneGroup: ServedLanes, filed: readonly ServedLan
   );
 
 /**
- * Raises the busy flows of the lane groups that use nearly all their green under `timing`.
- * Utilisation cannot exceed the green, so it hides how much more such a lane group needs.
+ * Raises the flows of the lane groups that use nearly all their green under `timing`. Utilisation
+ * cannot exceed the green, so it hides how much more such a lane group needs.
  */
 export const allowForHiddenDemand = (
   intersection: Intersection,
@@ -300,13 +303,20 @@ export const allowForHiddenDemand = (
 ): Map<string, DesignFlow> => {
   const raised = new Map(flows);
   for (const { groups, capacity } of serveLanes(intersection, timing, flows)) {
-    const saturatedUsed = SATURATED_DEGREE * computeGreenShare(capacity);
     for (const group of groups) {
       const flow = flows.get(group);
-      if (flow?.latestUsed === undefined || flow.latestUsed < saturatedUsed) continue;
-      const busyUsed = Math.max(flow.busyUsed ?? 0, flow.latestUsed * HIDDEN_DEMAND_FACTOR);
-      raised.set(group, { ...flow, busyUsed });
+      if (flow) raised.set(group, raiseFlow(flow, computeGreenShare(capacity)));
     }
   }
   return raised;
+};
+
+const raiseFlow = (flow: DesignFlow, greenShare: number): DesignFlow => {
+  const { latestUsed, used, quietUsed = 0, busyUsed = 0 } = flow;
+  if (latestUsed === undefined || latestUsed < SATURATED_DEGREE * greenShare) return flow;
+  const busy = { ...flow, busyUsed: Math.max(busyUsed, latestUsed * HIDDEN_DEMAND_FACTOR) };
+  // The latest report alone depends too much on the point in the cycle at which it was taken.
+  if ((latestUsed + used) / 2 < OVERLOADED_DEGREE * greenShare) return busy;
+  const demand = OVERLOAD_FACTOR * greenShare;
+  return { ...busy, used: Math.max(used, demand), quietUsed: Math.max(quietUsed, demand) };
 };

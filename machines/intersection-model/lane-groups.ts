@@ -116,7 +116,7 @@ const computeCapacities = (
     return {
       groups,
       saturationFlowVph: saturationFlowVph || SATURATION_VPH,
-      greenWeights: computeGreenWeights(groups, stages),
+      greenWeights: computeGreenWeights(intersection, groups, stages),
     };
   });
 };
@@ -154,9 +154,10 @@ const lanesOf = ({ movements = [] }: Group): string[] => [
 
 /**
  * Returns the ratio of effective green to displayed green for the signal groups `groups` in each of
- * `stages`.
+ * `stages`. A permissive green needs no gaps if nobody to whom it yields has green.
  */
 export const computeGreenWeights = (
+  { yields }: Pick<Intersection, 'yields'>,
   groups: readonly string[],
   stages: readonly Stage[],
 ): Map<string, number> => {
@@ -164,11 +165,14 @@ export const computeGreenWeights = (
   const servingStages = stages.filter((stage) =>
     groups.some((group) => greenGroupsOf(stage).includes(group)),
   );
+  const needsGaps = (stage: Stage) =>
+    !isProtected(stage) &&
+    yields.some(([turn, other]) => groups.includes(turn) && greenGroupsOf(stage).includes(other));
   const hasProtected = servingStages.some(isProtected);
   return new Map(
     servingStages.map((stage) => [
       stage.id,
-      !hasProtected || isProtected(stage) ? 1 : PERMISSIVE_FACTOR,
+      hasProtected && needsGaps(stage) ? PERMISSIVE_FACTOR : 1,
     ]),
   );
 };

@@ -43,11 +43,14 @@ const allCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] =
 };
 
 /** Without a program, all stages get the same time. */
-const computeCapacities = ({ groups, stages, programs, lanes }: Intersection): FiledCapacity[] => {
+const computeCapacities = (intersection: Intersection): FiledCapacity[] => {
+  const { groups, stages, programs, lanes } = intersection;
   const steps =
     programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
   const cycleS = steps.reduce((sum, { greenS, splitS = greenS }) => sum + splitS, 0);
-  const weights = new Map(groups.map(({ id }) => [id, computeGreenWeights([id], stages)]));
+  const weights = new Map(
+    groups.map(({ id }) => [id, computeGreenWeights(intersection, [id], stages)]),
+  );
   return groups.flatMap(({ id: group, kind, onCall, skipWhenEmpty, movements = [] }) => {
     const own = [...new Set(movements.map(({ from }) => from))];
     const served = weights.get(group) ?? new Map<string, number>();

@@ -70,7 +70,7 @@ export const greenUtilisationOf = ({ uses }: GreenUtilisation, group: string): n
  * green.
  */
 const currentGreenWeights = (
-  { groups, stages }: Intersection,
+  { groups, stages, yields }: Intersection,
   lamps: Lamps,
 ): Record<string, number> =>
   Object.fromEntries(
@@ -78,6 +78,6 @@ const currentGreenWeights = (
       const lamp = lookUp(lamps, id);
       if (lamp === 'green') return [[id, 1]];
       if (lamp !== 'greenPermissive') return [];
-      return [[id, Math.min(...computeGreenWeights([id], stages).values())]];
+      return [[id, Math.min(...computeGreenWeights({ yields }, [id], stages).values())]];
     }),
   );

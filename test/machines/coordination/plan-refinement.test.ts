@@ -202,6 +202,15 @@ describe('measured traffic', () => {
   });
 });
 
+test('an overload that hides its demand lengthens the cycle, and a busy signal keeps it', () => {
+  const planning = planningOf([filed('x')]);
+  // The greens of `a` and `b` can serve 740 and 780 vehicles per hour, and no sensor counts more.
+  const firstCycleS = (volumes: Volumes) =>
+    cyclesOf(runLeader(planning, 12, () => volumes)).at(-1)?.[0];
+  expect(firstCycleS([740, 780])).toBe(108);
+  expect(firstCycleS([640, 670])).toBe(90);
+});
+
 /** `c` shares stage A, but its timetable starts it 6 s early, which the stages cannot express. */
 const withLead = (id: string): Intersection => {
   const greens = {
