@@ -9,7 +9,7 @@ const DESCRIPTIONS = {
   actuatedProgram: 'it runs an actuated program',
   innerStopLines: 'vehicles pass two stop lines in a row',
   earlierRelease: 'a member runs a release that cannot stretch its timetable',
-  unstretchableTimetable: 'its timetable does not match the splits of its program',
+  unstretchableTimetable: 'its timetable cannot be stretched, and stages would lose green',
   noMeasurements: 'it has reported no traffic in the last ten minutes',
 } as const;
 export type ExclusionReason = keyof typeof DESCRIPTIONS;

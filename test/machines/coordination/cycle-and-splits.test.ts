@@ -105,6 +105,7 @@ describe('the splits', () => {
     const turning: Intersection = {
       ...crossing,
       groups: [...crossing.groups, group('turn', ['a3'])],
+      yields: [['turn', 'a']],
       stages: [
         { id: 'A', green: ['a'], permissive: ['turn'] },
         { id: 'T', green: ['turn'] },

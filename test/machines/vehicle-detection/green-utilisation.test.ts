@@ -1,5 +1,6 @@
 /** Tests how green utilisation is measured from each set of sensor readings. */
 import { describe, expect, test } from 'vitest';
+import { computeGreenWeights } from '../../../machines/intersection-model/lane-groups.ts';
 import {
   greenUtilisationOf,
   initialGreenUtilisation,
@@ -18,6 +19,7 @@ const intersection: Intersection = {
     ...(a && b ? [{ ...a, movements: [movement('W_0'), movement('W_1')] }, b] : []),
     ...(b ? [{ ...b, id: 'turn', movements: [movement('W_2')] }] : []),
   ],
+  yields: [['turn', 'a']],
   stages: [
     { id: 'A', green: ['a'], permissive: ['turn'] },
     { id: 'T', green: ['turn'] },
@@ -91,6 +93,11 @@ describe('green utilisation', () => {
   test('is 1 while a queue discharges, regardless of headways', () => {
     const steps = [4, 2.5, 3.5, 2.5].map((etaS) => [green, [['W_0', 'a', etaS, 20]]] as const);
     expect(measureUtilisation('a', steps)).toBe(1);
+  });
+
+  test('does not reduce a permissive green that yields to nobody', () => {
+    const weights = computeGreenWeights({ yields: [['turn', 'b']] }, ['turn'], intersection.stages);
+    expect(Object.fromEntries(weights)).toEqual({ A: 1, T: 1 });
   });
 
   test('weights a permissive green by one third if the signal group also has a protected green', () => {
