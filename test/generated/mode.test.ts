@@ -40,12 +40,18 @@ const events = {
     ...usual['phases.assessed'], control: 'coordinated', isSynced: false,
   },
   'phases.assessed, control fixed': { ...usual['phases.assessed'], control: 'fixed' },
+  'phases.assessed, control fixed, detection absent, keepsTimetable': {
+    ...usual['phases.assessed'], control: 'fixed', detection: 'absent', keepsTimetable: true,
+  },
   'phases.assessed, control shared': { ...usual['phases.assessed'], control: 'shared' },
   'phases.assessed, detection absent, hasPlan false': {
     ...usual['phases.assessed'], detection: 'absent', hasPlan: false,
   },
   'phases.assessed, detection absent, isSynced false': {
     ...usual['phases.assessed'], detection: 'absent', isSynced: false,
+  },
+  'phases.assessed, detection absent, isSynced false, keepsTimetable': {
+    ...usual['phases.assessed'], detection: 'absent', isSynced: false, keepsTimetable: true,
   },
   'phases.assessed, detection absent, keepsTimetable true': {
     ...usual['phases.assessed'], detection: 'absent', keepsTimetable: true,
@@ -181,8 +187,16 @@ given('a node', `
       interrupt.reason = null; reported.mode = actuated; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
-    greens.mode = coordinated; greens.runsProgram = true; interrupt.reason = null; reported.mode =
-      coordinated; reported.reason = noSensors
+    greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
+      interrupt.reason = null; reported.mode = coordinated; reported.reason = noSensors
+  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable & interrupt.none
+    says mode.changed {mode: fixed, reason: noSensors}
+    greens.mode = fixed; greens.runsProgram = true; greens.followsPlannedProgram = true;
+      interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
+  phases.assessed, control fixed, detection absent, keepsTimetable → timing.program & limit.configured & interrupt.none
+    says mode.changed {mode: fixed, reason: configured}
+    greens.mode = fixed; greens.runsProgram = true; limit.reason = configured; interrupt.reason =
+      null; reported.mode = fixed; reported.reason = configured
   phases.assessed, detection absent, isSynced false → timing.fixed & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     greens.mode = fixed; interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
@@ -284,8 +298,14 @@ given('a node; phases.assessed', `
       reported.mode = actuated; reported.reason = noClusterTime
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors
     says mode.changed {mode: coordinated, reason: noSensors}
-    greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
-      noSensors; reported.mode = coordinated; reported.reason = noSensors
+    greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = true; limit.reason = noSensors; reported.mode = coordinated;
+      reported.reason = noSensors
+  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable & limit.noSensors
+    says mode.changed {mode: fixed, reason: noSensors}
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = true; limit.reason = noSensors; reported.mode = fixed;
+      reported.reason = noSensors
   phases.assessed, detection absent, isSynced false → timing.fixed & limit.noSensors
     says mode.changed {mode: fixed, reason: noSensors}
     greens.mode = fixed; greens.sensorMode = null; limit.reason = noSensors; reported.mode = fixed;
@@ -349,8 +369,14 @@ given('a node; phases.assessed, control shared', `
       override; reported.mode = dark; reported.reason = override
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
-    greens.mode = coordinated; greens.runsProgram = true; limit.reason = noSensors; interrupt.mode =
-      null; interrupt.reason = null; reported.mode = coordinated; reported.reason = noSensors
+    greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
+      limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null; reported.mode =
+      coordinated; reported.reason = noSensors
+  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable & limit.noSensors & interrupt.none
+    says mode.changed {mode: fixed, reason: noSensors}
+    greens.runsProgram = true; greens.followsPlannedProgram = true; limit.reason = noSensors;
+      interrupt.mode = null; interrupt.reason = null; reported.mode = fixed; reported.reason =
+      noSensors
   phases.assessed, detection absent, isSynced false → limit.noSensors & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null; reported.mode = fixed;
@@ -390,6 +416,7 @@ given('a node; phases.assessed, control fixed', `
   phases.assessed, hasMispredicted true → limit.misprediction
     says mode.changed {mode: fixed, reason: misprediction}
     limit.reason = misprediction; limit.ignoresSensors = false; reported.reason = misprediction
+  phases.assessed, control fixed, detection absent, keepsTimetable → stays
 `);
 
 given('a node; phases.assessed, control actuated', `
@@ -531,12 +558,27 @@ given('a node; phases.assessed, control coordinated, isSynced false', `
 given('a node; phases.assessed, detection absent, keepsTimetable true', `
   in timing.timetable & limit.noSensors & interrupt.none
   phases.assessed, detection absent, keepsTimetable true → stays
+  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable
+    says mode.changed {mode: fixed, reason: noSensors}
+    greens.mode = fixed; reported.mode = fixed
   phases.assessed, detection absent, isSynced false → timing.fixed
     says mode.changed {mode: fixed, reason: noSensors}
-    greens.mode = fixed; greens.runsProgram = null; reported.mode = fixed
+    greens.mode = fixed; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      reported.mode = fixed
   phases.assessed, detection absent, hasPlan false → timing.free
     says mode.changed {mode: free, reason: noSensors}
-    greens.mode = free; greens.runsProgram = null; reported.mode = free
+    greens.mode = free; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      reported.mode = free
+`);
+
+given('a node; phases.assessed, detection absent, isSynced false, keepsTimetable', `
+  in timing.uncoordinatedTimetable & limit.noSensors & interrupt.none
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable
+    says mode.changed {mode: coordinated, reason: noSensors}
+    greens.mode = coordinated; reported.mode = coordinated
+  phases.assessed, detection absent, isSynced false, keepsTimetable → stays
+  phases.assessed, detection absent, isSynced false → timing.fixed
+    greens.runsProgram = null; greens.followsPlannedProgram = null
 `);
 
 given('a node; phases.assessed, detection absent, isSynced false', `
@@ -545,9 +587,8 @@ given('a node; phases.assessed, detection absent, isSynced false', `
     says mode.changed {mode: shared, reason: sharedIntersection}
     limit.reason = null; interrupt.mode = shared; interrupt.reason = sharedIntersection;
       reported.mode = shared; reported.reason = sharedIntersection
-  phases.assessed, detection absent, keepsTimetable true → timing.timetable
-    says mode.changed {mode: coordinated, reason: noSensors}
-    greens.mode = coordinated; greens.runsProgram = true; reported.mode = coordinated
+  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable
+    greens.runsProgram = true; greens.followsPlannedProgram = true
   phases.assessed, detection absent, isSynced false → stays
 `);
 
