@@ -108,7 +108,7 @@ export const createStatusResponder = (
         const subscriber = { ...event.reply, untilMs: clock.now() + event.forMs };
         subscribers = withSubscriber(subscribers, subscriber, clock.now());
       }
-      if (event.alarms) sendAlarms(event.reply, getDetails());
+      if (event.alarms) sendAlarms(event.reply, { ...getDetails(), ...getNotRetimed() });
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
       if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getNotRetimed() });

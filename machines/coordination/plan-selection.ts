@@ -46,7 +46,7 @@ import {
 } from '../signal-control/filed-timing.ts';
 import { followsPlan } from '../signal-control/splits.ts';
 import { findObstacle } from './adjustable.ts';
-import { estimateDelayS, indexTimings, type MeasuredFlows } from './delay-estimate.ts';
+import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import {
   computeDesignFlows,
   isWellMeasured,
@@ -276,11 +276,11 @@ export const listRetimingExclusions = (planning: PlanningState): RetimingExclusi
   const { plan } = state;
   if (!plan) return [];
   const planObstacle = findPlanObstacle(planning, plan);
-  const timings = indexTimings({ ...plan, id: nameMeasuredPlan(state) });
+  const timings = listTimings({ ...plan, id: nameMeasuredPlan(state) });
   const measured = new Set(listRecentReports(planning).map(([id]) => id));
   const isRefined = hasExistingTimings(state);
   const findReason = (intersection: Intersection): ExclusionReason | undefined => {
-    const timing = timings.get(intersection.id);
+    const timing = timings.find(({ id }) => id === intersection.id);
     if (!followsPlan(intersection)) return 'controlMode';
     if (planObstacle) return planObstacle;
     // A whole new plan also times the intersections without measurements.

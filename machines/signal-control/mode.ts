@@ -23,7 +23,7 @@ export interface GreenTiming {
   /** Set if sensors, not a plan, select the stages. */
   readonly sensorMode?: 'adaptive' | 'actuated';
   readonly runsProgram?: boolean;
-  /** True if the program has the splits and the offset of the plan. */
+  /** True if the program takes the splits and the offset of a plan that stretches it. */
   readonly followsPlannedProgram?: boolean;
 }
 
@@ -103,11 +103,9 @@ export const modeMachine = setup({
       (now) =>
         now.hasProgram &&
         now.keepsTimetable &&
+        canCoordinate(now) &&
         (now.hasFixedOrder || !hasEstimate(now) || !isUnreliable(now)),
     ),
-    canCoordinateProgram: and(['isProgramPlanned', 'canCoordinate']),
-    lacksOnlyClusterTime: and(['isProgramPlanned', 'wouldCoordinate']),
-    wouldCoordinate: when((now) => canCoordinate({ ...now, isSynced: true })),
     needsProgram: when(
       (now) =>
         now.hasProgram &&
@@ -147,6 +145,10 @@ export const modeMachine = setup({
   },
   actions: {
     setTiming: assign((_, greens: GreenTiming) => ({ greens })),
+    /** Without cluster time, a plan's splits still apply. A fallback runs the program as filed. */
+    keepPlannedProgram: assign(({ context, event }) => ({
+      greens: { ...context.greens, followsPlannedProgram: !isUnreliable(event) },
+    })),
     setLimit: assign((_, limit: Limit) => ({ limit })),
     setInterrupt: assign((_, interrupt: Interrupt) => ({ interrupt })),
     ignoreSensors: assign(({ context }) => ({
@@ -200,13 +202,8 @@ export const modeMachine = setup({
           },
           {
             description: 'The plan keeps the program’s timetable.',
-            guard: 'canCoordinateProgram',
+            guard: 'isProgramPlanned',
             target: '.timetable',
-          },
-          {
-            description: 'The plan keeps the timetable, but cluster time is unknown.',
-            guard: 'lacksOnlyClusterTime',
-            target: '.uncoordinatedTimetable',
           },
           {
             description: 'The program takes precedence over the plan.',
@@ -242,16 +239,12 @@ export const modeMachine = setup({
             params: { mode: 'coordinated', runsProgram: true, followsPlannedProgram: true },
           },
         },
-        uncoordinatedTimetable: {
-          description: 'The program runs with the plan’s splits, without coordination.',
-          entry: {
-            type: 'setTiming',
-            params: { mode: 'fixed', runsProgram: true, followsPlannedProgram: true },
-          },
-        },
         program: {
           description: 'The program runs with its exact times.',
-          entry: { type: 'setTiming', params: { mode: 'fixed', runsProgram: true } },
+          entry: [
+            { type: 'setTiming', params: { mode: 'fixed', runsProgram: true } },
+            'keepPlannedProgram',
+          ],
         },
         coordinated: {
           description: 'The plan runs on cluster time.',

@@ -138,7 +138,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       committedOrders:
         'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',
       notRetimed:
-        'The `intersections` that automatic retiming leaves alone, by `reason`. Only the leader includes them, in response to an announcement.',
+        'The `intersections` that automatic retiming leaves alone, by `reason`. Only the leader includes them, in response to an announcement or a status request.',
       wallMs: 'The time on which most hosts agree, in milliseconds since the Unix epoch.',
       alarms:
         'Active alarms, oldest first. Each alarm has a kind (`alarm`), a subject (`about`), a `reason`, a start time (`sinceMs`) and the name of the operator who acknowledged it (`by`).',

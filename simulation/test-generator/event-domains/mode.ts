@@ -38,8 +38,6 @@ const changes: readonly Partial<Conditions>[] = [
   { control: 'coordinated', hasPlan: false },
   { control: 'coordinated', isSynced: false },
   { detection: 'absent', keepsTimetable: true },
-  { detection: 'absent', keepsTimetable: true, isSynced: false },
-  { detection: 'absent', keepsTimetable: true, control: 'fixed' },
   { detection: 'absent', isSynced: false },
   { detection: 'absent', hasPlan: false },
 ];

@@ -352,6 +352,19 @@ describe('a coordinated intersection', () => {
     expect(lastGreenUnder('measured.t1.2')).toMatchObject({ greenMs: 55_000 });
   });
 
+  test('keeps a stretched timetable while it has no cluster time', () => {
+    const splits = [
+      { stage: 'A', splitS: 60 },
+      { stage: 'B', splitS: 30 },
+    ];
+    const runner = ready(intersection);
+    const intersections = [{ id: 'x', offsetS: 0, splits }];
+    runner.send(adopt({ ...plan, id: 'measured.timetables.t1.2', intersections }));
+    runner.pass(400_000);
+    const green = greensOf(runner).findLast(({ stage }) => stage === 'A');
+    expect(green).toMatchObject({ greenMs: 53_000, mode: 'fixed' });
+  });
+
   test('runs actuated control while the plan leaves it on an actuated program', () => {
     const runner = ready(filed('x', 90, 20, { actuated: true }));
     runner.send(time(0));
