@@ -40,18 +40,12 @@ const events = {
     ...usual['phases.assessed'], control: 'coordinated', isSynced: false,
   },
   'phases.assessed, control fixed': { ...usual['phases.assessed'], control: 'fixed' },
-  'phases.assessed, control fixed, detection absent, keepsTimetable': {
-    ...usual['phases.assessed'], control: 'fixed', detection: 'absent', keepsTimetable: true,
-  },
   'phases.assessed, control shared': { ...usual['phases.assessed'], control: 'shared' },
   'phases.assessed, detection absent, hasPlan false': {
     ...usual['phases.assessed'], detection: 'absent', hasPlan: false,
   },
   'phases.assessed, detection absent, isSynced false': {
     ...usual['phases.assessed'], detection: 'absent', isSynced: false,
-  },
-  'phases.assessed, detection absent, isSynced false, keepsTimetable': {
-    ...usual['phases.assessed'], detection: 'absent', isSynced: false, keepsTimetable: true,
   },
   'phases.assessed, detection absent, keepsTimetable true': {
     ...usual['phases.assessed'], detection: 'absent', keepsTimetable: true,
@@ -95,8 +89,9 @@ given('a node', `
       = shared; reported.mode = shared; reported.reason = sharedIntersection
   phases.assessed, control fixed → timing.program & limit.configured & interrupt.none
     says mode.changed {mode: fixed, reason: configured}
-    greens.mode = fixed; greens.runsProgram = true; limit.reason = configured; interrupt.reason =
-      null; reported.mode = fixed; reported.reason = configured
+    greens.mode = fixed; greens.runsProgram = true; greens.followsPlannedProgram = true;
+      limit.reason = configured; interrupt.reason = null; reported.mode = fixed; reported.reason =
+      configured
   phases.assessed, control actuated → timing.actuated & limit.configured & interrupt.none
     says mode.changed {mode: actuated, reason: configured}
     greens.mode = actuated; greens.sensorMode = actuated; limit.reason = configured;
@@ -135,14 +130,14 @@ given('a node', `
       interrupt.reason = null; reported.mode = external; reported.reason = externalController
   phases.assessed, detection noDetections → timing.program & limit.noDetections & interrupt.none
     says mode.changed {mode: fixed, reason: noDetections}
-    greens.mode = fixed; greens.runsProgram = true; limit.reason = noDetections;
-      limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
-      = noDetections
+    greens.mode = fixed; greens.runsProgram = true; greens.followsPlannedProgram = false;
+      limit.reason = noDetections; limit.ignoresSensors = false; interrupt.reason = null;
+      reported.mode = fixed; reported.reason = noDetections
   phases.assessed, detection lowDetectionRate → timing.program & limit.lowDetectionRate & interrupt.none
     says mode.changed {mode: fixed, reason: lowDetectionRate}
-    greens.mode = fixed; greens.runsProgram = true; limit.reason = lowDetectionRate;
-      limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
-      = lowDetectionRate
+    greens.mode = fixed; greens.runsProgram = true; greens.followsPlannedProgram = false;
+      limit.reason = lowDetectionRate; limit.ignoresSensors = false; interrupt.reason = null;
+      reported.mode = fixed; reported.reason = lowDetectionRate
   phases.assessed, call manual → timing.adaptive & limit.none & interrupt.enteringManual
     says mode.changed {mode: adaptive, reason: override}
     greens.mode = adaptive; greens.sensorMode = adaptive; limit.reason = null; interrupt.reason =
@@ -174,9 +169,9 @@ given('a node', `
       interrupt.reason = null; reported.mode = coordinated; reported.reason = override
   phases.assessed, hasMispredicted true → timing.program & limit.misprediction & interrupt.none
     says mode.changed {mode: fixed, reason: misprediction}
-    greens.mode = fixed; greens.runsProgram = true; limit.reason = misprediction;
-      limit.ignoresSensors = false; interrupt.reason = null; reported.mode = fixed; reported.reason
-      = misprediction
+    greens.mode = fixed; greens.runsProgram = true; greens.followsPlannedProgram = false;
+      limit.reason = misprediction; limit.ignoresSensors = false; interrupt.reason = null;
+      reported.mode = fixed; reported.reason = misprediction
   phases.assessed, control coordinated, hasPlan false → timing.actuated & limit.noPlan & interrupt.none
     says mode.changed {mode: actuated, reason: noPlan}
     greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noPlan; interrupt.reason =
@@ -189,14 +184,6 @@ given('a node', `
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
       interrupt.reason = null; reported.mode = coordinated; reported.reason = noSensors
-  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable & interrupt.none
-    says mode.changed {mode: fixed, reason: noSensors}
-    greens.mode = fixed; greens.runsProgram = true; greens.followsPlannedProgram = true;
-      interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
-  phases.assessed, control fixed, detection absent, keepsTimetable → timing.program & limit.configured & interrupt.none
-    says mode.changed {mode: fixed, reason: configured}
-    greens.mode = fixed; greens.runsProgram = true; limit.reason = configured; interrupt.reason =
-      null; reported.mode = fixed; reported.reason = configured
   phases.assessed, detection absent, isSynced false → timing.fixed & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     greens.mode = fixed; interrupt.reason = null; reported.mode = fixed; reported.reason = noSensors
@@ -214,8 +201,9 @@ given('a node; phases.assessed', `
       sharedIntersection; reported.mode = shared; reported.reason = sharedIntersection
   phases.assessed, control fixed → timing.program & limit.configured
     says mode.changed {mode: fixed, reason: configured}
-    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
-      configured; reported.mode = fixed; reported.reason = configured
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = true; limit.reason = configured; reported.mode = fixed;
+      reported.reason = configured
   phases.assessed, control actuated → timing.actuated & limit.configured
     says mode.changed {mode: actuated, reason: configured}
     greens.mode = actuated; greens.sensorMode = actuated; limit.reason = configured; reported.mode =
@@ -249,14 +237,14 @@ given('a node; phases.assessed', `
       reported.reason = externalController
   phases.assessed, detection noDetections → timing.program & limit.noDetections
     says mode.changed {mode: fixed, reason: noDetections}
-    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
-      noDetections; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
-      noDetections
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = false; limit.reason = noDetections; limit.ignoresSensors =
+      false; reported.mode = fixed; reported.reason = noDetections
   phases.assessed, detection lowDetectionRate → timing.program & limit.lowDetectionRate
     says mode.changed {mode: fixed, reason: lowDetectionRate}
-    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
-      lowDetectionRate; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
-      lowDetectionRate
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = false; limit.reason = lowDetectionRate; limit.ignoresSensors =
+      false; reported.mode = fixed; reported.reason = lowDetectionRate
   phases.assessed, call manual → interrupt.enteringManual
     says mode.changed {mode: adaptive, reason: override}
     interrupt.reason = override; reported.reason = override
@@ -285,9 +273,9 @@ given('a node; phases.assessed', `
       limit.ignoresSensors = true; reported.mode = coordinated; reported.reason = override
   phases.assessed, hasMispredicted true → timing.program & limit.misprediction
     says mode.changed {mode: fixed, reason: misprediction}
-    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; limit.reason =
-      misprediction; limit.ignoresSensors = false; reported.mode = fixed; reported.reason =
-      misprediction
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = false; limit.reason = misprediction; limit.ignoresSensors =
+      false; reported.mode = fixed; reported.reason = misprediction
   phases.assessed, control coordinated, hasPlan false → timing.actuated & limit.noPlan
     says mode.changed {mode: actuated, reason: noPlan}
     greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noPlan; reported.mode =
@@ -300,11 +288,6 @@ given('a node; phases.assessed', `
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true;
       greens.followsPlannedProgram = true; limit.reason = noSensors; reported.mode = coordinated;
-      reported.reason = noSensors
-  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable & limit.noSensors
-    says mode.changed {mode: fixed, reason: noSensors}
-    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
-      greens.followsPlannedProgram = true; limit.reason = noSensors; reported.mode = fixed;
       reported.reason = noSensors
   phases.assessed, detection absent, isSynced false → timing.fixed & limit.noSensors
     says mode.changed {mode: fixed, reason: noSensors}
@@ -372,11 +355,6 @@ given('a node; phases.assessed, control shared', `
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
       limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null; reported.mode =
       coordinated; reported.reason = noSensors
-  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable & limit.noSensors & interrupt.none
-    says mode.changed {mode: fixed, reason: noSensors}
-    greens.runsProgram = true; greens.followsPlannedProgram = true; limit.reason = noSensors;
-      interrupt.mode = null; interrupt.reason = null; reported.mode = fixed; reported.reason =
-      noSensors
   phases.assessed, detection absent, isSynced false → limit.noSensors & interrupt.none
     says mode.changed {mode: fixed, reason: noSensors}
     limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null; reported.mode = fixed;
@@ -391,39 +369,43 @@ given('a node; phases.assessed, control fixed', `
   in timing.program & limit.configured & interrupt.none
   phases.assessed → timing.adaptive & limit.none
     says mode.changed {mode: adaptive}
-    greens.mode = adaptive; greens.runsProgram = null; greens.sensorMode = adaptive; limit.reason =
-      null; reported.mode = adaptive; reported.reason = null
+    greens.mode = adaptive; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      greens.sensorMode = adaptive; limit.reason = null; reported.mode = adaptive; reported.reason =
+      null
   phases.assessed, control fixed → stays
   phases.assessed, control actuated → timing.actuated
     says mode.changed {mode: actuated, reason: configured}
-    greens.mode = actuated; greens.runsProgram = null; greens.sensorMode = actuated; reported.mode =
-      actuated
+    greens.mode = actuated; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      greens.sensorMode = actuated; reported.mode = actuated
   phases.assessed, control coordinated → timing.coordinated
     says mode.changed {mode: coordinated, reason: configured}
-    greens.mode = coordinated; greens.runsProgram = null; reported.mode = coordinated
+    greens.mode = coordinated; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      reported.mode = coordinated
   phases.assessed, lampControl waiting → timing.adaptive & limit.none & interrupt.awaitingLamps
     says mode.changed {mode: adaptive, reason: awaitingLamps}
-    greens.mode = adaptive; greens.runsProgram = null; greens.sensorMode = adaptive; limit.reason =
-      null; interrupt.reason = awaitingLamps; reported.mode = adaptive; reported.reason =
-      awaitingLamps
+    greens.mode = adaptive; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      greens.sensorMode = adaptive; limit.reason = null; interrupt.reason = awaitingLamps;
+      reported.mode = adaptive; reported.reason = awaitingLamps
   phases.assessed, detection noDetections → limit.noDetections
     says mode.changed {mode: fixed, reason: noDetections}
-    limit.reason = noDetections; limit.ignoresSensors = false; reported.reason = noDetections
+    greens.followsPlannedProgram = false; limit.reason = noDetections; limit.ignoresSensors = false;
+      reported.reason = noDetections
   phases.assessed, detection lowDetectionRate → limit.lowDetectionRate
     says mode.changed {mode: fixed, reason: lowDetectionRate}
-    limit.reason = lowDetectionRate; limit.ignoresSensors = false; reported.reason =
-      lowDetectionRate
+    greens.followsPlannedProgram = false; limit.reason = lowDetectionRate; limit.ignoresSensors =
+      false; reported.reason = lowDetectionRate
   phases.assessed, hasMispredicted true → limit.misprediction
     says mode.changed {mode: fixed, reason: misprediction}
-    limit.reason = misprediction; limit.ignoresSensors = false; reported.reason = misprediction
-  phases.assessed, control fixed, detection absent, keepsTimetable → stays
+    greens.followsPlannedProgram = false; limit.reason = misprediction; limit.ignoresSensors =
+      false; reported.reason = misprediction
 `);
 
 given('a node; phases.assessed, control actuated', `
   in timing.actuated & limit.configured & interrupt.none
   phases.assessed, control fixed → timing.program
     says mode.changed {mode: fixed, reason: configured}
-    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true; reported.mode = fixed
+    greens.mode = fixed; greens.sensorMode = null; greens.runsProgram = true;
+      greens.followsPlannedProgram = true; reported.mode = fixed
   phases.assessed, control actuated → stays
   phases.assessed, control coordinated, hasPlan false → limit.noPlan
     says mode.changed {mode: actuated, reason: noPlan}
@@ -493,12 +475,22 @@ given('a node; phases.assessed, detection noDetections', `
   in timing.program & limit.noDetections & interrupt.none
   phases.assessed, control fixed → limit.configured
     says mode.changed {mode: fixed, reason: configured}
-    limit.reason = configured; limit.ignoresSensors = null; reported.reason = configured
+    greens.followsPlannedProgram = true; limit.reason = configured; limit.ignoresSensors = null;
+      reported.reason = configured
   phases.assessed, detection noDetections → stays
+  phases.assessed, detection lowDetectionRate → limit.lowDetectionRate
+    says mode.changed {mode: fixed, reason: lowDetectionRate}
+    limit.reason = lowDetectionRate; reported.reason = lowDetectionRate
+  phases.assessed, hasMispredicted true → limit.misprediction
+    says mode.changed {mode: fixed, reason: misprediction}
+    limit.reason = misprediction; reported.reason = misprediction
 `);
 
 given('a node; phases.assessed, detection lowDetectionRate', `
   in timing.program & limit.lowDetectionRate & interrupt.none
+  phases.assessed, detection noDetections → limit.noDetections
+    says mode.changed {mode: fixed, reason: noDetections}
+    limit.reason = noDetections; reported.reason = noDetections
   phases.assessed, detection lowDetectionRate → stays
 `);
 
@@ -558,9 +550,6 @@ given('a node; phases.assessed, control coordinated, isSynced false', `
 given('a node; phases.assessed, detection absent, keepsTimetable true', `
   in timing.timetable & limit.noSensors & interrupt.none
   phases.assessed, detection absent, keepsTimetable true → stays
-  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable
-    says mode.changed {mode: fixed, reason: noSensors}
-    greens.mode = fixed; reported.mode = fixed
   phases.assessed, detection absent, isSynced false → timing.fixed
     says mode.changed {mode: fixed, reason: noSensors}
     greens.mode = fixed; greens.runsProgram = null; greens.followsPlannedProgram = null;
@@ -571,24 +560,16 @@ given('a node; phases.assessed, detection absent, keepsTimetable true', `
       reported.mode = free
 `);
 
-given('a node; phases.assessed, detection absent, isSynced false, keepsTimetable', `
-  in timing.uncoordinatedTimetable & limit.noSensors & interrupt.none
-  phases.assessed, detection absent, keepsTimetable true → timing.timetable
-    says mode.changed {mode: coordinated, reason: noSensors}
-    greens.mode = coordinated; reported.mode = coordinated
-  phases.assessed, detection absent, isSynced false, keepsTimetable → stays
-  phases.assessed, detection absent, isSynced false → timing.fixed
-    greens.runsProgram = null; greens.followsPlannedProgram = null
-`);
-
 given('a node; phases.assessed, detection absent, isSynced false', `
   in timing.fixed & limit.noSensors & interrupt.none
   phases.assessed, control shared → limit.none & interrupt.shared
     says mode.changed {mode: shared, reason: sharedIntersection}
     limit.reason = null; interrupt.mode = shared; interrupt.reason = sharedIntersection;
       reported.mode = shared; reported.reason = sharedIntersection
-  phases.assessed, detection absent, isSynced false, keepsTimetable → timing.uncoordinatedTimetable
-    greens.runsProgram = true; greens.followsPlannedProgram = true
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable
+    says mode.changed {mode: coordinated, reason: noSensors}
+    greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
+      reported.mode = coordinated
   phases.assessed, detection absent, isSynced false → stays
 `);
 
