@@ -8,7 +8,7 @@ const DESCRIPTIONS = {
   controlMode: 'its control mode follows no plan',
   actuatedProgram: 'it runs an actuated program',
   innerStopLines: 'vehicles pass two stop lines in a row',
-  earlierRelease: 'a member runs a release that cannot stretch its timetable',
+  earlierRelease: 'a member runs an earlier release, which would not retime it',
   unstretchableTimetable: 'its timetable cannot be stretched, and stages would lose green',
   noMeasurements: 'it has reported no traffic in the last ten minutes',
 } as const;

@@ -3,7 +3,10 @@
  * cannot judge, and what would lose green by running stages in place of its timetable.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
-import { hasInnerStopLines } from '../../protocol/district/queries.ts';
+import {
+  continuesOnSameStreet,
+  hasInnerStopLines,
+} from '../../protocol/district/inner-stop-lines.ts';
 import type { ExclusionReason } from '../../protocol/retiming-exclusion.ts';
 import { findTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
 import { followsPlan } from '../signal-control/splits.ts';
@@ -19,6 +22,8 @@ export const findObstacle = (
 ): ExclusionReason | undefined => {
   if (!followsPlan(intersection)) return 'controlMode';
   if (hasInnerStopLines(intersection)) return 'innerStopLines';
+  // Releases that stretch no timetable also take any two-way arm for an inner street.
+  if (!timing.stretchesTimetable && continuesOnSameStreet(intersection)) return 'earlierRelease';
   if (isStretchable(intersection, timing) || doStagesMatchTimetable(intersection, timing)) {
     return undefined;
   }

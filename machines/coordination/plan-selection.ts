@@ -256,9 +256,7 @@ const hasExistingTimings = (state: State): boolean => intersectionsOf(state).som
 const canStretch = (state: State): boolean => isCommonFeature(state, 'stretchedTimetables');
 
 const nameMeasuredPlan = (state: State): string =>
-  canStretch(state) && intersectionsOf(state).some((one) => one.programs?.[0]?.timetable)
-    ? STRETCHING_NAME
-    : MEASURED_NAME;
+  canStretch(state) && hasExistingTimings(state) ? STRETCHING_NAME : MEASURED_NAME;
 
 /** Returns why measured flows must not change any part of a plan, if that is so. */
 const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason | undefined => {

@@ -10,9 +10,10 @@
 import { mod, roundToMs } from '../../protocol/arithmetic.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Program, Timetable } from '../../protocol/district/district.ts';
+import { hasInnerStopLines } from '../../protocol/district/inner-stop-lines.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { findShortWindows } from '../../protocol/district/plan-windows.ts';
-import { hasInnerStopLines, isShared } from '../../protocol/district/queries.ts';
+import { isShared } from '../../protocol/district/queries.ts';
 import { stretchesTimetables } from '../replicated-state/plan-ids.ts';
 import { compileProgram, ownProgramOf } from './own-program.ts';
 import type { OwnProgram } from './splits.ts';

@@ -91,7 +91,9 @@ export const stretchProgram = (
     return roundToMs(atS + sumOf(shiftsS));
   };
   const timetable = moveTimetable(program.timetable, moveS);
-  if (checkTimetable(intersection, timetable).length > 0) return undefined;
+  // Every rule is a lower bound, so only a cut can break one.
+  const hasCut = stretches.some(({ changeS }) => changeS < 0);
+  if (hasCut && checkTimetable(intersection, timetable).length > 0) return undefined;
   return { ...program, steps: moveSteps(program.steps, moveS), timetable };
 };
 

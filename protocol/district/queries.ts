@@ -93,15 +93,3 @@ export const forcedMsMax = ({
 }: {
   forcedHoursMax?: number;
 }) => forcedHoursMax * 3_600_000;
-
-/**
- * True if vehicles pass two signals of the intersection in a row. Its timing then holds a green
- * wave between them, which no link describes.
- */
-export const hasInnerStopLines = ({ groups }: Intersection): boolean => {
-  const movements = groups.flatMap(({ kind, movements = [] }) =>
-    kind === 'pedestrian' ? [] : movements,
-  );
-  const entered = new Set(movements.map(({ to }) => streetOf(to)));
-  return movements.some(({ from }) => entered.has(streetOf(from)));
-};

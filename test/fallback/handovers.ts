@@ -8,8 +8,10 @@ import { fallbackCycleOf } from '../../machines/signal-control/fallback-cycle.ts
 import {
   assemblePlan,
   filedTimingOf,
+  plannedProgramOf,
   type SignalTiming,
 } from '../../machines/signal-control/filed-timing.ts';
+import { assert } from '../../protocol/assert.ts';
 import { isGreen, isOutOfService, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Control, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -56,14 +58,19 @@ const design = (description: Description) => designIntersection(description).dis
 
 /** Lengthens the longest stage of the existing program, as automatic retiming does. */
 const withStretchedPlan = (source: District): District => {
-  const filed = filedTimingOf(source.intersections[0] as Intersection) as SignalTiming;
+  const first = source.intersections[0] as Intersection;
+  // With a group on call, a plan would run stage by stage.
+  const intersection = { ...first, groups: first.groups.map(({ onCall: _, ...group }) => group) };
+  const filed = filedTimingOf(intersection) as SignalTiming;
   const longestS = Math.max(...filed.splits.map(({ splitS }) => splitS));
   const longest = filed.splits.find(({ splitS }) => splitS === longestS);
   const splits = filed.splits.map((one) =>
     one === longest ? { ...one, splitS: longestS + 15 } : one,
   );
   const timing = { ...filed, cycleS: filed.cycleS + 15, offsetS: 7, splits };
-  return { ...source, plans: [assemblePlan(`${STRETCHING_NAME}.t1.2`, [timing])] };
+  const plan = assemblePlan(`${STRETCHING_NAME}.t1.2`, [timing]);
+  assert(plannedProgramOf(intersection, plan), 'the plan must stretch the timetable');
+  return { ...source, intersections: [intersection], plans: [plan] };
 };
 
 export const LAYOUTS = {

@@ -267,6 +267,17 @@ describe('the leader leaves an intersection alone, and says why', () => {
     ...group,
     movements: [{ link, from: `e${link}_0`, to: `e${link + 1}_0` }],
   }));
+  const withArms = (...junctions: string[]): Intersection => ({
+    ...filed('x'),
+    groups: crossroads.groups.map((group, k) => {
+      const [one, other] = k === 0 ? 'WE' : 'NS';
+      const movements = junctions.flatMap((at) => [
+        { link: k, from: `${at}.${one}`, to: `${at}.${other}` },
+        { link: k, from: `${at}.${other}`, to: `${at}.${one}` },
+      ]);
+      return { ...group, movements };
+    }),
+  });
   const unequal = withLead('x').programs?.map((program) => ({
     ...program,
     steps: program.steps.map((step) => ({ ...step, splitS: 44 })),
@@ -285,6 +296,8 @@ describe('the leader leaves an intersection alone, and says why', () => {
   test.each<[string, Parameters<typeof review>]>([
     ['actuatedProgram', [planningOf([filed('x', 90, 0, { actuated: true })])]],
     ['innerStopLines', [planningOf([{ ...filed('x'), groups: inRow }])]],
+    ['innerStopLines', [planningOf([withArms('x', 'y')])]],
+    ['earlierRelease', [planningOf([withArms('x')], { features: EARLIER_FEATURES })]],
     ['controlMode', [planningOf([{ ...filed('x'), control: 'fixed' }])]],
     ['earlierRelease', [planningOf([withLead('x')], { features: EARLIER_FEATURES })]],
     ['unstretchableTimetable', [planningOf([{ ...withLead('x'), programs: unequal ?? [] }])]],
@@ -299,8 +312,8 @@ describe('the leader leaves an intersection alone, and says why', () => {
     });
   });
 
-  test('but names none that it retimes', () => {
-    expect(review(planning)).toEqual({
+  test.each([filed('x'), withArms('x')])('but names none that it retimes', (intersection) => {
+    expect(review(planningOf([intersection]))).toEqual({
       exclusions: [],
       better: expect.objectContaining({ cycleS: 72 }),
     });
