@@ -18,6 +18,7 @@ import { AlarmTracker } from './observability/alarm-tracker.ts';
 import { ForecastPublisher } from './observability/forecast-publisher.ts';
 import { IntersectionStatus } from './observability/intersection-status.ts';
 import { computeNodeForecast } from './observability/node-forecast.ts';
+import { OrderDurability } from './observability/order-durability.ts';
 import { readRetimingExclusions } from './retiming-view.ts';
 import { watchRoster } from './roster-alarms.ts';
 import { readQuorumStatus } from './roster-view.ts';
@@ -49,12 +50,14 @@ export const createStatusResponder = (
     },
   });
   const intersectionStatus = new IntersectionStatus();
+  const storedOrders = new OrderDurability(options.store);
   const sendAlarms = ({ host, port }: ReplyAddress, details = {}) => {
     const ended = alarms.ended();
     const status = {
       alarms: alarms.standing(),
       ...(ended.length > 0 && { ended }),
       ...intersectionStatus.getOverrides(),
+      ...storedOrders.getReport(),
       ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
       ...(description && { startup: description.startupStatus }),
       wallMs: wiring.districtClock.read().wallMs,
@@ -129,6 +132,7 @@ export const createStatusResponder = (
       const event = emitted as BusEvent;
       alarms.onEvent(event);
       intersectionStatus.onEvent(event);
+      storedOrders.onEvent(event);
       forecastPublisher.onEvent(event);
       respond(event);
     });

@@ -38,7 +38,7 @@ export interface Store {
   readonly recovered: Stored;
   /** True if the store loses all data when the process exits. */
   readonly isVolatile?: true;
-  /** True if this stands in for a store on disk that cannot be read or written at present. */
+  /** True if this stands in for a store on disk that cannot be used at present. */
   readonly isSubstitute?: true;
   /**
    * Writes a batch atomically. Batches must become durable in the order in which they were written.

@@ -32,7 +32,7 @@ import { keysMachine } from './keys/keys.ts';
 import { detectorMachine } from './membership/detector.ts';
 import { genesisMachine } from './membership/genesis.ts';
 import { membershipMachine } from './membership/membership.ts';
-import { pendingCarried } from './merge/carried.ts';
+import { findOrdersAhead } from './merge/carried.ts';
 import { mergeMachine } from './merge/merge.ts';
 import { ordersMachine } from './orders/orders.ts';
 import { recoverOrders, type StoredOrders } from './orders/stored-orders.ts';
@@ -323,10 +323,11 @@ export const nodeMachine = setup({
             id: context.id,
             countdowns: context.stored.orders ?? {},
             intersection: context.intersection,
+            ...(context.stored.added && { hasAdded: true }),
             ...(context.forcedMsMax !== undefined && { forcedMsMax: context.forcedMsMax }),
             stored:
               context.storedOrders ??
-              pendingCarried(context.stored) ??
+              findOrdersAhead(context.stored) ??
               recoverOrders(context.stored.log, context.intersection),
           }),
         },

@@ -8,6 +8,7 @@ import type { Followed } from './followed-commands.ts';
 import type { StoredBallot } from './membership/genesis-ballot.ts';
 import type { Carried } from './merge/carried.ts';
 import type { StoredCountdowns } from './orders/countdowns.ts';
+import type { StoredOrders } from './orders/stored-orders.ts';
 
 /** All state that must survive a node restart. */
 export interface Stored extends StartupRecord {
@@ -28,6 +29,8 @@ export interface Stored extends StartupRecord {
   /** The remaining durations of the timed operator overrides. */
   readonly orders?: StoredCountdowns;
   readonly carried?: Carried;
+  /** The overrides that the node followed while it could not write, until its log has them. */
+  readonly added?: StoredOrders;
   readonly followed?: Followed;
   /** True if another cluster of the district has retired this store. */
   readonly isRetired?: boolean;
@@ -39,6 +42,7 @@ export const toStored = (read: (key: string) => unknown, log: StoredLog): Stored
   const get = <K extends keyof Stored>(key: string) => read(key) as Stored[K] | undefined;
   const orders = get<'orders'>('orders');
   const carried = get<'carried'>('carried');
+  const added = get<'added'>('added');
   const followed = get<'followed'>('followed');
   const loss = get<'loss'>('loss');
   return {
@@ -50,6 +54,7 @@ export const toStored = (read: (key: string) => unknown, log: StoredLog): Stored
     log,
     ...(orders && { orders }),
     ...(carried && { carried }),
+    ...(added && { added }),
     ...(followed && { followed }),
     ...(read('retired') === true && { isRetired: true }),
     ...(read('supplied') === true && { isSupplied: true }),

@@ -2,19 +2,22 @@
  * Runs successive incarnations of a node in one process. The node restarts as a new incarnation
  * when its cluster merges into another, or when peers have seen a newer incarnation (which happens
  * if the node lost its disk and its clock was set back), or when the description of its
- * intersection changes, or when a store that was unusable at the start has been repaired. The lamp
- * driver controls the lamps during the restart.
+ * intersection changes, or when the disk of a failed store or of a substitute accepts writes again
+ * (`store/store-repair.ts`). The lamp driver controls the lamps during the restart.
  */
 import type { GreenwaveNode } from '../actors/node.ts';
 import { emptyStoredState, type Store, volatileStore } from '../actors/storage.ts';
+import {
+  REPAIR_CHECK_MS,
+  type SelectAdditions,
+  watchUnstoredOrders,
+} from '../actors/unstored-orders.ts';
 import type { AgreedDescription } from '../machines/description/description-choice.ts';
-import type { Context as Orders } from '../machines/orders/orders.ts';
-import { identifyOrder } from '../machines/replicated-state/order-values.ts';
-import { withSuspended } from '../machines/replicated-state/orders.ts';
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { newIncarnation, newStoreId } from './store/level-store.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';
-import { openLevelStore } from './store/store-opening.ts';
+import { isDirectoryStore, openLevelStore } from './store/store-opening.ts';
+import { canSucceed, succeedStore } from './store/store-repair.ts';
 
 /** The state that is carried over when a node restarts as a new incarnation. */
 export interface PreviousIncarnation {
@@ -28,8 +31,10 @@ export interface PreviousIncarnation {
   readonly supersededBy?: number;
   /** True if the node restarts only to run another description, or with another start-up status. */
   readonly isRedescribed?: boolean;
-  /** True if the node restarts because its store on disk can replace a substitute. */
-  readonly isRepaired?: boolean;
+  /** The open store on disk that replaces a failed store or a substitute. */
+  readonly repaired?: Store;
+  /** Selects the overrides that the node followed, and that the next store may lack. */
+  readonly selectAdditions?: SelectAdditions;
 }
 
 /** Opens the store of the next incarnation. */
@@ -49,8 +54,9 @@ export const createStoreOpener =
       // A substitute has not stored its incarnation number.
       const known =
         previous?.supersededBy ?? (previous?.store.isSubstitute && previous.store.incarnation);
-      const store = await openLevelStore(data, report, known);
-      return store.isVolatile ? retainStore(store) : store;
+      const store = previous?.repaired ?? (await openLevelStore(data, report, known));
+      if (store.isVolatile) return retainStore(store);
+      return previous ? succeedStore(previous.store, store, previous.selectAdditions) : store;
     }
     const incarnation = newIncarnation(previous?.supersededBy, previous?.store.incarnation);
     const identity = { id: newStoreId(), incarnation };
@@ -86,45 +92,64 @@ export type NodeFactory = (store: Store, next: RestartOptions) => GreenwaveNode;
 export interface IncarnationOptions {
   readonly create: NodeFactory;
   readonly open: OpenStore;
-  /** Resolves to true if the store that a substitute stands for can be opened. */
-  readonly isRepaired?: () => Promise<boolean>;
+  /** False while something else than the store forbids a start from the data directory. */
+  readonly mayRepair?: () => boolean;
+  /** The node's monotonic clock. */
+  readonly now?: () => number;
   /** Called if the next incarnation fails to start. */
   readonly onError: (error: unknown) => void;
 }
 
-const REPAIR_CHECK_MS = 2_000;
-
-/** True if a restart would forget an override, which the node has received since its start. */
-const followsUnstoredOrder = (node: GreenwaveNode): boolean => {
-  const context = node.getSnapshot('orders')?.context as Orders | undefined;
-  const stored = context?.stored.orders.flatMap(withSuspended).map(identifyOrder) ?? [];
-  return context?.activeOrders.some((order) => !stored.includes(identifyOrder(order))) === true;
-};
+/**
+ * A restart interrupts the signals, so the wait before a repair doubles, up to this limit, while the
+ * store keeps failing soon after one.
+ */
+const REPAIR_DELAY_MS_MAX = 300_000;
 
 /**
  * Starts the first incarnation. Returns a function that gracefully stops the current incarnation.
  */
 export const runIncarnations = (
   first: Store,
-  { create, open, isRepaired, onError }: IncarnationOptions,
+  {
+    create,
+    open,
+    mayRepair = () => true,
+    now = () => performance.now(),
+    onError,
+  }: IncarnationOptions,
 ): (() => Promise<void>) => {
   let isStopping = false;
+  /** The current attempt to repair the store, which holds its lock. */
+  let attempt: Promise<unknown> = Promise.resolve();
+  let lastRepair = { atMs: Number.NEGATIVE_INFINITY, delayMs: 0 };
   const start = (store: Store, outbids: number, agreed?: AgreedDescription): GreenwaveNode => {
     let hasEnded = false;
-    /** The attempt to open the store, which holds its lock. */
-    let attempt: Promise<unknown> = Promise.resolve();
+    /** Set once the store is a substitute, has failed or has stalled. */
+    let repairDelayMs: number | undefined;
     const restart = (cause: Omit<PreviousIncarnation, 'store'>, restartCount: number) => {
       // Restart only once, even if the node both changes cluster and learns of a newer incarnation.
       if (hasEnded || isStopping) return;
       hasEnded = true;
+      // A merge carries the overrides over itself.
+      const mayLackOrders = repairDelayMs !== undefined && cause.group === undefined;
+      const previous = {
+        store,
+        ...cause,
+        ...(mayLackOrders && { selectAdditions: captureOrders() }),
+      };
       node.kill();
+      const known = node.description?.agreed;
       // A log position has no meaning in another cluster.
-      const known = cause.isRepaired ? undefined : node.description?.agreed;
       const carried = known && cause.group !== undefined ? { ...known, index: 0, term: 0 } : known;
       // The store must be closed before its directory can be reopened.
       const next = attempt
         .then(() => store.close())
-        .then(async () => start(await open({ store, ...cause }), restartCount, carried));
+        .then(() => open(previous))
+        .then((opened) => {
+          const isOtherStore = cause.repaired && opened.id !== store.id;
+          return start(opened, restartCount, isOtherStore ? undefined : carried);
+        });
       running = next.catch((error: unknown) => {
         onError(error);
         return undefined;
@@ -137,17 +162,32 @@ export const runIncarnations = (
       outbids,
       ...(agreed && { agreed }),
     });
-    const awaitRepair = () => {
-      const retry = async () => {
-        if (hasEnded || isStopping) return;
-        if (!followsUnstoredOrder(node) && (await isRepaired?.()) && !followsUnstoredOrder(node))
-          restart({ isRepaired: true }, outbids);
-        else awaitRepair();
-      };
-      setTimeout(() => {
-        attempt = retry();
-      }, REPAIR_CHECK_MS).unref();
+    const captureOrders = watchUnstoredOrders(node, store, now);
+    const accepts = (stored: Store['recovered']) =>
+      !hasEnded && !isStopping && mayRepair() && canSucceed(store, stored, captureOrders());
+    const tryRepair = async () => {
+      if (hasEnded || isStopping || !isDirectoryStore(store)) return;
+      const repaired = await store.repair(store.incarnation, accepts);
+      if (repaired && accepts(repaired.recovered)) {
+        lastRepair = { atMs: now(), delayMs: repairDelayMs ?? 0 };
+        return restart({ repaired }, outbids);
+      }
+      await repaired?.close();
+      scheduleRepair(REPAIR_CHECK_MS);
     };
+    const scheduleRepair = (delayMs: number) =>
+      setTimeout(() => {
+        if (!hasEnded) attempt = tryRepair();
+      }, delayMs).unref();
+    const awaitRepair = () => {
+      if (repairDelayMs !== undefined) return;
+      const isRelapse = now() - lastRepair.atMs < REPAIR_DELAY_MS_MAX;
+      repairDelayMs = isRelapse
+        ? Math.min(2 * lastRepair.delayMs, REPAIR_DELAY_MS_MAX)
+        : REPAIR_CHECK_MS;
+      scheduleRepair(repairDelayMs);
+    };
+    node.watch(({ type }) => type === 'storage.stalled' && awaitRepair());
     if (store.isSubstitute) awaitRepair();
     node.start();
     return node;
@@ -157,5 +197,6 @@ export const runIncarnations = (
     // A graceful stop takes time. Nothing would stop an incarnation that started meanwhile.
     isStopping = true;
     await (await running)?.stop();
+    await attempt;
   };
 };

@@ -54,10 +54,10 @@ import { sensorsAt } from './sensor-socket.ts';
 import { serveStartup } from './startup-socket.ts';
 import { serveStatus } from './status-socket.ts';
 import { openKnownPeers } from './store/known-peers.ts';
-import { hasStore, StoreInUseError } from './store/level-store.ts';
 import { findPinnedRecordsFault, pinKeyRecords, pinOperatorKey } from './store/operator-key-pin.ts';
+import { StoreInUseError } from './store/store-errors.ts';
+import { hasStore } from './store/store-files.ts';
 import { checkStoreLocation } from './store/store-location.ts';
-import { isRepaired } from './store/store-opening.ts';
 import { describeSlowDisk, monitorWrites } from './store/write-monitor.ts';
 import { hostUptimeMs, watchSuspension } from './suspend-detector.ts';
 
@@ -344,7 +344,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     began?.(node, openedStore);
     current = node;
     for (const [alarm, reason] of fileAlarms) report(reason, alarm);
-    if (options.data !== undefined && (openedStore.isVolatile || openedStore.isSubstitute)) {
+    if (openedStore.isSubstitute) {
       node.alarms.raise('storeFailed', `cannot persist its state in ${options.data}`);
     }
     return node;
@@ -360,10 +360,8 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const stop = runIncarnations(store, {
     create,
     open,
-    isRepaired: async () =>
-      options.data !== undefined &&
-      !findPinnedRecordsFault(options.data) &&
-      isRepaired(options.data),
+    mayRepair: () => options.data !== undefined && !findPinnedRecordsFault(options.data),
+    now: clock.now,
     onError: onRestartError,
   });
   const now = () => current as GreenwaveNode;

@@ -10,7 +10,7 @@ import type { Intersection } from '../protocol/district/district.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { locateDescription } from './driver-descriptions.ts';
-import { openExistingStore } from './store/level-store.ts';
+import { readExistingStore } from './store/existing-store.ts';
 
 interface StoredNode {
   readonly district: District;
@@ -22,9 +22,8 @@ interface StoredNode {
 const readStored = async ({ id, data }: StoredNode, filed: Intersection) => {
   if (data === undefined) return undefined;
   // The node reports an unusable store when it starts.
-  const store = await openExistingStore(data, () => {}).catch(() => undefined);
+  const store = await readExistingStore(data).catch(() => undefined);
   if (!store) return undefined;
-  await store.close();
   const { intersection } = recoverDescription(store.recovered.log, filed, {
     node: id,
     store: store.id,

@@ -23,7 +23,7 @@
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import type { AgreedDescription } from '../../machines/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
-import { pendingCarried } from '../../machines/merge/carried.ts';
+import { findOrdersAhead } from '../../machines/merge/carried.ts';
 import { type Backlog, isStillInForce } from '../../machines/orders/missed-orders.ts';
 import type { StoredOrders } from '../../machines/orders/stored-orders.ts';
 import { isSuperseded } from '../../machines/replicated-state/log-replay.ts';
@@ -140,7 +140,7 @@ export const startVerifier = (
   // A store that no verifier has written is trusted.
   const isEnforced = keys.isEnforced && stored.followed !== undefined;
   const evidence = collectEvidence(recent, { ...keys, isEnforced }, log.state);
-  const { index, term, orders = [] } = pendingCarried(stored) ?? { ...log, ...log.state };
+  const { index, term, orders = [] } = findOrdersAhead(stored) ?? { ...log, ...log.state };
   const known = stored.followed ?? { orders: [], ended: [] };
   const verdict = verifyOrders(selectOwn(cabinet, orders), known, evidence);
   const tentative = withTentative(known, verdict);

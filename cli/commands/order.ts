@@ -74,7 +74,8 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
         'each current green first runs for its minimum time, followed by amber and red ' +
         'clearance. Therefore, do not rely on the command output; wait until you see the lamps ' +
         'flash. If the command reports that an intersection did not respond, the override may ' +
-        'not have reached it.',
+        'not have reached it. If it reports that a node has not stored the override, a power ' +
+        'cut may end it.',
       '`--all` is authorised and committed as a whole, and includes the intersections of the ' +
         'district file whose nodes are stopped. A duration counts elapsed time, whatever the ' +
         'clocks show. A number without a unit means seconds.',
@@ -116,8 +117,8 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
       },
     ],
     exits: {
-      0: 'done: the override was committed, and the lamps follow it',
-      1: 'pending: the override was committed, but the named intersections have not confirmed it',
+      0: 'done: the override was committed, the lamps follow it, and a flash or dark override is in the cabinet’s store',
+      1: 'pending: the override was committed, but the named intersections have not confirmed it, or have not stored it',
       2: `refused: the override never takes effect (${USAGE_OR_DISTRICT_ERROR})`,
       5: UNKNOWN_OUTCOME,
     },

@@ -66,7 +66,8 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
     if (!intersectionOf(district, node)) throw new OperatorError(`${file} has no node ${node}`);
     if (options.yes)
       assertCanRecover(options.data, loadOptionalKeyring(district.name, options), options);
-    // LevelDB creates files whenever it opens a store, even if the store is only read.
-    const result = await recoverStore(node, options).finally(() => restoreOwnership(options.data));
+    const result = await recoverStore(node, options).finally(() => {
+      if (options.yes) restoreOwnership(options.data);
+    });
     printResult(result, options, () => formatRecoveryResult(node, result, options.data));
   });

@@ -28,7 +28,15 @@ const PENDING_TEXTS: Readonly<Record<PendingReason, (intersection: string) => st
     'the override; check it on site',
   lamps: () => 'the lamps do not show it yet',
   ended: () => 'it expired or was replaced before the lamps showed it',
+  store: () => 'the lamps show it now',
 };
+
+const describeUnstored = ({ intersection, unstoredAt }: OrderResult): string =>
+  unstoredAt === undefined
+    ? ''
+    : `. It is not in the store of ${unstoredAt.join(', ')}, so after a power cut ${intersection} ` +
+      'could show green until it reaches its district. Free up space or repair that disk: the ' +
+      'node then stores the override, and its alarm storeFailed ends';
 
 export const formatOrderResult = (result: OrderResult, { timeZone }: District): string => {
   const { intersection, order, of, on, untilMs, index, commitMs, knownMs, lampsMs, reason } =
@@ -47,7 +55,7 @@ export const formatOrderResult = (result: OrderResult, { timeZone }: District): 
   if (reason !== undefined) {
     const label = reason === 'ended' ? 'Not shown' : 'Pending';
     const cycling = result.mayStillCycle ? `. The ${describeFallback(intersection)}` : '';
-    return `${committed}${end}. ${label}: ${PENDING_TEXTS[reason](intersection)}${cycling}`;
+    return `${committed}${end}. ${label}: ${PENDING_TEXTS[reason](intersection)}${cycling}${describeUnstored(result)}`;
   }
   const effect = isForcing(result)
     ? `received after ${formatDuration(knownMs ?? 0)}`

@@ -2,6 +2,7 @@
 import { FOLLOWED_MAX } from '../../protocol/cluster/merge-record.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
 import { digestDescription } from '../replicated-state/file-values.ts';
 import { descriptionOf } from '../replicated-state/intersection-change.ts';
 import { keptDescriptionOf } from '../replicated-state/merges.ts';
@@ -30,6 +31,13 @@ export const pendingCarried = ({
   const lastIndex = Math.max(log.base?.index ?? 0, log.first + log.entries.length - 1);
   return carried && lastIndex < carried.index ? carried : undefined;
 };
+
+/** Returns the overrides that a store holds ahead of its log. Those of a repair are the later ones. */
+export const findOrdersAhead = (stored: {
+  readonly log: StoredLog;
+  readonly carried?: Carried;
+  readonly added?: StoredOrders;
+}): StoredOrders | undefined => pendingAdded(stored) ?? pendingCarried(stored);
 
 interface Cabinet {
   readonly id: string;

@@ -63,6 +63,7 @@ import {
   withStatus,
 } from '../description/startup-status.ts';
 import type { StoredCountdowns } from '../orders/countdowns.ts';
+import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
 import { mergesOf } from '../replicated-state/merges.ts';
 import {
   buildParts,
@@ -88,6 +89,7 @@ export interface MergeInput extends StatusInput {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
     readonly carried?: Carried;
+    readonly added?: StoredOrders;
     readonly isRetired?: boolean;
   };
   /** Maximum size of a state transfer to a leader of release 0.3.0. Defaults to one TCP frame. */
@@ -113,6 +115,7 @@ export interface Context extends Omit<MergeInput, 'stored' | keyof StatusInput> 
   readonly log: StoredLog;
   readonly countdowns: StoredCountdowns;
   readonly carried?: Carried;
+  readonly added?: StoredOrders;
   /** True once another cluster, or the revocation of its key, has told this node that it is retired. */
   readonly isRetired?: boolean;
   readonly startup: StartupRecord;
@@ -374,8 +377,13 @@ export const mergeMachine = setup({
         const own =
           pendingCarried(context) ?? selectCarried(readSource(context), { id, intersection });
         const carried: Carried = { ...own, index, term };
-        puts.push({ key: 'carried', value: carried }, { key: 'orders', value: context.countdowns });
+        puts.push({ key: 'carried', value: carried });
       }
+      // Without a state transfer, the first entry of the new log replaces what a repair has added.
+      const { index = 1, term = 0 } = event.confirmed ?? {};
+      const added = pendingAdded(context);
+      if (added) puts.push({ key: 'added', value: { orders: added.orders, index, term } });
+      if (added || event.confirmed) puts.push({ key: 'orders', value: context.countdowns });
       return { type: 'storage.reset' as const, owner: 'merge', ticket: RESET_TICKET, puts };
     }),
     reportMerged: emit(({ context }) => ({
@@ -397,6 +405,7 @@ export const mergeMachine = setup({
     log: stored?.log ?? { base: null, first: 1, entries: [] },
     countdowns: stored?.orders ?? {},
     ...(stored?.carried && { carried: stored.carried }),
+    ...(stored?.added && { added: stored.added }),
     ...(stored?.isRetired && { isRetired: true }),
     startup: {
       ...(stored?.isSupplied && { isSupplied: true }),

@@ -62,6 +62,8 @@ export interface OrdersInput {
    */
   readonly forcedMsMax?: number;
   readonly stored: StoredOrders;
+  /** True if the store has overrides that a repair has added. The log replaces them. */
+  readonly hasAdded?: boolean;
 }
 
 export interface Context extends OrdersInput {
@@ -136,6 +138,11 @@ export const ordersMachine = setup({
       const { id, stored, backlog } = context;
       const isCaughtUp = context.isCaughtUp || !isSuperseded(event, stored);
       if (!isCaughtUp || !event.state) return;
+      if (context.hasAdded) {
+        const puts = [{ key: 'added', value: null }];
+        enqueue.emit({ type: 'storage.write', owner: 'orders', ticket: 1, puts, removes: [] });
+        enqueue.assign({ hasAdded: false });
+      }
       const { orders = [], voters } = event.state;
       const rank = voters.findIndex(({ node }) => node === id);
       enqueue.assign({ isCaughtUp, graceMs: rank < 0 ? null : (rank + 1) * GRACE_STEP_MS });

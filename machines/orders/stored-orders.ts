@@ -5,6 +5,9 @@
  *
  * The last stored entries may never have been committed. An override in those entries stays active
  * until the commit index has reached them.
+ *
+ * A store may also hold overrides ahead of its log: those that a merge has carried over, and those
+ * that a repair has added. They apply instead, until the log reaches their position.
  */
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -14,10 +17,21 @@ import type { StoredLog } from '../replicated-state/snapshot.ts';
 
 export interface StoredOrders {
   readonly orders: readonly Order[];
-  /** Index and term of the last entry in the stored log. */
+  /** Index and term of the log entry after which these overrides were in force. */
   readonly index: number;
   readonly term: number;
 }
+
+interface OrderSources {
+  readonly log: StoredLog;
+  readonly added?: StoredOrders;
+}
+
+/** Returns the overrides that a repair has added, unless the log contains their entry by now. */
+export const pendingAdded = ({ added, log }: OrderSources): StoredOrders | undefined => {
+  if (!added || added.index <= (log.base?.index ?? 0)) return undefined;
+  return log.entries[added.index - log.first]?.term === added.term ? undefined : added;
+};
 
 export const recoverOrders = (log: StoredLog, intersection: Intersection | null): StoredOrders => {
   const { base, first, entries } = log;

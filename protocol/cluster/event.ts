@@ -268,6 +268,11 @@ export const messages = {
       alarms: Type.Array(alarmSchema, { maxItems: ALARMS_MAX }),
       ended: Type.Optional(Type.Array(endedAlarmSchema, { maxItems: ENDED_ALARMS_MAX })),
       orders: Type.Optional(Type.Array(orderSchema, { maxItems: ORDERS_MAX })),
+      /**
+       * True if the node would follow `orders` again after a power cut. A node without a data
+       * directory leaves the field out.
+       */
+      areOrdersStored: Type.Optional(Type.Boolean()),
       committedOrders: Type.Optional(Type.Array(orderSchema, { maxItems: REPORTED_ORDERS_MAX })),
       notRetimed: Type.Optional(retimingExclusionsSchema),
       quorum: Type.Optional(quorumStatusSchema),

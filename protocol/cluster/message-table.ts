@@ -134,6 +134,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       quorum:
         'The voters, and whether each is in the view. Sent by voters and by nodes without a leader.',
       control: 'The control `mode` of the intersection, and the `reason` why it is not adaptive.',
+      areOrdersStored:
+        'Whether the node would follow `orders` again after a power cut. Absent without a data directory.',
       startup: 'The start-up status of the node, such as `verified` or `damagedStore`.',
       committedOrders:
         'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',

@@ -13,7 +13,8 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { createClusterName } from '../../protocol/cluster/cluster-name.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { checkWritableFolder, makeFolder } from '../files/system-errors.ts';
-import { hasStore, openExistingStore } from '../store/level-store.ts';
+import { readExistingStore } from '../store/existing-store.ts';
+import { hasStore } from '../store/store-files.ts';
 import { openLevelStore } from '../store/store-opening.ts';
 import { AD_HOC_IDS } from './district.ts';
 import { type ProcessLock, tryLock } from './process-lock.ts';
@@ -65,10 +66,16 @@ const hasRunningNode = async (folder: string): Promise<boolean> => {
 
 /** Returns the cluster that a closed store belongs to, if any. */
 export const readCluster = async (data: string): Promise<string | undefined> => {
-  const store = await openExistingStore(data, () => {}).catch(() => undefined);
-  await store?.close();
+  const store = await readExistingStore(data).catch(() => undefined);
   return store?.recovered.group?.group;
 };
+
+/** A store that cannot be read may belong to one of `clusters`, so its node decides about it. */
+const isOfOtherCluster = (data: string, clusters: readonly string[]): Promise<boolean> =>
+  readExistingStore(data).then(
+    ({ recovered }) => !clusters.includes(recovered.group?.group ?? ''),
+    () => false,
+  );
 
 /** Makes a new store the only voter of a new cluster, as if its node had started alone. */
 export const bootstrapAlone = async ({
@@ -103,8 +110,7 @@ export const claimId = async (
     // A node on this host counts even if it was too busy to respond.
     if (!(await hasRunningNode(folder))) {
       for (const data of listStoredIds(folder).map((id) => storeOf(folder, id))) {
-        const cluster = clusters.length > 0 && (await readCluster(data));
-        if (!cluster || !clusters.includes(cluster)) removeFolder(data);
+        if (clusters.length === 0 || (await isOfOtherCluster(data, clusters))) removeFolder(data);
       }
     }
     const unreserved = ids.filter((id) => !reserved.includes(id));

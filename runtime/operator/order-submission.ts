@@ -1,11 +1,11 @@
 /**
  * Commits an operator override for one or all intersections as a single log entry, and waits until
- * their lamps show it.
+ * their lamps show it. A flash or dark override must also be on the disks of their nodes.
  */
 import { randomUUID } from 'node:crypto';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
-import { targetsOf } from '../../protocol/cluster/orders.ts';
+import { orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -38,7 +38,7 @@ interface OrderRequest {
 }
 
 /** Why an intersection has not confirmed a committed override. */
-export type PendingReason = 'absent' | 'silent' | 'lamps' | 'ended';
+export type PendingReason = 'absent' | 'silent' | 'lamps' | 'ended' | 'store';
 
 /** The result of an override at one intersection, as printed with `--json`. */
 export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
@@ -47,6 +47,8 @@ export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
   readonly reason?: PendingReason;
   /** Set if the node is out of reach, and its signals may be running the fallback cycle. */
   readonly mayStillCycle?: true;
+  /** The nodes that follow a flash or dark override, but would forget it in a power cut. */
+  readonly unstoredAt?: readonly string[];
   readonly index: number;
   readonly commitMs: number;
   /**
@@ -121,7 +123,7 @@ interface Target {
   readonly sinceMs: number;
 }
 
-type Effect = Pick<OrderResult, 'outcome' | 'reason' | 'knownMs' | 'lampsMs'>;
+type Effect = Pick<OrderResult, 'outcome' | 'reason' | 'unstoredAt' | 'knownMs' | 'lampsMs'>;
 
 const waitForEffect = async (
   { observer, reports }: OrderSession,
@@ -165,6 +167,25 @@ const waitForEffect = async (
   if (!haveAllReceived()) return pending(hasEnded() ? 'ended' : 'silent');
   const knownMs = performance.now() - sinceMs;
   await reports.waitUntil(observer, () => hasEnded() || doLampsMatch(), LAMPS_TIMEOUT_MS);
-  if (!doLampsMatch()) return pending(hasEnded() ? 'ended' : 'lamps', knownMs);
-  return { outcome: 'done', knownMs, lampsMs: performance.now() - sinceMs };
+  if (!doLampsMatch() && hasEnded()) return pending('ended', knownMs);
+  const shown: Effect = doLampsMatch()
+    ? { outcome: 'done', knownMs, lampsMs: performance.now() - sinceMs }
+    : pending('lamps', knownMs);
+  if (command.kind !== 'order.give' || !orderedLamps([command])) return shown;
+  const unstoredAt = await listUnstored({ observer, reports }, nodes);
+  if (unstoredAt.length === 0) return shown;
+  return { reason: 'store', ...shown, outcome: 'pending', unstoredAt };
+};
+
+/**
+ * Waits for the nodes' disks, and returns the nodes whose overrides are not stored. A node without a
+ * data directory, or of an earlier release, does not report that, and counts as confirmed.
+ */
+const listUnstored = async (
+  { observer, reports }: Pick<OrderSession, 'observer' | 'reports'>,
+  nodes: readonly string[],
+): Promise<string[]> => {
+  const list = () => nodes.filter((node) => reports.byNode.get(node)?.areOrdersStored === false);
+  await reports.waitUntil(observer, () => list().length === 0, REPORT_TIMEOUT_MS);
+  return list();
 };

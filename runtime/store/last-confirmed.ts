@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { syncDirectory } from '../../cabinet/durable-file.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
-const FILE = 'CONFIRMED';
+export const CONFIRMED_FILE = 'CONFIRMED';
 /**
  * The size of each of the two slots in which the file stores a sequence number. It equals the
  * largest block size that disks write as a unit.
@@ -26,42 +26,44 @@ const SLOTS = [0, 1];
  * With `O_DSYNC`, a write is durable when it returns. On platforms without this flag, `datasync` is
  * called instead.
  */
-const { O_DSYNC = 0, O_RDWR } = constants;
+const { O_CREAT, O_DSYNC = 0, O_WRONLY } = constants;
+
+/** What the file holds. */
+export interface Confirmed {
+  /** The sequence number of the last confirmed write, unless the file has no valid one. */
+  readonly write: number | undefined;
+  /** True if the file is empty or missing. */
+  readonly isBlank: boolean;
+  /** The slot with the older number. */
+  readonly nextSlot: number;
+}
+
+export const parseConfirmed = (bytes: Buffer): Confirmed => {
+  const [first = -1, second = -1] = SLOTS.map((slot) => {
+    const text = bytes.toString('latin1', slot * SLOT_BYTES, (slot + 1) * SLOT_BYTES);
+    return decodeRecord(text.trimEnd())?.write;
+  });
+  const last = Math.max(first, second);
+  return {
+    write: last < 0 ? undefined : last,
+    isBlank: bytes.length === 0,
+    nextSlot: first > second ? 1 : 0,
+  };
+};
 
 export class LastConfirmed {
   readonly #file: FileHandle;
-  /**
-   * The sequence number of the last confirmed write, as read when the file was opened. Undefined if
-   * the file contains no valid number.
-   */
-  readonly initialValue: number | undefined;
-  /** True if the file was empty or missing. */
-  readonly isBlank: boolean;
   #slot: number;
 
-  private constructor(file: FileHandle, numbers: readonly (number | undefined)[], size: number) {
+  private constructor(file: FileHandle, slot: number) {
     this.#file = file;
-    this.isBlank = size === 0;
-    const [first = -1, second = -1] = numbers;
-    this.#slot = first > second ? 1 : 0;
-    const last = Math.max(first, second);
-    this.initialValue = last < 0 ? undefined : last;
+    this.#slot = slot;
   }
 
   /** Opens the file in a store's directory, and creates it if it does not exist. */
-  static async open(directory: string): Promise<LastConfirmed> {
-    const path = join(directory, FILE);
-    const file = await open(path, O_RDWR | O_DSYNC).catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw error;
-      return open(path, O_RDWR | O_DSYNC | constants.O_CREAT, 0o600);
-    });
-    try {
-      const numbers = await Promise.all(SLOTS.map((slot) => readSlot(file, slot)));
-      return new LastConfirmed(file, numbers, (await file.stat()).size);
-    } catch (error) {
-      await file.close();
-      throw error;
-    }
+  static async open(directory: string, { nextSlot }: Confirmed): Promise<LastConfirmed> {
+    const file = await open(join(directory, CONFIRMED_FILE), O_WRONLY | O_DSYNC | O_CREAT, 0o600);
+    return new LastConfirmed(file, nextSlot);
   }
 
   /**
@@ -90,12 +92,3 @@ export class LastConfirmed {
     return this.#file.close();
   }
 }
-
-const readSlot = async (file: FileHandle, slot: number): Promise<number | undefined> => {
-  const { buffer, bytesRead } = await file.read({
-    buffer: Buffer.alloc(SLOT_BYTES),
-    position: slot * SLOT_BYTES,
-  });
-  const text = buffer.toString('latin1', 0, bytesRead);
-  return decodeRecord(text.trimEnd())?.write;
-};

@@ -14,10 +14,15 @@
 import type { Snapshot } from '../../machines/consensus/replica-state.ts';
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import { toStartupPuts } from '../../machines/description/startup-status.ts';
+import { findOrdersAhead } from '../../machines/merge/carried.ts';
+import { apply } from '../../machines/replicated-state/apply-command.ts';
+import { identifyOrder } from '../../machines/replicated-state/order-values.ts';
+import { isTimed, withSuspended } from '../../machines/replicated-state/orders.ts';
 import { recoverState } from '../../machines/state-transfer/recovered-state.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
 
 /** A summary of a store's contents for the operator. */
 export interface StoreSummary {
@@ -51,6 +56,18 @@ export const summariseStore = (stored: Stored): StoreSummary => {
   };
 };
 
+/** Gives the flash and dark overrides again that the cabinet follows ahead of its log. */
+const withOrdersAhead = (state: State, stored: Stored): State => {
+  const known = (state.orders ?? []).flatMap(withSuspended).map(identifyOrder);
+  return (findOrdersAhead(stored)?.orders ?? [])
+    .flatMap((order) => withSuspended(order).toReversed())
+    .filter((order) => orderedLamps([order]) && !known.includes(identifyOrder(order)))
+    .reduce((before, { suspended: _, ready: __, ...order }) => {
+      const suspends = isTimed(order) && { suspends: true };
+      return apply(before, { kind: 'order.give', ...order, ...suspends, allowsAbsent: true });
+    }, state);
+};
+
 /**
  * Builds the contents of a recovered store. They describe a cluster with the next generation number
  * and this node as its only voter. If `isByFile` is true, the committed cluster configuration is
@@ -63,7 +80,8 @@ export const buildRecoveredStore = (stored: Stored, self: Voter, isByFile = fals
   const previousCluster = stored.group?.group ?? stored.ballot?.accepted?.genesis ?? '';
   const generation = parseClusterRank(previousCluster).generation + 1;
   const group = createClusterName({ generation, founders: 1, ...self, round: index });
-  const { contract, ...rest } = recoverState({ group: previousCluster, index, term, state }, group);
+  const recovered = recoverState({ group: previousCluster, index, term, state }, group);
+  const { contract, ...rest } = withOrdersAhead(recovered, stored);
   const retained: State = { ...rest, ...(contract && !isByFile && { contract }), voters: [self] };
   const base: Snapshot = { index, term, state: retained };
   const puts: { key: string; value: unknown }[] = [

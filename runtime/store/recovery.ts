@@ -3,12 +3,11 @@
  * permanent loss of a majority. `new-cluster.ts` computes the new contents.
  */
 
-import type { Store } from '../../actors/storage.ts';
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
 import { describeStartupStatus } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { openExistingStore } from './level-store.ts';
+import { withExistingStore } from './existing-store.ts';
 import { buildRecoveredStore, type StoreSummary, summariseStore } from './new-cluster.ts';
 
 export interface RecoveryOptions {
@@ -33,16 +32,11 @@ export interface RecoveryResult extends StoreSummary {
  * Returns a summary of the store. If the `yes` option is set, also rewrites the store as a new
  * single-node cluster.
  */
-export const recoverStore = async (
+export const recoverStore = (
   node: string,
   { data, yes, byFile }: RecoveryOptions,
-): Promise<RecoveryResult> => {
-  let fail = (_: Error) => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
-  const store = await openExistingStore(data, (message) => fail(new OperatorError(message)));
-  try {
+): Promise<RecoveryResult> =>
+  withExistingStore(data, async (store) => {
     const summary = { ...summariseStore(store.recovered), store: store.id };
     const { loss } = store.recovered;
     if (loss !== undefined && loss !== 'accepted') {
@@ -62,24 +56,11 @@ export const recoverStore = async (
       );
     }
     if (!yes) return summary;
-    return {
-      ...summary,
-      recovered: await Promise.race([startNewCluster(node, store, byFile), failed]),
-    };
-  } finally {
-    await store.close();
-  }
-};
-
-const startNewCluster = (node: string, from: Store, isByFile = false) =>
-  new Promise<{ group: string; store: string }>((resolve) => {
-    let result = { group: '', store: '' };
-    from.reset(
-      (store) => {
-        const { group, puts } = buildRecoveredStore(from.recovered, { node, store }, isByFile);
-        result = { group, store };
-        return puts;
-      },
-      () => resolve(result),
-    );
+    let recovered = { group: '', store: '' };
+    await store.reset((id) => {
+      const { group, puts } = buildRecoveredStore(store.recovered, { node, store: id }, byFile);
+      recovered = { group, store: id };
+      return puts;
+    });
+    return { ...summary, recovered };
   });

@@ -13,6 +13,8 @@ import { newIncarnation, newStoreId } from './level-store.ts';
 export interface RetainedStore extends Store {
   /** Returns the same store, with all its contents, for the next incarnation. */
   reopen(): RetainedStore;
+  /** Returns the store's id and its values, by key. */
+  export(): { readonly id: string; readonly values: ReadonlyMap<string, unknown> };
 }
 
 export const isRetained = (store: Store): store is RetainedStore => 'reopen' in store;
@@ -36,9 +38,10 @@ export const retainStore = (store: Store, values = new Map<string, unknown>()): 
     reopen: () => {
       const identity = { id, incarnation: newIncarnation(undefined, store.incarnation) };
       const recovered = recover(values, store.recovered.group);
-      const next = volatileStore(identity, recovered);
-      return retainStore(store.isSubstitute ? { ...next, isSubstitute: true } : next, values);
+      // A substitute stays one, and can still be repaired.
+      return retainStore({ ...store, ...volatileStore(identity, recovered) }, values);
     },
+    export: () => ({ id, values }),
   };
 };
 
@@ -49,7 +52,10 @@ const applyBatch = (values: Map<string, unknown>, { puts, removes }: Batch): voi
   for (const { key, value } of puts) values.set(key, value);
 };
 
-const recover = (values: ReadonlyMap<string, unknown>, initialGroup: Stored['group']): Stored => {
+export const recover = (
+  values: ReadonlyMap<string, unknown>,
+  initialGroup: Stored['group'],
+): Stored => {
   const keys = [...values.keys()].filter((key) => key >= logKey(0) && key < LOG_END).sort();
   const stored = toStored((key) => values.get(key), {
     base: (values.get('base') as StoredLog['base'] | undefined) ?? null,

@@ -3,16 +3,17 @@
  * counts as damaged, and not as new. The file is empty: its name survives a power cut that truncates
  * files, and a full disk usually has room for it.
  */
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '../../cabinet/durable-file.ts';
 
-const MARK = 'CREATED';
-
-export const hasHeldStore = (directory: string): boolean => existsSync(join(directory, MARK));
+export const STORE_MARK = 'CREATED';
 
 export const markStore = async (directory: string): Promise<void> => {
-  if (hasHeldStore(directory)) return;
-  writeFileSync(join(directory, MARK), '', { mode: 0o600 });
+  await writeFile(join(directory, STORE_MARK), '', { mode: 0o600, flag: 'wx' }).catch(
+    (error: NodeJS.ErrnoException) => {
+      if (error.code !== 'EEXIST') throw error;
+    },
+  );
   await syncDirectory(directory);
 };

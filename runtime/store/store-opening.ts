@@ -9,34 +9,53 @@
  * | can be read, but not written   | what it holds; every write fails    | as stored         |
  * | is unusable, and has no store  | a store in memory                   | `emptyStore`      |
  *
- * A corrupt store is not repaired, because peers may rely on a vote or an entry that it has lost.
+ * A corrupt store is not mended, because peers may rely on a vote or an entry that it has lost. A
+ * substitute, like a store whose write has failed, keeps the lock, and can try the directory again.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/storage.ts';
+import { createDirectory } from '../../cabinet/durable-file.ts';
 import { hasLog, type StoredLoss } from '../../machines/description/startup-status.ts';
+import type { Stored } from '../../machines/stored-state.ts';
+import { OperatorError } from '../files/operator-error.ts';
 import { moveCorruptStore } from './corrupt-store.ts';
 import { loadLevel } from './level-module.ts';
-import {
-  describeStoreError,
-  hasStore,
-  isCorruption,
-  isLocked,
-  newIncarnation,
-  newStoreId,
-  openStore,
-  StoreInUseError,
-  type StoreReporter,
-} from './level-store.ts';
-import { NewerStoreError } from './newer-release.ts';
-import { isAbsent, listContentFiles } from './store-files.ts';
-import { hasHeldStore, markStore } from './store-mark.ts';
+import { newIncarnation, newStoreId, openStore, type StoreReporter } from './level-store.ts';
+import { CorruptError, describeStoreError } from './store-errors.ts';
+import { isAbsent } from './store-files.ts';
+import { type Inspection, inspectStore, mayHoldStore } from './store-inspection.ts';
+import { StoreLock } from './store-lock.ts';
+
+/** A store in a data directory, or the substitute for one. */
+export interface DirectoryStore extends Store {
+  /**
+   * Opens the directory for the next incarnation, if this store is a substitute or has failed.
+   * Resolves to undefined if the directory cannot be used yet, or if `accepts` refuses what it holds.
+   */
+  repair(known: number, accepts: (stored: Stored) => boolean): Promise<DirectoryStore | undefined>;
+}
+
+export const isDirectoryStore = (store: Store): store is DirectoryStore => 'repair' in store;
+
+/** True if a store holds more than a new one, so that a node must start from it. */
+export const holdsHistory = (stored: Stored): boolean =>
+  hasLog(stored) || (stored.carried ?? stored.added) !== undefined;
+
+/** A repair needs this much room beside the rewritten log, or the next writes would fail again. */
+const SPARE_BYTES = 64 * 1024;
+
+const DAMAGED: Stored = { ...emptyStoredState, loss: 'damagedStore' };
+
+interface Directory {
+  readonly lock: StoreLock;
+  readonly report: StoreReporter;
+}
 
 /**
  * Opens a LevelDB store on disk, and creates it if it does not exist. A corrupt store is moved
  * aside and replaced by an empty one. If the directory is unusable, a substitute is returned.
- * Both cases are reported rather than thrown, because the node must keep running.
+ * Both cases are reported rather than thrown, because the node must keep running. No other process
+ * can use the store until it is closed.
  *
  * @param directory The directory of the store.
  * @param report Receives messages for the operator, with an alarm if a later write fails.
@@ -56,107 +75,146 @@ export const openLevelStore = async (
   known?: number,
 ): Promise<Store> => {
   await loadLevel();
-  const useMemory = (reason: string, loss?: StoredLoss): Store => {
-    report(
-      `${directory} cannot be used as a store: ${reason}; this node ` +
-        `${loss ? 'may have lost an order, and' : 'runs its lamps but'} persists nothing until the directory is repaired`,
-    );
-    const identity = { id: newStoreId(), incarnation: newIncarnation(known) };
-    const store = volatileStore(identity, { ...emptyStoredState, ...(loss && { loss }) });
-    return loss === 'unreadableStore' ? { ...store, isSubstitute: true } : store;
-  };
+  const place = { lock: new StoreLock(directory), report };
+  const release = place.lock.hold();
+  let found: Inspection | undefined;
   try {
-    return await openStore(directory, report, known);
+    await ensureDirectory(directory);
+    found = await inspectStore(place.lock);
+    return await openInspected(place, found, known);
   } catch (error) {
-    if (error instanceof NewerStoreError) throw error;
-    const reason = describeStoreError(error);
-    if (isLocked(error)) throw new StoreInUseError(`${directory} cannot be used: ${reason}`);
-    if (isCorruption(error)) {
-      return replaceStore(directory, reason, report, known).catch((cause: unknown) =>
-        useMemory(
-          `${reason}, and it cannot be replaced: ${describeStoreError(cause)}`,
-          'damagedStore',
-        ),
-      );
-    }
-    const found = await readWithoutWriting(directory, known);
-    if (typeof found !== 'object') return useMemory(reason, found);
-    const problem = `the store cannot be written, so this node does not vote: ${reason}; free up space or repair the disk`;
-    report(`${directory}: ${problem}`);
-    return {
-      ...found,
-      isSubstitute: true,
-      write: (_, __, onFailed) => onFailed?.(problem),
-      reset: () => {},
-      close: async () => {},
-    };
+    if (error instanceof OperatorError) throw error;
+    return createSubstitute(place, found, { reason: describeStoreError(error), known });
+  } finally {
+    await release();
   }
 };
 
-/** Resolves to true if the store that a substitute stands for can be used now. */
-export const isRepaired = async (directory: string): Promise<boolean> => {
-  // An empty directory would end the wait of a cabinet whose store has disappeared.
-  if (!hasStore(directory)) return false;
-  try {
-    await (await openStore(directory, () => {})).close();
-    return true;
-  } catch {
-    return false;
-  }
-};
+/** A directory that exists may be readable although `mkdir` fails. */
+const ensureDirectory = (directory: string): Promise<void> =>
+  createDirectory(directory).catch((error: unknown) => {
+    if (isAbsent(directory)) throw error;
+  });
 
-const replaceStore = async (
-  directory: string,
-  reason: string,
-  report: StoreReporter,
+const openInspected = async (
+  place: Directory,
+  inspection: Inspection,
   known?: number,
-): Promise<Store> => {
+): Promise<DirectoryStore> => {
+  const { lock, report } = place;
+  const found = 'corruption' in inspection ? await moveAside(place, inspection) : inspection;
+  let hasFailed = false;
+  const onFailure = (reason: string) => {
+    hasFailed = true;
+    report(reason, 'storeFailed');
+  };
+  const store = await openStore(lock, found, onFailure, known);
+  const release = lock.hold();
+  let closing: Promise<void> | undefined;
+  const closeDatabase = () => {
+    closing ??= store.close();
+    return closing;
+  };
+  return {
+    ...store,
+    close: () => closeDatabase().then(release),
+    repair: async (newest, accepts) => {
+      if (!hasFailed) return undefined;
+      await closeDatabase();
+      return reopen(place, { known: newest, accepts, mayBeNew: false });
+    },
+  };
+};
+
+const moveAside = async ({ lock, report }: Directory, { corruption }: { corruption: string }) => {
+  lock.assertWritable();
+  const backup = await moveCorruptStore(lock.directory);
   report(
-    `the store ${directory} is corrupt (${reason}) and was moved to ${await moveCorruptStore(directory)}; ` +
+    `the store ${lock.directory} is corrupt (${corruption}) and was moved to ${backup}; ` +
       'this node starts with an empty store, as a new voter',
   );
-  return openStore(directory, report, known);
+  const emptied = await inspectStore(lock);
+  if ('corruption' in emptied) throw new CorruptError(emptied.corruption);
+  return emptied;
 };
 
-type Contents = Pick<Store, 'id' | 'incarnation' | 'recovered'>;
+const storedIn = (found: Inspection): Stored =>
+  'corruption' in found ? DAMAGED : found.contents.recovered;
 
-/** Returns the log that a directory holds, or else the loss that it is evidence of, if any. */
-const readWithoutWriting = async (
-  directory: string,
-  known?: number,
-): Promise<Contents | StoredLoss | undefined> => {
-  try {
-    if (isAbsent(directory)) return undefined;
-    const files = listContentFiles(directory);
-    if (files.length === 0) return hasHeldStore(directory) ? 'damagedStore' : undefined;
-    const contents = await readCopy(directory, files, known);
-    const { recovered } = contents;
-    return hasLog(recovered) || recovered.carried ? contents : recovered.loss;
-  } catch (error) {
-    if (error instanceof NewerStoreError) throw error;
-    return isCorruption(error) ? 'damagedStore' : 'unreadableStore';
+const createSubstitute = (
+  place: Directory,
+  found: Inspection | undefined,
+  { reason, known }: { readonly reason: string; readonly known: number | undefined },
+): DirectoryStore => {
+  const { directory } = place.lock;
+  const unread: StoredLoss | undefined = isAbsent(directory) ? undefined : 'unreadableStore';
+  const loss = found ? storedIn(found).loss : unread;
+  const shared = {
+    isSubstitute: true as const,
+    repair: (newest: number, accepts: (stored: Stored) => boolean) =>
+      reopen(place, { known: newest, accepts, mayBeNew: !loss }),
+  };
+  const release = place.lock.hold();
+  const { meta, recovered } = (found && 'contents' in found && found.contents) || {};
+  if (meta && recovered && holdsHistory(recovered)) {
+    const problem = `the store cannot be written, so this node does not vote: ${reason}; free up space or repair the disk`;
+    place.report(`${directory}: ${problem}`);
+    return {
+      ...shared,
+      id: meta.id,
+      incarnation: newIncarnation(known, meta.incarnation),
+      recovered,
+      write: (_, __, onFailed) => onFailed?.(problem),
+      reset: () => {},
+      close: release,
+    };
   }
+  const cause =
+    found && 'corruption' in found
+      ? `${found.corruption}, and it cannot be replaced: ${reason}`
+      : reason;
+  place.report(
+    `${directory} cannot be used as a store: ${cause}; this node ` +
+      `${loss ? 'may have lost an order, and' : 'runs its lamps but'} persists nothing until the directory is repaired`,
+  );
+  const identity = { id: newStoreId(), incarnation: newIncarnation(known) };
+  const store = volatileStore(identity, { ...emptyStoredState, ...(loss && { loss }) });
+  return { ...store, ...shared, close: () => store.close().then(release) };
 };
 
-/** LevelDB writes whenever it opens a store, so this opens a copy, in memory where possible. */
-const readCopy = async (directory: string, files: string[], known?: number): Promise<Contents> => {
-  const copy = createScratchFolder();
-  try {
-    for (const file of files) writeFileSync(join(copy, file), readFileSync(join(directory, file)));
-    if (hasHeldStore(directory)) await markStore(copy);
-    const { id, incarnation, recovered, close } = await openStore(copy, () => {}, known);
-    await close();
-    return { id, incarnation, recovered };
-  } finally {
-    rmSync(copy, { recursive: true, force: true });
-  }
-};
+interface Repair {
+  readonly known: number;
+  readonly accepts: (stored: Stored) => boolean;
+  /** False if the directory is known to have held a store, or may have. */
+  readonly mayBeNew: boolean;
+}
 
-/** The temporary directory may be on the disk that is full. */
-const createScratchFolder = (): string => {
+/** A disk without room is not tried, because each attempt would wear it, and fill it completely. */
+const reopen = async (place: Directory, { known, accepts, mayBeNew }: Repair) => {
+  const { lock } = place;
+  const release = lock.hold();
   try {
-    return mkdtempSync('/dev/shm/greenwave-store-');
+    if (mayBeNew) await ensureDirectory(lock.directory);
+    // An empty directory may be a mount point whose disk is missing.
+    else if (!(await mayHoldStore(lock.directory))) return undefined;
+    await lock.acquire();
+    lock.assertWritable();
+    const freeBytes = await measureFreeBytes(lock.directory);
+    if (freeBytes < SPARE_BYTES) return undefined;
+    const found = await inspectStore(lock);
+    if (freeBytes < found.logBytes + SPARE_BYTES) return undefined;
+    return accepts(storedIn(found)) ? await openInspected(place, found, known) : undefined;
   } catch {
-    return mkdtempSync(join(tmpdir(), 'greenwave-store-'));
+    // The alarm names the first cause, and stands until an attempt succeeds.
+    return undefined;
+  } finally {
+    await release();
   }
+};
+
+/** Some file systems report no size. */
+const measureFreeBytes = async (directory: string): Promise<number> => {
+  const stats = await statfs(directory).catch(() => undefined);
+  if (!stats?.blocks) return Number.POSITIVE_INFINITY;
+  return stats.bsize * (process.geteuid?.() === 0 ? stats.bfree : stats.bavail);
 };

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import type { Batch, Store } from '../../actors/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
 import { createStoreOpener } from '../../runtime/incarnations.ts';
-import { openExistingStore } from '../../runtime/store/level-store.ts';
+import { readExistingStore } from '../../runtime/store/existing-store.ts';
 import { openLevelStore } from '../../runtime/store/store-opening.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';
 
@@ -33,8 +33,7 @@ test.each([
   const store = await openLevelStore(directory, report);
   await write(store, [put]);
   await store.close();
-  // Three refusals, because repeated crashes while opening would count as corruption.
-  for (const open of [openLevelStore, openExistingStore, openLevelStore]) {
+  for (const open of [openLevelStore, readExistingStore, openLevelStore]) {
     await expect(open(directory, report)).rejects.toThrow(
       `a newer release of Greenwave (${finding})`,
     );

@@ -12,7 +12,12 @@ test('a node that merges while it stops starts no further incarnation', async ()
   const open = createStoreOpener(undefined, () => {});
   const create = vi.fn<NodeFactory>(
     (_, { yielded }) =>
-      ({ start: () => {}, kill: () => {}, stop: async () => yielded('other') }) as GreenwaveNode,
+      ({
+        start: () => {},
+        kill: () => {},
+        watch: (_) => {},
+        stop: async () => yielded('other'),
+      }) as GreenwaveNode,
   );
   const onError = vi.fn();
   await runIncarnations(await open(), { create, open, onError })();

@@ -227,3 +227,20 @@ test('the context is plain JSON', () => {
     expect(isPlain(node.snapshot.context)).toBe(true);
   }
 });
+
+test('the orders that a repair has added outlast the reset of the store', () => {
+  const orders = [{ intersection: 'x2', order: 'dark' as const }];
+  const stored = {
+    log: { base: null, first: 1, entries: [] },
+    added: { index: 9, term: 2, orders },
+  };
+  const node = new MachineRunner(mergeMachine, { id: 'b', district: 'town', timing, stored });
+  for (const event of [{ type: 'wire.opened' as const, ...address }, formed, sighted(ABOVE)])
+    node.send(event);
+  expect(node.send(welcome(ABOVE))).toMatchObject([
+    {
+      type: 'storage.reset',
+      puts: expect.arrayContaining([{ key: 'added', value: { index: 1, term: 0, orders } }]),
+    },
+  ]);
+});

@@ -166,3 +166,17 @@ describe('the replicated state', () => {
     expect(validateCommand(state(admit), command as Command).join('; ')).toContain(text);
   });
 });
+
+test('the overrides that a repair has added apply until the log reaches them, and are then removed', () => {
+  const stored = { orders: state(admit, flash).orders ?? [], index: 3, term: 1 };
+  const input = { intersection: crossroads, stored, hasAdded: true };
+  const runner = new MachineRunner(ordersMachine, input);
+  const commit = (index: number, after: State) =>
+    runner.send({ type: 'replica.committed', index, term: 1, command: admit, state: after });
+  expect(orderChanges(runner.send({ type: 'membership.settled' }))).toEqual(['flash']);
+  expect(commit(2, state(admit))).toEqual([]);
+  expect(commit(3, state(admit, flash))).toMatchObject([
+    { type: 'storage.write', puts: [{ key: 'added', value: null }] },
+  ]);
+  expect(commit(4, state(admit, flash))).toEqual([]);
+});

@@ -100,8 +100,8 @@ const PADDING = ' '.charCodeAt(0);
 /** LevelDB never reads the contents of its lock file or its info logs. */
 const UNREAD = ['LOCK', 'LOG', 'LOG.old'];
 /**
- * Table files are skipped because some corrupt tables make LevelDB abort the process.
- * `level-store.test.ts` covers recovery from such a crash.
+ * Table files are skipped because each corrupt one needs a child process.
+ * `level-store.test.ts` covers a table on which LevelDB aborts.
  */
 const isSkipped = (name: string) => UNREAD.includes(name) || name.endsWith('.ldb');
 

@@ -3,7 +3,6 @@
  * corrupt store is never repaired by guessing.
  */
 import {
-  appendFileSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -158,22 +157,32 @@ test.each([
   await replacement.close();
 });
 
-test('a store is treated as corrupt after LevelDB has crashed twice while opening it, but not after one crash', async () => {
-  const store = await open();
-  await store.close();
-  const crash = () => appendFileSync(join(directory(), 'OPENING'), '.');
-  crash();
-  const reopened = await open();
-  await reopened.close();
-  expect(reopened.id).toBe(store.id);
-  crash();
-  crash();
+test('a store with a table on which LevelDB aborts is corrupt', async () => {
+  // The second opening moves the first value into a table.
+  for (const value of ['first', 'again']) {
+    const db = new ClassicLevel(directory(), { compression: false });
+    await db.put('a', value);
+    await db.close();
+  }
+  const table = join(directory(), readdirSync(directory()).find((n) => n.endsWith('.ldb')) ?? '');
+  const bytes = readFileSync(table);
+  // The first key becomes shorter than the sequence number that every key ends with.
+  bytes.set([3, 11], 1);
+  writeFileSync(table, bytes);
   const replacement = await open();
   await replacement.close();
-  expect(replacement.id).not.toBe(store.id);
-  expect(reports).toEqual([
-    expect.stringMatching(/LevelDB crashed repeatedly while opening the store/),
-  ]);
+  expect(replacement.recovered.loss).toBe('damagedStore');
+  expect(reports).toEqual([expect.stringMatching(/LevelDB aborts/)]);
+});
+
+test('the interrupted openings that release 0.5.0 has counted prove nothing', async () => {
+  const store = await open();
+  await store.close();
+  writeFileSync(join(directory(), 'OPENING'), '...');
+  const reopened = await open();
+  await reopened.close();
+  expect([reopened.id, reports]).toEqual([store.id, []]);
+  expect(readdirSync(directory())).not.toContain('OPENING');
 });
 
 test('one corrupt copy of the last confirmed write number is tolerated', async () => {

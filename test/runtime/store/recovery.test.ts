@@ -160,3 +160,15 @@ test('the new cluster keeps the active cluster configuration, unless it is to us
     state: { voters: [self], members: [], merges: receiptAt(3, 1) },
   });
 });
+
+test('a recovery keeps a dark order that a repair has added ahead of the log', async () => {
+  await fill();
+  const dark = { intersection: 'x2', order: 'dark', requestId: 'r1' };
+  const store = await open();
+  await put(store, { added: { index: 15, term: 4, orders: [dark] } });
+  await store.close();
+  await recoverStore('b', { data: data(), yes: true });
+  const after = await open();
+  await after.close();
+  expect(after.recovered.log.base?.state.orders).toMatchObject([dark]);
+});

@@ -1,8 +1,12 @@
 /** Tests which store a node gets from a data directory with a problem, and what it then knows. */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import {
+  cpSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -10,11 +14,14 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
 import { moveCorruptStore } from '../../../runtime/store/corrupt-store.ts';
+import { withExistingStore } from '../../../runtime/store/existing-store.ts';
+import { nameKeptFolder } from '../../../runtime/store/kept-files.ts';
+import { parseConfirmed } from '../../../runtime/store/last-confirmed.ts';
 import { recoverStore } from '../../../runtime/store/recovery.ts';
-import { isRepaired, openLevelStore } from '../../../runtime/store/store-opening.ts';
+import { type DirectoryStore, openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 let folder: string;
@@ -23,7 +30,10 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'greenwave-store-'));
   data = join(folder, 'store');
 });
-afterEach(() => removeFolder(folder));
+afterEach(() => {
+  vi.restoreAllMocks();
+  return removeFolder(folder);
+});
 
 const entry = { term: 1, command: { kind: 'term.open', leader: 'n1' } };
 const readStore = async (directory = data) => {
@@ -39,6 +49,17 @@ const createStore = async () => {
   // The second opening moves the entry from LevelDB's log to a table.
   return readStore();
 };
+const open = async (directory = data) =>
+  (await openLevelStore(directory, () => {})) as DirectoryStore;
+const isRepaired = async (store: DirectoryStore) => {
+  const repaired = await store.repair(store.incarnation, () => true);
+  await repaired?.close();
+  return repaired !== undefined;
+};
+const readFiles = (directory = data) =>
+  Object.fromEntries(
+    readdirSync(directory).map((name) => [name, readFileSync(join(directory, name), 'hex')]),
+  );
 const change = (pattern: RegExp, edit: (file: string) => void) => {
   for (const name of readdirSync(data).filter((one) => pattern.test(one))) edit(join(data, name));
 };
@@ -86,11 +107,13 @@ test('a store on a disk that is late is unreadable, and opens whole afterwards',
   const { id } = await createStore();
   symlinkSync(join(folder, 'disk'), join(folder, 'link'));
   const path = join(folder, 'link', 'store');
-  expect((await readStore(path)).recovered.loss).toBe('unreadableStore');
-  mkdirSync(join(folder, 'disk'));
-  expect(await isRepaired(path)).toBe(false);
+  const substitute = await open(path);
+  expect(substitute.recovered.loss).toBe('unreadableStore');
+  mkdirSync(path.replace('link', 'disk'), { recursive: true });
+  expect(await isRepaired(substitute)).toBe(false);
   renameSync(data, path);
-  expect(await isRepaired(path)).toBe(true);
+  expect(await isRepaired(substitute)).toBe(true);
+  await substitute.close();
   const store = await readStore(path);
   expect([store.id, store.recovered.loss, store.recovered.log.entries]).toEqual([
     id,
@@ -104,7 +127,7 @@ test('a store that can be read but not written is intact, and confirms no write'
   // Permissions would not stop root.
   rmSync(join(data, 'LOCK'));
   mkdirSync(join(data, 'LOCK'));
-  const store = await readStore();
+  const store = await open();
   expect([store.id, store.recovered.loss, store.recovered.log.entries]).toEqual([
     id,
     undefined,
@@ -114,7 +137,77 @@ test('a store that can be read but not written is intact, and confirms no write'
     store.write({ puts: [], removes: [] }, () => resolve('done'), resolve),
   );
   expect(outcome).toMatch(/cannot be written/);
-  expect(await isRepaired(data)).toBe(false);
+  await expect(open()).rejects.toThrow(/another process is using it/);
+  expect(await isRepaired(store)).toBe(false);
   rmSync(join(data, 'LOCK'), { recursive: true });
-  expect(await isRepaired(data)).toBe(true);
+  expect(await isRepaired(store)).toBe(true);
+  await store.close();
+});
+
+test.each<[string, () => unknown]>([
+  ['an intact', () => {}],
+  ['a corrupt', () => change(/^MANIFEST/, zero)],
+])('a command that inspects %s store changes none of its bytes', async (_, damage) => {
+  await createStore();
+  damage();
+  const before = readFiles();
+  await recoverStore('n1', { data }).catch(() => {});
+  expect(readFiles()).toEqual(before);
+});
+
+test('a store that an earlier release has open is refused, and is not judged', async () => {
+  await createStore();
+  const holder = spawn(process.execPath, [
+    '--eval',
+    `new (require('classic-level').ClassicLevel)(process.argv[1]).open().then(() => console.log());
+     process.stdin.resume();`,
+    data,
+  ]);
+  await once(holder.stdout, 'data');
+  rmSync(join(data, 'CONFIRMED'));
+  const before = readdirSync(data);
+  await expect(open()).rejects.toThrow(/another process is using it/);
+  await expect(recoverStore('n1', { data })).rejects.toThrow(/another process is using it/);
+  expect([readdirSync(folder), readdirSync(data)]).toEqual([['store'], before]);
+  holder.stdin.end();
+  await once(holder, 'close');
+});
+
+test('an earlier release cannot open a store while a command inspects it', async () => {
+  await createStore();
+  const program = `new (require('classic-level').ClassicLevel)(process.argv[1]).open()
+    .catch(({ cause }) => console.log(cause.code))`;
+  const { stdout } = await withExistingStore(data, async () =>
+    spawnSync(process.execPath, ['--eval', program, data], { encoding: 'utf8' }),
+  );
+  expect(stdout).toContain('LEVEL_LOCKED');
+});
+
+test('the kept files of an interrupted opening are obsolete once an earlier release has written', async () => {
+  const { id } = await createStore();
+  const kept = join(folder, 'kept');
+  cpSync(data, kept, { recursive: true });
+  const name = nameKeptFolder(parseConfirmed(readFileSync(join(data, 'CONFIRMED'))).write);
+  await readStore();
+  renameSync(kept, join(data, name));
+  const store = await readStore();
+  expect([store.id, store.recovered.loss]).toEqual([id, undefined]);
+  expect(readdirSync(data)).not.toContain(name);
+});
+
+test('the first and the two latest backups stay, each with the bytes that were on the disk', async () => {
+  const damaged: unknown[] = [];
+  for (let count = 0; count < 5; count += 1) {
+    await readStore();
+    change(/^CONFIRMED/, zero);
+    const { LOCK: _, CREATED: __, ...files } = readFiles();
+    damaged.push(files);
+    // The clock of a board without a battery runs backwards across power cuts.
+    vi.spyOn(Date, 'now').mockReturnValue(2_000_000 - count);
+    await readStore();
+  }
+  const backups = readdirSync(folder).filter((name) => name.startsWith('store.corrupt-'));
+  expect(backups.sort().map((name) => readFiles(join(folder, name)))).toEqual(
+    [0, 3, 4].map((k) => damaged[k]),
+  );
 });
