@@ -13,11 +13,12 @@ fi
 install_programs() {
   if ! { command -v ip && command -v nft && command -v python3 && command -v sumo &&
     command -v nats-server && command -v systemd-analyze && command -v mosquitto &&
-    command -v snmpget && command -v tshark && /usr/bin/python3 -c 'import pymodbus.server'; } >/dev/null; then
+    command -v snmpget && command -v tshark && command -v strace &&
+    /usr/bin/python3 -c 'import pymodbus.server'; } >/dev/null; then
     apt-get update
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
       iproute2 nftables python3 sumo nats-server systemd libseccomp2 \
-      mosquitto python3-pymodbus python3-serial-asyncio snmp tshark
+      mosquitto python3-pymodbus python3-serial-asyncio snmp tshark strace
   fi
   if ! { command -v promtool && command -v prometheus; } >/dev/null; then
     # Extract only the binaries, because installing the Prometheus package would start a server.
