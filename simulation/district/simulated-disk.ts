@@ -6,6 +6,7 @@
  * After a restart the disk recovers the same state as `runtime/store/level-store.ts` would.
  */
 import type { Batch, Store } from '../../actors/storage.ts';
+import { type SelectAdditions, toAdditionPuts } from '../../actors/unstored-orders.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
@@ -57,6 +58,8 @@ export interface StartConditions {
   readonly wallMs: number;
   /** The newest incarnation number of the node that its peers have seen. */
   readonly known?: number | undefined;
+  /** Selects the overrides that the previous incarnation could not store. */
+  readonly selectAdditions?: SelectAdditions | undefined;
 }
 
 /** A copy of a disk, like an image of a memory card. */
@@ -85,6 +88,8 @@ export class Disk {
   slowness = 1;
   /** If set, the disk is full: no write completes, and each failed attempt calls this function. */
   onWriteFailed: (() => void) | undefined;
+  /** True once a write of the open store has failed. That incarnation writes nothing more. */
+  #hasFailed = false;
 
   constructor({ clock, random }: DiskOptions) {
     this.#clock = clock;
@@ -94,6 +99,15 @@ export class Disk {
 
   get storeId(): string {
     return this.#storeId;
+  }
+
+  get hasFailed(): boolean {
+    return this.#hasFailed;
+  }
+
+  /** True if the disk accepts writes again, and its store can take the node's overrides. */
+  canRepair(selectAdditions: SelectAdditions): boolean {
+    return !this.onWriteFailed && selectAdditions(this.#recover()) !== undefined;
   }
 
   /** Returns the durable value of `key`. */
@@ -116,17 +130,27 @@ export class Disk {
   open(
     enqueue: (done: () => void) => void,
     onClosed: () => void,
-    { wallMs, known }: StartConditions = { wallMs: 0 },
+    { wallMs, known, selectAdditions }: StartConditions = { wallMs: 0 },
   ): Store {
     const sample = known === undefined ? 0 : this.#random.next();
     this.#incarnation = nextIncarnation({ stored: this.#incarnation, wallMs, known, draw: sample });
+    this.#hasFailed = this.onWriteFailed !== undefined;
+    const recovered = this.#recover();
+    const additions = selectAdditions?.(recovered) ?? {};
+    if (!this.#hasFailed)
+      this.#apply({ batch: { puts: toAdditionPuts(additions), removes: [] }, done: () => {} });
+    const fails = () => {
+      this.#hasFailed ||= this.onWriteFailed !== undefined;
+      return this.#hasFailed;
+    };
     return {
       id: this.#storeId,
       incarnation: this.#incarnation,
-      recovered: this.#recover(),
+      recovered: { ...recovered, ...additions },
+      ...(this.#hasFailed && { isSubstitute: true }),
       write: (batch, done, onFailed?: (reason: string) => void) => {
-        if (this.onWriteFailed) {
-          this.#clock.setTimeout(this.onWriteFailed, LATENCY_MS_MIN);
+        if (fails()) {
+          if (this.onWriteFailed) this.#clock.setTimeout(this.onWriteFailed, LATENCY_MS_MIN);
           this.#clock.setTimeout(() => enqueue(() => onFailed?.(DISK_FULL)), LATENCY_MS_MIN);
           return;
         }
@@ -134,7 +158,7 @@ export class Disk {
         if (!this.#writing) this.#startWrite();
       },
       reset: (puts, done) => {
-        if (this.onWriteFailed) return;
+        if (fails()) return;
         const batch = { puts: [], removes: [] };
         this.#pending.push({ batch, newStore: puts, done: () => enqueue(done) });
         if (!this.#writing) this.#startWrite();

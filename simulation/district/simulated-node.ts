@@ -10,6 +10,11 @@ import type { Stopwatch } from '../../actors/bus/bus.ts';
 import type { OpenLamps } from '../../actors/lamps.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
 import type { SensorListener } from '../../actors/sensors.ts';
+import {
+  REPAIR_CHECK_MS,
+  type SelectAdditions,
+  watchUnstoredOrders,
+} from '../../actors/unstored-orders.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { AgreedDescription } from '../../machines/description/description-choice.ts';
 import type { NodeMachines } from '../../machines/node.ts';
@@ -57,7 +62,7 @@ export interface SimulatedNodeOptions {
    * node must then restart with a higher number.
    */
   readonly outlived: (by: number) => void;
-  /** Called when the node must restart to run another description of its intersection. */
+  /** Called when the node must restart to run another description, or to use a repaired disk. */
   readonly onConfigurationChanged: () => void;
   /** Called for each lamp sequence that the node sends, with the description that it runs. */
   readonly onSequence: (node: ObservedNode, running: Intersection) => void;
@@ -110,6 +115,7 @@ export class SimulatedNode {
   onEvent: ((event: Emitted) => void) | undefined;
   /** What the next incarnation inherits if the node restarts within its process. */
   #agreed: AgreedDescription | undefined;
+  #selectAdditions: SelectAdditions | undefined;
 
   constructor(options: SimulatedNodeOptions) {
     this.id = options.id;
@@ -174,7 +180,17 @@ export class SimulatedNode {
     const store = disk.open(loop.enqueue, () => this.#handleExit(loop), {
       wallMs,
       known: knownIncarnation,
+      selectAdditions: this.#selectAdditions,
     });
+    this.#selectAdditions = undefined;
+    const keepOrders = () => {
+      if (disk.hasFailed) this.#selectAdditions = captureOrders();
+    };
+    const restart = () => {
+      this.#agreed = node.description?.agreed;
+      keepOrders();
+      this.#options.onConfigurationChanged();
+    };
     const observed = this.#createObservedNode(store.incarnation);
     this.observed = observed;
     const options: NodeOptions = {
@@ -214,20 +230,27 @@ export class SimulatedNode {
         this.#agreed = node.description && { ...node.description.agreed, index: 0, term: 0 };
         onClusterChanged(cluster);
       },
-      onConfigurationChanged: () => {
-        this.#agreed = node.description?.agreed;
-        this.#options.onConfigurationChanged();
-      },
+      onConfigurationChanged: restart,
       ...(this.#agreed && { agreed: this.#agreed }),
       outlived: (by, outbids = 1) => {
         this.#incarnationBumps = outbids;
+        keepOrders();
         onSuperseded(by);
       },
       outbids: this.#incarnationBumps,
     };
     this.#agreed = undefined;
     const node = createNode(options, this.#options.machines);
+    const captureOrders = watchUnstoredOrders(node, store, loop.now);
+    // As in `runtime/incarnations.ts`, the node restarts once the disk of a failed store is repaired.
+    const awaitRepair = () =>
+      loop.setTimeout(() => {
+        if (disk.hasFailed && disk.canRepair(captureOrders())) restart();
+        else awaitRepair();
+      }, REPAIR_CHECK_MS);
+    if (store.isSubstitute) awaitRepair();
     node.watch((event) => {
+      if (event.type === 'storage.stalled' && disk.hasFailed && !store.isSubstitute) awaitRepair();
       onEvent(observed, event);
       this.onEvent?.(event);
     });
@@ -279,6 +302,11 @@ export class SimulatedNode {
   setDiskFull(isFull: boolean): void {
     const report = () => this.#node?.alarms.raise('storeFailed', DISK_FULL);
     this.disk.onWriteFailed = isFull ? () => this.#loop?.enqueue(report) : undefined;
+  }
+
+  /** Asks all nodes for their status, as `greenwave order` does while it waits. */
+  survey(): void {
+    this.#loop?.enqueue(() => this.#node?.survey(0, { alarms: true }));
   }
 
   /** Delivers a frame of sensor readings to the node. */

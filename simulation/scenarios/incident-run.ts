@@ -40,6 +40,7 @@ const KINDS: readonly IncidentKind[] = [
   ...(['reviveRetired', 'restoreImage', 'fillDisk', 'outliveNodes', 'submitInvalid'] as const),
   ...(['damageStores', 'damageStores', 'damageAllStores', 'lockOut', 'bootWithoutLink'] as const),
   ...(['missOrder', 'retireCutOff', 'revokeBoard', 'revokeOperator'] as const),
+  ...(['freeDisk', 'freeDisk'] as const),
 ];
 /** Poor, but good enough that every command of a healthy majority must be confirmed. */
 const POOR_NETWORK = { lossRatio: 0.02, duplicationRatio: 0.05, latencyMsMax: 20 };

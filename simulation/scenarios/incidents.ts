@@ -4,6 +4,7 @@
  *
  * Commands are only given while it is certain which boards receive them, so the ledger is exact.
  */
+import { freeDisk } from './disk-incident.ts';
 import { HolderKeys } from './incident-keys.ts';
 import { expectRefusal, withOperator } from './incident-operator.ts';
 import {
@@ -275,6 +276,7 @@ export const incidents = {
   reviveRetired,
   restoreImage,
   fillDisk,
+  freeDisk,
   installFromBench,
   outliveNodes,
   submitInvalid,

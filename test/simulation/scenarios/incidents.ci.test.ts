@@ -38,6 +38,10 @@ const runs: [nodes: number, seed: number, keys: KeyScheme, kinds: IncidentKind[]
   [3, 1, 'holders', ['retireCutOff']],
   [3, 4, 'shared', ['retireCutOff']],
   [3, 2, 'holders', ['revokeOperator']],
+  // Each of these fails if a repair adds no order, or if a cabinet reports an order too early.
+  [4, 7, 'shared', ['freeDisk']],
+  [2, 3, 'holders', ['freeDisk']],
+  [4, 12, 'holders', ['freeDisk']],
   // No release has failed these.
   [3, 2, 'holders', ['bootWithoutLink', 'revokeBoard']],
 ];
