@@ -2,11 +2,12 @@
 import { expect, test } from 'vitest';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
-import { FaultBench, hasStrace, listFailures, SCENARIOS } from './io-faults.ts';
+import { FaultBench, listFailures, SCENARIOS } from './io-faults.ts';
+import { canTrace } from './traced-opener.ts';
 
-const SAMPLE_SIZE = 5;
+const SAMPLE_SIZE = 20;
 
-test.runIf(hasStrace).each(SCENARIOS)(
+test.runIf(canTrace).each(SCENARIOS)(
   'a %s store loses nothing to a fault in three successive starts',
   async (scenario) => {
     const bench = new FaultBench(temporaryFolder(), scenario);

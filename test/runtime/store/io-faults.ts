@@ -2,8 +2,6 @@
  * Fails each system call that an opening makes on a store's files, as SQLite tests its I/O. strace
  * finds the calls and injects the faults, so the test knows nothing of how a store is opened.
  */
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
 import {
   cpSync,
   existsSync,
@@ -15,14 +13,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { text as readText } from 'node:stream/consumers';
-import { pathToFileURL } from 'node:url';
-import { expect } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { logKey } from '../../../machines/consensus/log.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { openLevelStore } from '../../../runtime/store/store-opening.ts';
-
-export const hasStrace = spawnSync('strace', ['-qq', '-e', 'trace=none', 'true']).status === 0;
+import { type Line, TracedOpener } from './traced-opener.ts';
 
 export const SCENARIOS = ['used', 'new', 'corrupt'] as const;
 export type Scenario = (typeof SCENARIOS)[number];
@@ -32,34 +27,11 @@ const STARTS = 3;
 
 export interface Fault {
   readonly call: string;
-  /** strace counts the calls of each thread. The faulty process has one thread for file I/O. */
   readonly nth: number;
   readonly effect: (typeof EFFECTS)[number];
 }
 
 const entry = (leader: string) => ({ term: 1, command: { kind: 'term.open', leader } });
-
-/** Opens the store, and appends an entry. Prints a line for each thing that it has been told. */
-const PROGRAM = `
-const [module, directory, name] = process.argv.slice(1);
-const { writeSync } = await import('node:fs');
-const print = (value) => writeSync(1, JSON.stringify(value) + '\\n');
-const store = await (await import(module)).openLevelStore(directory, () => {});
-print({ loss: store.recovered.loss });
-const key = 'log/' + String(store.recovered.log.entries.length + 1).padStart(${logKey(1).length - 4}, '0');
-const puts = [{ key, value: { term: 1, command: { kind: 'term.open', leader: name } } }];
-await new Promise((resolve) => store.write({ puts, removes: [] }, () => {
-  if (!store.isVolatile) print({ confirmed: name, id: store.id });
-  resolve();
-}, resolve));
-await store.close();
-`;
-
-interface Line {
-  readonly loss?: string;
-  readonly confirmed?: string;
-  readonly id?: string;
-}
 
 const readFiles = (folder: string) =>
   Object.fromEntries(
@@ -70,22 +42,21 @@ const readFiles = (folder: string) =>
 
 export class FaultBench {
   readonly #scenario: Scenario;
-  readonly #module: string;
+  readonly #opener: TracedOpener;
   readonly #template: string;
   readonly #parent: string;
   readonly #store: string;
-  readonly #trace: string;
   readonly #paths = new Set<string>();
   #stored: Line[] = [];
 
   /** @param build The checkout whose opening gets the faults. */
   constructor(folder: string, scenario: Scenario, build = resolvePackagePath('./')) {
     this.#scenario = scenario;
-    this.#module = pathToFileURL(join(build, 'dist/runtime/store/store-opening.js')).href;
     this.#template = join(folder, 'template');
     this.#parent = join(folder, 'disk');
     this.#store = join(this.#parent, 'store');
-    this.#trace = join(folder, 'trace');
+    this.#opener = new TracedOpener(build, this.#store, join(folder, 'trace'));
+    onTestFinished(() => this.#opener.stop());
   }
 
   /** Creates the store, and returns every fault that its opening can meet. */
@@ -93,15 +64,16 @@ export class FaultBench {
     await this.#createTemplate();
     this.#reset();
     for (let start = 0; start < STARTS; start += 1) {
-      await this.#start('probe', ['-e', 'trace=%file']);
-      for (const [path] of readFileSync(this.#trace, 'utf8').matchAll(/(?<=")\/[^"]*/g))
+      const { trace } = await this.#opener.start('probe', ['-e', 'trace=%file']);
+      for (const [path] of trace.matchAll(/(?<=")\/[^"]*/g))
         if (path.startsWith(this.#parent)) this.#paths.add(path);
     }
     this.#reset();
-    await this.#start('probe', ['-e', 'trace=%file,%desc', ...this.#listFilters()]);
+    const options = ['-e', 'trace=%file,%desc', ...this.#listFilters()];
+    const { trace } = await this.#opener.start('probe', options);
     const counts = new Map<string, number>();
     const faults = new Map<string, Fault[]>();
-    const calls = readFileSync(this.#trace, 'utf8').matchAll(/^(\d+) +(\w+)\(/gm);
+    const calls = trace.matchAll(/^(\d+) +(\w+)\(/gm);
     for (const [threadCall, , call = ''] of calls) {
       const nth = (counts.get(threadCall) ?? 0) + 1;
       counts.set(threadCall, nth);
@@ -119,8 +91,9 @@ export class FaultBench {
     const lines = [...this.#stored];
     const options = ['-e', `trace=${call}`, '-e', `inject=${call}:${effect}:when=${nth}`];
     for (let start = 0; start < STARTS; start += 1) {
-      lines.push(...(await this.#start(`start${start}`, [...options, ...this.#listFilters()])));
-      if (start === 0) expect(readFileSync(this.#trace, 'utf8')).toMatch(/INJECTED|by SIGKILL/);
+      const run = await this.#opener.start(`start${start}`, [...options, ...this.#listFilters()]);
+      lines.push(...run.lines);
+      if (start === 0) expect(run.trace).toMatch(/INJECTED|by SIGKILL/);
     }
     const store = await openLevelStore(this.#store, () => {});
     await store.close();
@@ -185,38 +158,6 @@ export class FaultBench {
 
   #listFilters(): string[] {
     return [...this.#paths].flatMap((path) => ['-P', path]);
-  }
-
-  async #start(name: string, options: readonly string[]): Promise<Line[]> {
-    const node = [process.execPath, '--input-type=module', '--eval', PROGRAM];
-    // With its fast filter, strace cannot inject a signal.
-    const filter = options.some((option) => option.includes('KILL'))
-      ? ['-b', 'execve']
-      : ['--seccomp-bpf'];
-    const child = spawn(
-      'strace',
-      [
-        '-f',
-        '-q',
-        ...filter,
-        '-o',
-        this.#trace,
-        ...options,
-        ...node,
-        this.#module,
-        this.#store,
-        name,
-      ],
-      { env: { ...process.env, UV_THREADPOOL_SIZE: '1' }, stdio: ['ignore', 'pipe', 'pipe'] },
-    );
-    const [output, errors, [code, signal]] = await Promise.all([
-      readText(child.stdout),
-      readText(child.stderr),
-      once(child, 'close'),
-    ]);
-    // A node must keep running, so only the injected signal may end the process.
-    if (signal !== 'SIGKILL') expect(code, errors).toBe(0);
-    return output.split('\n').flatMap((line) => (line ? [JSON.parse(line)] : []));
   }
 }
 
