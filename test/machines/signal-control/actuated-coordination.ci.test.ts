@@ -101,6 +101,53 @@ test('a phase without a detected vehicle is served in its window within the wait
   expect(starts.slice(-3).map(([fromS]) => Math.round(fromS))).toEqual([460, 560, 660]);
 });
 
+test('the waiting limit gives a protected-permissive turn its permissive green, and no arrow', () => {
+  const stages = ['main', 'left', 'side+(left)'];
+  const intersection = fromStages(
+    ['main', 'left', 'side'].map((id) => vehicles(id)),
+    { stages },
+    { control: 'coordinated', yields: [['left', 'side']] },
+  );
+  const timing = {
+    offsetS: 0,
+    splits: splits({ main: 60, left: 15, 'side+(left)': 25 }),
+    coordinated: ['main'],
+  };
+  const run = runSignals(intersection, { plan: timing, traffic: always(''), seconds: 400 });
+  expect(run.cycleAt(200)).toEqual({ side: '60-65', left: '60-65', main: '69-156' });
+});
+
+describe('a green outside its window', () => {
+  const groups = [...'abcdefr'].map((id) =>
+    vehicles(id, id === 'f' ? { recall: 'maximum' } : { skipWhenEmpty: true }),
+  );
+  const timing = {
+    offsetS: 0,
+    splits: splits({ a: 30, 'b+c': 20, 'd+e': 15, f: 20, r: 15 }),
+    coordinated: ['a'],
+  };
+  const run = (extra: string, called: string) => {
+    const stages = { stages: timing.splits.map(({ stage }) => stage), extra: [extra] };
+    const intersection = fromStages(groups, stages, { control: 'coordinated' });
+    return runSignals(intersection, { plan: timing, traffic: always(called), seconds: 350 });
+  };
+
+  test('does not make its stage preferable', () => {
+    expect(run('b+c+r', 'bc').cycleAt(200)).toEqual({
+      b: '30-46',
+      c: '30-46',
+      f: '50-66',
+      a: '70-126',
+    });
+  });
+
+  test('does not advance the cycle past a phase on recall', () => {
+    const { r, f } = run('b+e+r', 'ber').cycleAt(200);
+    expect(r).toMatch(/^30-/);
+    expect(f).toBe('50-66');
+  });
+});
+
 test('an intersection can run half of the common cycle', () => {
   const intersection = fromStages([vehicles('a'), vehicles('b')], { stages: ['a', 'b'] });
   const half = { offsetS: 10, cycleS: 50, splits: splits({ a: 30, b: 20 }) };

@@ -68,7 +68,12 @@ export const TABLES = {
   corridors: {
     includes: isKind('corridor'),
     listVariants: () =>
-      [EXISTING, ADAPTIVE, withLoops('no forecasts', { useForecasts: false })].map((variant) => ({
+      [
+        EXISTING,
+        withLoops('coordinated', { control: 'coordinated' }),
+        ADAPTIVE,
+        withLoops('no forecasts', { useForecasts: false }),
+      ].map((variant) => ({
         ...variant,
         counts: 'dilemmas',
       })),
