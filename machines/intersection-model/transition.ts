@@ -81,7 +81,7 @@ export const transition = (
   wanted: Stage,
   options: TransitionOptions,
 ): Transition => {
-  const table = timingTableOf(intersection);
+  const table = withOverlapPairs(timingTableOf(intersection), options);
   const ending = findEndingGroups(intersection, times, wanted, options);
   const change: Change = { ...options, intersection, table, times, wanted, ending };
   const earliestEnds = computeEarliestEnds(change);
@@ -114,6 +114,14 @@ export const transition = (
     startMs: Math.max(lastStartMs, ...clearedMs),
     ending,
   };
+};
+
+/** Makes the permissive green of each overlap depend on its through signal, as that of a left turn. */
+const withOverlapPairs = (table: TimingTable, { arrows = [] }: TransitionOptions): TimingTable => {
+  const pairs = arrows.flatMap(({ id, permittedBeside }) =>
+    permittedBeside.map((through): [string, string] => [id, through]),
+  );
+  return pairs.length > 0 ? { ...table, adjacent: [...table.adjacent, ...pairs] } : table;
 };
 
 /** Returns the continuing turns that would be permissive beside a red through signal. */

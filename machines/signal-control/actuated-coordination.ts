@@ -85,13 +85,14 @@ const demandOf = (
   const transitId = activePriority(state.calls, atMs)?.group;
   const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
   if (transit) detected.add(transit.timing.id);
-  // An overlap's recall calls no parent if one of them is served in every cycle anyway.
+  // An overlap's minimum recall calls no parent if one of them is served in every cycle anyway.
   const recalled = cycle.phases.filter(
     ({ isCoordinated, timing }) => isCoordinated || timing.group.recall !== undefined,
   );
   const isRecalled = (planned: PlannedGroup) =>
-    planned.timing.group.recall !== undefined &&
-    !recalled.some(({ overlaps }) => overlaps.includes(planned));
+    planned.timing.group.recall === 'maximum' ||
+    (planned.timing.group.recall === 'minimum' &&
+      !recalled.some(({ overlaps }) => overlaps.includes(planned)));
   return {
     isCalled: (planned) => {
       const { id, group, isCrossing } = planned.timing;

@@ -60,7 +60,7 @@ export interface PlanWindows {
   readonly phases: readonly PlannedPhase[];
   /** The plan's stages first, then all others, with only those arrows that the plan would show. */
   readonly stages: readonly Stage[];
-  /** The overlaps that have an arrow. */
+  /** The overlaps whose lamps follow their parents'. A pretimed plan times each group for itself. */
   readonly arrows: readonly Overlap[];
   /** The time at which each stage change begins. */
   readonly forceOffsMs: readonly number[];
@@ -176,7 +176,7 @@ const buildPlanWindows = (intersection: Intersection, plan: IntersectionPlan): P
   return {
     cycleMs,
     stages,
-    arrows: overlaps.filter(({ hasArrow }) => hasArrow),
+    arrows: plan.coordinated ? overlaps.filter(({ hasArrow }) => hasArrow) : [],
     groups: scheduled,
     phases: listPhases(scheduled, overlaps, planned),
     forceOffsMs: slots.map(({ forceOffMs }) => forceOffMs),

@@ -292,6 +292,7 @@ const findWaitingTurn = (
   if (!group.isCoordinated && !isCalled && !isDue) return undefined;
   // A leading turn that has a permissive green waits for the side street (backup prevention).
   const wouldBackUp =
+    lit.some((turn) => turn.group.isCoordinated) &&
     !servingGreenOf(situation, group) &&
     openGreenOf(times, id) !== undefined &&
     !window.followsPermissive &&

@@ -25,8 +25,13 @@ export interface TimingSheet {
   /** The longest amber plus red clearance. */
   readonly clearanceMs: number;
   readonly phases: readonly SheetPhase[];
-  /** `parents` are the phases that protect the overlap. */
-  readonly overlaps: readonly { readonly id: string; readonly parents: readonly string[] }[];
+  readonly overlaps: readonly SheetOverlap[];
+}
+
+interface SheetOverlap {
+  readonly id: string;
+  /** The phases that protect the overlap. */
+  readonly parents: readonly string[];
 }
 
 export interface PlanRecord {
@@ -153,7 +158,7 @@ const findDueCallMs = ({ sheet, record }: Observation, turn: Turn, laterMs: numb
 const checkArrows = (
   { clearanceMs }: TimingSheet,
   record: PlanRecord,
-  { id, parents }: TimingSheet['overlaps'][number],
+  { id, parents }: SheetOverlap,
 ): string[] => {
   const greens = parents
     .flatMap((parent) => listArrows(record, parent))

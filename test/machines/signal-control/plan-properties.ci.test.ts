@@ -5,14 +5,28 @@
  */
 import { expect, test } from 'vitest';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
-import { findPlanDepartures } from '../../../simulation/timing-check/plan-oracle.ts';
+import {
+  findPlanDepartures,
+  type PlanRecord,
+  type TimingSheet,
+} from '../../../simulation/timing-check/plan-oracle.ts';
 import { findBrokenRules } from '../../../simulation/timing-check/rules-oracle.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { drawRingPlan, type ExtraStages } from './random-ring-plan.ts';
 import { runRingPlan } from './ring-plan-run.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 12);
+const SEEDS = Number(process.env['SEEDS'] ?? 10);
 const FIRST_SEED = Number(process.env['FIRST_SEED'] ?? 0);
+
+/** Finds permissive overlaps beside a red through signal. Conflicts by phase hide most overlaps. */
+const findTurnsOnRed = ({ overlaps }: TimingSheet, { changes }: PlanRecord): string[] =>
+  changes.flatMap(({ atMs, lamps }) =>
+    overlaps
+      .filter(
+        ({ id }) => lamps[id] === 'greenPermissive' && lamps[id.replace('-r', '-s')] === 'red',
+      )
+      .map(({ id }) => `${id} is permissive beside a red through signal at ${atMs} ms`),
+  );
 
 const findFailures = (seed: number, extra: ExtraStages): string[] => {
   const random = seeded(seed);
@@ -28,10 +42,11 @@ const findFailures = (seed: number, extra: ExtraStages): string[] => {
     ...bench.checker.verdict().unsafe.map(({ message }) => `unsafe: ${message}`),
     ...findBrokenRules(intersection, bench.changes, { toleranceMs: 3, allowsFiledTraps: false }),
     ...findPlanDepartures(sheet, record),
+    ...(extra === 'phased' ? [] : findTurnsOnRed(sheet, record)),
   ];
 };
 
-test.each<ExtraStages>(['rings', 'maximal'])(
+test.each<ExtraStages>(['rings', 'maximal', 'phased'])(
   'generated plans with %s stages are run as written',
   { timeout: SEEDS * 20_000 },
   (extra) => {

@@ -1,6 +1,6 @@
 /**
  * Generates eight-phase crossroads with missing phases, lead-lag, recalls and overlaps, both as a
- * timing sheet and as an intersection with its plan. As in a network, the conflicts are geometric.
+ * timing sheet and as an intersection with its plan.
  */
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
@@ -18,9 +18,11 @@ export interface RingPlan {
 
 /**
  * The stages besides those of the plan. `rings` are the other combinations of phases. `maximal`
- * also gives an arrow to every overlap that fits, as files from earlier SUMO imports do.
+ * also gives an arrow to every overlap that fits, as files from earlier SUMO imports do. Both have
+ * geometric conflicts. `phased` has the stages of `rings`, and derives its conflicts from them, as the
+ * Synchro import does.
  */
-export type ExtraStages = 'rings' | 'maximal';
+export type ExtraStages = 'rings' | 'maximal' | 'phased';
 
 /** `feeds` is the approach whose through traffic leaves on the same street as this right turn. */
 const APPROACHES = [
@@ -123,6 +125,27 @@ const listPairs = (ids: readonly string[], { sharesLanes }: { sharesLanes: boole
   };
 };
 
+/** Groups conflict unless a stage protects both. A permissive turn yields to those beside it. */
+const derivePairs = (ids: readonly string[], stages: readonly Stage[]) => {
+  const pairs = ids.flatMap((a) => ids.flatMap((b): Pair[] => (a === b ? [] : [[a, b]])));
+  const apart = pairs.filter((pair) =>
+    stages.every(({ green }) => !pair.every((id) => green.includes(id))),
+  );
+  const yields = apart.filter(([a, b]) =>
+    stages.some(
+      ({ green, permissive = [] }) =>
+        permissive.includes(a) && [...green, ...permissive].includes(b),
+    ),
+  );
+  const isOpposing = ([a, b]: Pair) =>
+    APPROACHES.some(({ name, oncoming }) => a === `${name}-l` && b === `${oncoming}-s`);
+  return {
+    conflicts: apart.filter(([a, b]) => a < b),
+    yields,
+    opposing: yields.filter(isOpposing),
+  };
+};
+
 const buildStage = (running: readonly Phase[], turns: readonly Turn[]): Stage => {
   const ids = running.map(({ id }) => id);
   const runs = (id: string) => ids.includes(id);
@@ -148,7 +171,7 @@ export const drawRingPlan = (random: Random, extra: ExtraStages): RingPlan => {
     return vehicles(id, {
       minGreenS: MIN_GREEN_S,
       amberS: direction === 's' ? 4 : 3,
-      redClearanceS: direction === 'r' ? 1 : 2,
+      redClearanceS: direction === 'r' && extra !== 'phased' ? 1 : 2,
       ...(recall === 'minimum' || recall === 'maximum' ? { recall } : { skipWhenEmpty: true }),
       movements: [{ link, from: `${from}_${link}`, to: `exit${link}_0`, direction }],
     });
@@ -203,6 +226,7 @@ export const drawRingPlan = (random: Random, extra: ExtraStages): RingPlan => {
       maxWaitS: 600,
       groups,
       ...pairs,
+      ...(extra === 'phased' && derivePairs(ids, combinations)),
       intergreensS: {},
       stages,
       ...(adaptiveStages.length > 0 && { adaptiveStages }),
