@@ -106,6 +106,20 @@ export const findMostUrgentChange = (
 };
 
 /**
+ * Returns the time by which `green` itself starts a signal group too late. That can happen under a
+ * plan, which decides several changes together. A deadline that has passed does not count.
+ */
+const computeLateStartMs = (state: ControllerState, green: StartedGreen, atMs: number): number => {
+  const { current, sensorMode, program } = state;
+  if (sensorMode || program || !current || current.times === green.times) return 0;
+  const latenessesMs = findDeadlines(state, current.times, atMs).map((deadline) => {
+    const next = green.times[deadline.group]?.find(({ fromMs }) => fromMs > atMs);
+    return next && deadline.atMs > atMs ? next.fromMs - deadline.atMs : 0;
+  });
+  return Math.max(0, ...latenessesMs);
+};
+
+/**
  * Returns the time by which a deadline would be missed if `green` lasted until `untilMs`, or 0 if
  * all deadlines could still be met. `atMs` is the current time.
  */
@@ -115,6 +129,8 @@ export const computeLatenessMs = (
   { atMs, untilMs }: { readonly atMs: number; readonly untilMs: number },
 ): number => {
   const { intersection } = state;
+  const lateStartMs = computeLateStartMs(state, green, atMs);
+  if (lateStartMs > 0) return lateStartMs;
   const waiting = findDeadlines(state, green.times, atMs);
   const turnsMs = [...timingTableOf(intersection).groups.values()].map(
     ({ minGreenMs, longestMs, group }) =>

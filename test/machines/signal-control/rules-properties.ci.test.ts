@@ -34,6 +34,7 @@ const findFailures = (run: RandomRun): string[] => {
 test.each<[number, Control, string]>([
   [443, 'adaptive', 'a sequence arrives while a lamp change is overdue'],
   [515, 'adaptive', 'a through green ends before its permissive turn becomes protected'],
+  [2053, 'coordinated', 'changes that are decided together delay a group near its waiting limit'],
   [40011, 'adaptive', 'a crossing is in consecutive stages'],
   [40083, 'adaptive', 'a stage change only ends a walk, which has not had its minimum'],
   [50022, 'actuated', 'a returning node crosses a red-amber of its predecessor'],
