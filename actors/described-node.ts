@@ -12,8 +12,9 @@ import {
   recoverDescription,
   selectDescription,
 } from '../machines/description/description-choice.ts';
-import { statusOf } from '../machines/description/startup.ts';
-import { buildStartupAnswer } from '../machines/description/startup-answer.ts';
+import { type StartupSnapshot, statusOf, storeStatusOf } from '../machines/description/startup.ts';
+import { buildRollCallAnswer, buildStartupAnswer } from '../machines/description/startup-answer.ts';
+import { hasLog } from '../machines/description/startup-status.ts';
 import { pendingCarried } from '../machines/merge/carried.ts';
 import { saveCountdowns } from '../machines/orders/countdowns.ts';
 import type { Context as Orders } from '../machines/orders/orders.ts';
@@ -24,6 +25,7 @@ import type { Intersection } from '../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../protocol/district/plan.ts';
 import { intersectionOf, isShared } from '../protocol/district/queries.ts';
 import {
+  describeRemedy,
   describeStartupStatus,
   type LossStatus,
   mayHaveLostOrder,
@@ -102,13 +104,22 @@ const reloadPlansOnChange = (
   });
 };
 
-const answerStartingPeers = (wiring: NodeWiring, { seal }: ResolvedNodeOptions): void =>
+const answerStartingPeers = (wiring: NodeWiring, { seal, store }: ResolvedNodeOptions): void =>
   wiring.watch((emitted) => {
     // The bus also carries messages from other nodes.
     const event = emitted as BusEvent;
     if (event.type !== 'startup.ask') return;
     const snapshot = wiring.stateOf('replica');
-    if (!snapshot || snapshot.value === 'alone') return;
+    const startup = wiring.stateOf('startup') as StartupSnapshot | undefined;
+    if (!snapshot || !startup) return;
+    const status = storeStatusOf(startup);
+    if (snapshot.value === 'alone') {
+      // The replica resumes a stored cluster only after the duplicate id check.
+      const isNew = !store.recovered.group && !hasLog(store.recovered);
+      if (isNew && event.nonce !== undefined)
+        wiring.sendMessage(buildRollCallAnswer(event, status));
+      return;
+    }
     const replica = snapshot.context as Replica;
     const state = tentativeState(replica);
     // A node that has joined but has no log yet would report every intersection as unknown.
@@ -117,7 +128,7 @@ const answerStartingPeers = (wiring: NodeWiring, { seal }: ResolvedNodeOptions):
     const { running = {} } = (wiring.stateOf('orders')?.context ?? {}) as Partial<Orders>;
     const hasCommands = seal?.records?.isSharedKeyDisabled === true;
     const countdowns = saveCountdowns(running, event.at);
-    wiring.sendMessage(buildStartupAnswer(event, log, countdowns, { hasCommands }));
+    wiring.sendMessage(buildStartupAnswer(event, log, countdowns, { status, hasCommands }));
   });
 
 /** Returns the node's `description` property, or undefined for an observer. */
@@ -172,17 +183,8 @@ export const connectDescription = (
   };
 };
 
-const SUPPLY_REMEDY = 'connect it to a peer, if it has one';
-const LOSS_REMEDIES: Readonly<Record<LossStatus, string>> = {
-  damagedStore: SUPPLY_REMEDY,
-  unreadableStore: `repair the store, or ${SUPPLY_REMEDY}`,
-  lockedOut: 'give it a key of its district',
-  unverifiedOrder: 'give that order again, or end it',
-};
-
 const describeLoss = (status: LossStatus, intersection: string): string =>
-  `${status}: ${describeStartupStatus(status)}, so it may have lost an order and shows no green; ` +
-  `${LOSS_REMEDIES[status]}; if nobody works on the road, run "greenwave clear ${intersection} DISTRICT-FILE --accept-lost-orders" at the cabinet`;
+  `${status}: ${describeStartupStatus(status)}, so it shows no green; ${describeRemedy(status, intersection)}`;
 
 /** Raises and clears the alarms about the node's description and its lamp driver. */
 export const watchCabinetAlarms = (

@@ -173,8 +173,8 @@ export interface NodeDescription {
   /** How far the node can rely on its store. */
   readonly startupStatus: StartupStatus;
   /**
-   * Ends the wait of a cabinet that may have lost an order, as `greenwave clear --accept-lost-orders`
-   * does. The node may then ask for a restart with `onConfigurationChanged`.
+   * Ends the wait of a cabinet that may have lost an order, or whose transport has not opened, as
+   * `greenwave clear --accept-lost-orders` does. The node may then ask for a restart with `onConfigurationChanged`.
    */
   acceptLostOrders(): void;
   /** Records new contents of the district file. The running description does not change. */

@@ -8,6 +8,7 @@ import { type Subscriber, withSubscriber } from '../machines/signal-control/stat
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import { type BusEvent, REPORTED_ORDERS_MAX } from '../protocol/cluster/event.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
+import { isWaiting } from '../protocol/startup-status.ts';
 import { watchClocks } from './clock-alarms.ts';
 import { watchCommits } from './commit-alarm.ts';
 import { watchRevokedKeys } from './key-alarms.ts';
@@ -115,6 +116,9 @@ export const createStatusResponder = (
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
       if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getNotRetimed() });
+      // A waiting node may be outside the observer's cluster, where no status request reaches it.
+      else if (event.phase === 'observer' && isWaiting(description?.startupStatus ?? ''))
+        sendAlarms(event, getDetails());
     } else if (event.type === 'node.acknowledge') {
       if (alarms.acknowledge(event.about, event.by, event.alarm)) sendAlarms(event.reply);
     }

@@ -350,6 +350,7 @@ export const nodeMachine = setup({
             ...intersectionInput(context),
             district: context.district,
             store: context.store,
+            incarnation: context.incarnation,
             peers: context.peers ?? [],
             hasStoredLog: hasLog(context.stored),
             countdowns: context.stored.orders ?? {},

@@ -14,7 +14,7 @@ const LOSS_CAUSES = {
 export type LossStatus = keyof typeof LOSS_CAUSES;
 
 const DESCRIPTIONS = {
-  verified: 'its store holds the district’s log',
+  verified: 'its store has the district’s log',
   emptyStore: 'it started with an empty store, and has shown no green yet',
   unverified: 'no other node has confirmed its file',
   awaitingDistrict: 'it runs with --wait-for-district, and no peer has supplied it yet',
@@ -28,6 +28,43 @@ export type StartupStatus = keyof typeof DESCRIPTIONS;
 /** True if a cabinet with this status shows no green, because it may have lost an order. */
 export const mayHaveLostOrder = (status: string): status is LossStatus =>
   Object.hasOwn(LOSS_CAUSES, status);
+
+const SUPPLY_REMEDY = 'connect it to a peer that has its intersection';
+
+/** What ends each wait, apart from a technician. */
+const REMEDIES = {
+  damagedStore: SUPPLY_REMEDY,
+  unreadableStore: `repair the store, or ${SUPPLY_REMEDY}`,
+  lockedOut: 'correct its key or the peer’s (either may be wrong), and start all nodes',
+  unverifiedOrder: 'give that order again, or end it',
+  awaitingDistrict: `${SUPPLY_REMEDY}, or drop that option if the intersection is new`,
+  reassigned: 'correct its file, or change the nodes of the intersection',
+} as const satisfies Partial<Record<StartupStatus, string>> & Record<LossStatus, string>;
+
+export type WaitingStatus = keyof typeof REMEDIES;
+
+/** True if a node with this status runs, but shows no green until something ends its wait. */
+export const isWaiting = (status: string): status is WaitingStatus =>
+  Object.hasOwn(REMEDIES, status);
+
+export interface NodeWait {
+  readonly node: string;
+  readonly status: WaitingStatus;
+}
+
+/** Returns the wait of a node that has reported this status, or nothing. */
+export const findWait = (node: string, status = ''): NodeWait[] =>
+  isWaiting(status) ? [{ node, status }] : [];
+
+/** Says what ends a wait. */
+export const describeRemedy = (status: WaitingStatus, intersection = 'INTERSECTION'): string =>
+  mayHaveLostOrder(status)
+    ? `${REMEDIES[status]}; if nobody works on the road, run "greenwave clear ${intersection} FILE --accept-lost-orders" at the cabinet`
+    : REMEDIES[status];
+
+export const describeWait = ({ node, status }: NodeWait, intersection?: string): string =>
+  `${node} is running, but waits with the status ${status}: ${DESCRIPTIONS[status]}. ` +
+  `To end the wait, ${describeRemedy(status, intersection)}`;
 
 /** Returns a clause about a node. A status of a later release is returned as it is. */
 export const describeStartupStatus = (status: string): string =>

@@ -15,7 +15,8 @@ import { retryUntilAvailable } from './start-up-retry.ts';
 /**
  * True if a node may run its signals before it has listened for its district. Any other node may be
  * a replacement board, which knows neither the agreed description nor the overrides. The log of a
- * board that has only run alone, as on a bench, is not its district's.
+ * board that has only run alone, as on a bench, is not its district's. Once its wait has been ended,
+ * a node needs no peer, and so no address either.
  */
 export const canRunCutOff = (
   district: District,
@@ -24,7 +25,7 @@ export const canRunCutOff = (
 ): boolean => {
   if (district.intersections.flatMap(nodesOf).every((other) => other === node)) return true;
   // A node that moves to another cluster keeps its commands, but has no log yet.
-  if (recovered.carried) return true;
+  if (recovered.carried || recovered.loss === 'accepted') return true;
   const file = intersectionOf(district, node);
   return !!file && recoverDescription(recovered.log, file, { node, store }).doubt === undefined;
 };
@@ -39,6 +40,8 @@ export interface LateAddressOptions {
   readonly runsCutOff: boolean;
   /** Called if a node that ran cut off cannot listen at `address`. It must then restart. */
   readonly onAddressTaken: () => void;
+  /** Reports whether the missing address keeps the node from starting. */
+  readonly onBlocked?: (isBlocked: boolean) => void;
   readonly report: (message: string) => void;
   /** Checks whether the host has an address. Defaults to asking the kernel. */
   readonly isAssigned?: (host: string) => Promise<boolean>;
@@ -54,16 +57,20 @@ export const withLateAddress = (transport: Transport, options: LateAddressOption
       const consequence = runsCutOff ? 'runs without its network' : 'shows no green';
       let cutOff: CutOffPort | undefined;
       let hasWaited = false;
+      const reportBlocked = (isBlocked: boolean) => {
+        if (!signal.aborted) options.onBlocked?.(isBlocked);
+      };
       const onUnavailable = (cause: string) => {
         report(`${cause}; the node ${consequence} until the address appears`);
         hasWaited = true;
-        if (!runsCutOff) return;
+        if (!runsCutOff) return reportBlocked(true);
         cutOff ??= new CutOffPort(address, handlers);
         resolve(cutOff);
       };
       const open = async () => {
         if (!(await (options.isAssigned ?? isAssigned)(address.host)))
           throw createMissingAddressError(address.host);
+        reportBlocked(false);
         if (hasWaited) report(`the address ${address.host} has appeared`);
         return transport.open(handlers);
       };

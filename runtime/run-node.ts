@@ -74,8 +74,8 @@ export interface RunNodeOptions extends KeyOptions {
   /**
    * The IPv4 address of the network interface to use. Defaults to 127.0.0.1. A non-loopback address
    * requires `keyFile` or `insecure`. If the host does not have the address yet, the node waits for
-   * it. Meanwhile it runs its signals only if its store holds the district's log, or if the
-   * district has no other node.
+   * it. Meanwhile it runs its signals only if its store has the district's log, if the
+   * district has no other node, or if a technician has ended its wait.
    */
   readonly interface?: string;
   /**
@@ -287,15 +287,20 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     },
   );
   let addressWait = new AbortController();
+  let awaitsAddress = false;
   const create: NodeFactory = (openedStore, next) => {
     addressWait.abort();
     addressWait = new AbortController();
+    awaitsAddress = false;
     const transport = withLateAddress(
       createTransport({ ...options, peers: knownPeers?.seeds() ?? peers }, keyring),
       {
         address: { host: address, port: options.tcpPort ?? district.discovery.tcpPort },
         runsCutOff: canRunCutOff(latest, id, openedStore),
         onAddressTaken: next.onConfigurationChanged,
+        onBlocked: (isBlocked) => {
+          awaitsAddress = isBlocked;
+        },
         report,
         signal: addressWait.signal,
       },
@@ -390,6 +395,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     intersection: intersection.id,
     keyring,
     current: now,
+    awaitsAddress: () => awaitsAddress,
     report,
   });
   const stateOf: GreenwaveNode['getSnapshot'] = (concern) => now().getSnapshot(concern);

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { GreenwaveNode } from '../actors/node.ts';
 import { startupSocket } from '../cabinet/address.ts';
 import { readSocketLines } from '../cabinet/lines.ts';
+import { followsFileIfAlone } from '../machines/description/startup-status.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { type Static, Type } from '../protocol/schema.ts';
 import { schemaCheck } from '../protocol/schema-check.ts';
@@ -25,6 +26,8 @@ const NOT_STORED = 'the node cannot record this in its store: repair its disk, a
 const optionalText = Type.Optional(Type.String());
 const lineSchema = Type.Object({
   status: optionalText,
+  /** True while the node shows no green because the host lacks its address. */
+  awaitsAddress: Type.Optional(Type.Boolean()),
   nonce: optionalText,
   refused: optionalText,
   proof: optionalText,
@@ -32,6 +35,10 @@ const lineSchema = Type.Object({
 });
 export type StartupLine = Static<typeof lineSchema>;
 const lineCheck = schemaCheck(lineSchema);
+
+/** True if the node waits because it may lack an order, which a technician can accept. */
+export const canEndWait = ({ status = '', awaitsAddress = false }: StartupLine): boolean =>
+  mayHaveLostOrder(status) || (awaitsAddress && followsFileIfAlone(status));
 
 export const parseStartupLine = (text: string): StartupLine | undefined => {
   try {
@@ -55,22 +62,25 @@ export interface StartupSocketOptions {
   readonly keyring: Keyring | undefined;
   /** Returns the running incarnation. */
   readonly current: () => GreenwaveNode;
+  readonly awaitsAddress: () => boolean;
   readonly report: (message: string) => void;
 }
 
 export const serveStartup = (options: StartupSocketOptions): { close(): void } => {
-  const { district, node, intersection, keyring, current, report } = options;
+  const { district, node, intersection, keyring, current, awaitsAddress, report } = options;
   const clients = new Set<Socket>();
-  const readStatus = () => current().description?.startupStatus ?? '';
+  const readStatus = (): StartupLine => ({
+    status: current().description?.startupStatus ?? '',
+    ...(awaitsAddress() && { awaitsAddress: true }),
+  });
   const endWait = async (): Promise<StartupLine> => {
-    const before = readStatus();
-    if (!mayHaveLostOrder(before)) return { status: before };
+    if (!canEndWait(readStatus())) return readStatus();
     report(`a technician ends the wait of ${node}, and accepts that an order may be lost`);
     current().description?.acceptLostOrders();
-    for (let polls = 0; polls < POLLS_MAX && readStatus() === before; polls += 1)
+    for (let polls = 0; polls < POLLS_MAX && canEndWait(readStatus()); polls += 1)
       await sleep(POLL_INTERVAL_MS, undefined, { ref: false });
-    const status = readStatus();
-    return { status, ...(status === before && { refused: NOT_STORED }) };
+    const after = readStatus();
+    return { ...after, ...(canEndWait(after) && { refused: NOT_STORED }) };
   };
   const server = createServer((socket) => {
     clients.add(socket);
@@ -90,10 +100,10 @@ export const serveStartup = (options: StartupSocketOptions): { close(): void } =
         keyring && nonce !== undefined
           ? findClearObjection(keyring, intersection, { text, proof, grant })
           : undefined;
-      const response = refused === undefined ? await endWait() : { status: readStatus(), refused };
+      const response = refused === undefined ? await endWait() : { ...readStatus(), refused };
       socket.end(serialiseStartupLine(response));
     });
-    socket.write(serialiseStartupLine({ status: readStatus(), ...(nonce && { nonce }) }));
+    socket.write(serialiseStartupLine({ ...readStatus(), ...(nonce && { nonce }) }));
   });
   server.maxConnections = CLIENTS_MAX;
   const path = startupSocket(district, node);

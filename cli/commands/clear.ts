@@ -5,7 +5,7 @@
  * `--accept-lost-orders`, it instead asks the node to end its wait at start-up.
  */
 
-import { mayHaveLostOrder } from '../../protocol/startup-status.ts';
+import { isWaiting } from '../../protocol/startup-status.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { clearLatch } from '../../runtime/operator/clear-latch.ts';
@@ -52,8 +52,9 @@ export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
         '`clear` for this intersection, also while the driver is stopped. Pass the key file with ' +
         '`--key-file`, or on standard input: `--key-file - < ann.key`.',
       'A cabinet that may have lost an order, for example with a damaged store, shows no green until a ' +
-        'peer supplies it. Where no peer can, `--accept-lost-orders` ends that wait. It needs the ' +
-        'running node and the same key. It overrides no latch, retirement or lease, and not ' +
+        'peer supplies it. Where no peer can, `--accept-lost-orders` ends that wait, and also that ' +
+        'of a board whose host lacks its address. It needs the running node and the same key, but no ' +
+        'network. It overrides no latch, retirement or lease, and not ' +
         '`--wait-for-district`.',
     ],
     examples: [
@@ -79,9 +80,13 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
       return;
     }
     const result = await clearLatch(district, id, options);
-    const startup = (await findLocalNode(district, id))?.status ?? '';
+    const { status: startup = '', awaitsAddress } = (await findLocalNode(district, id)) ?? {};
     printResult(
-      { ...result, ...(mayHaveLostOrder(startup) && { startup }) },
+      {
+        ...result,
+        ...(isWaiting(startup) && { startup }),
+        ...(awaitsAddress && { awaitsAddress }),
+      },
       options,
       formatClearResult,
     );

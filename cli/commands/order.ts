@@ -164,7 +164,8 @@ const giveOrder = (
   const forMs = computeOrderDuration(request.spec, district, expiryOptions);
   const computedAt = performance.now();
   const reports = new OrderReports();
-  return withDistrict(district, { ...options, onEvent: reports.record }, async (observer) => {
+  const joinOptions = { ...options, onEvent: reports.record, reportsWaits: true };
+  return withDistrict(district, joinOptions, async (observer) => {
     const session = { observer, reports, district };
     if (forMs === undefined) return submitOrder(session, { ...request, expiry: undefined });
     const offsetMs = await reports.measureClockOffsetMs(observer);

@@ -1,6 +1,11 @@
 /** Formats the result of `greenwave clear`. */
 
-import { describeStartupStatus } from '../../protocol/startup-status.ts';
+import {
+  describeRemedy,
+  describeStartupStatus,
+  isWaiting,
+  mayHaveLostOrder,
+} from '../../protocol/startup-status.ts';
 import type { ClearResult } from '../../runtime/operator/clear-latch.ts';
 import type { EndWaitResult } from '../../runtime/operator/end-wait.ts';
 
@@ -21,26 +26,54 @@ const formatLatch = ({
   return [...latchLines, outcome].join('\n');
 };
 
-/** @param result `startup` is set if the cabinet's node may have lost an order. */
-export const formatClearResult = (result: ClearResult & { readonly startup?: string }): string => {
-  const { intersection, startup } = result;
-  if (startup === undefined) return formatLatch(result);
-  return (
-    `${formatLatch(result)}\n${intersection} still shows no green, because it may have lost an order: ` +
-    `${describeStartupStatus(startup)}.\nIf no peer can supply it, see --accept-lost-orders in greenwave clear --help.`
-  );
+interface LocalWait {
+  /** Set if the cabinet's node waits with this status. */
+  readonly startup?: string;
+  readonly awaitsAddress?: boolean;
+}
+
+const NO_ADDRESS = 'its host lacks the address of --interface';
+
+const describeLocalWait = (id: string, { startup = '', awaitsAddress }: LocalWait): string[] => {
+  if (isWaiting(startup)) {
+    const cause = mayHaveLostOrder(startup) ? 'it may have lost an order' : 'its node waits';
+    return [
+      `${id} still shows no green, because ${cause}: ${describeStartupStatus(startup)}.`,
+      ...(awaitsAddress ? [`No peer can reach it, because ${NO_ADDRESS}.`] : []),
+      `To end the wait, ${describeRemedy(startup, id)}.`,
+    ];
+  }
+  if (!awaitsAddress) return [];
+  return [
+    `${id} still shows no green, because ${NO_ADDRESS}, so it cannot ask its district for orders.`,
+    'If the link cannot be repaired, see --accept-lost-orders in greenwave clear --help.',
+  ];
 };
+
+export const formatClearResult = (result: ClearResult & LocalWait): string =>
+  [formatLatch(result), ...describeLocalWait(result.intersection, result)].join('\n');
 
 const formatStatus = (status: string): string => `${status} (${describeStartupStatus(status)})`;
 
 export const formatEndWaitResult = (result: EndWaitResult): string => {
-  const { intersection, node, before, startup, isCleared, refused } = result;
+  const { intersection, node, before, startup, isCleared, refused, awaitedAddress } = result;
   const status = `The start-up status of ${node} is ${formatStatus(startup)}.`;
   if (refused !== undefined) return `${status}\nThe wait was not ended: ${refused}`;
-  if (!isCleared) return `${status}\n${intersection} knows of no lost order: nothing to accept.`;
+  const remaining = isWaiting(startup)
+    ? [
+        `${intersection} still shows no green. To end that wait, ${describeRemedy(startup, intersection)}.`,
+      ]
+    : [];
+  if (!isCleared)
+    return [
+      status,
+      `${intersection} knows of no lost order: nothing to accept.`,
+      ...remaining,
+    ].join('\n');
   return [
-    `${node} was waiting with the status ${formatStatus(before)}.`,
+    `${node} was waiting with the status ${formatStatus(before)}${awaitedAddress ? `, and ${NO_ADDRESS}` : ''}.`,
     `WARNING: ${intersection} may have lost a flash or dark order, and will not follow it. Give any such order again.`,
     status,
+    ...remaining,
   ].join('\n');
 };

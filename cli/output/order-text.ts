@@ -4,6 +4,7 @@ import { describeFallback } from '../../protocol/cabinet/fallback-notice.ts';
 import { formatOrderDuration, formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { describeWait } from '../../protocol/startup-status.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { isForcing } from '../../runtime/operator/order-commands.ts';
 import type { OrderResult, PendingReason } from '../../runtime/operator/order-submission.ts';
@@ -26,6 +27,7 @@ const PENDING_TEXTS: Readonly<Record<PendingReason, (intersection: string) => st
   silent: (id) =>
     `${id} did not respond. It may be disconnected from the district and may not have received ` +
     'the override; check it on site',
+  waiting: (id) => `${id} follows the command once its wait at start-up has ended`,
   lamps: () => 'the lamps do not show it yet',
   ended: () => 'it expired or was replaced before the lamps showed it',
   store: () => 'the lamps show it now',
@@ -55,7 +57,8 @@ export const formatOrderResult = (result: OrderResult, { timeZone }: District): 
   if (reason !== undefined) {
     const label = reason === 'ended' ? 'Not shown' : 'Pending';
     const cycling = result.mayStillCycle ? `. The ${describeFallback(intersection)}` : '';
-    return `${committed}${end}. ${label}: ${PENDING_TEXTS[reason](intersection)}${cycling}${describeUnstored(result)}`;
+    const waits = (result.waiting ?? []).map((wait) => `. ${describeWait(wait, intersection)}`);
+    return `${committed}${end}. ${label}: ${PENDING_TEXTS[reason](intersection)}${cycling}${describeUnstored(result)}${waits.join('')}`;
   }
   const effect = isForcing(result)
     ? `received after ${formatDuration(knownMs ?? 0)}`

@@ -45,7 +45,7 @@ export const formatPlanResult = (result: PlanResult): string => {
     ...formatUncoordinated(result),
     ...(pending.length > 0
       ? [
-          `Pending: ${pending.join(', ')} did not confirm the plan in time. A stopped node adopts it when it returns.`,
+          `Pending: ${pending.join(', ')} did not confirm the plan in time. A node that is absent or waits at start-up adopts it later.`,
         ]
       : []),
   ].join('\n');

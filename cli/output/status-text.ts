@@ -7,7 +7,7 @@ import { formatMode } from '../../protocol/control-mode.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
-import { describeStartupStatus } from '../../protocol/startup-status.ts';
+import { describeRemedy, describeStartupStatus, isWaiting } from '../../protocol/startup-status.ts';
 import type {
   ClusterStatus,
   DistrictStatus,
@@ -100,8 +100,11 @@ const formatContract = ({ contract, nextContract }: ClusterStatus) => {
 /** Formats one row for each start-up status, with its nodes. */
 const formatStartup = (nodes: readonly NodeStatus[]): string[] => {
   const rows = [...new Set(nodes.flatMap(({ startup }) => startup ?? []))].map((status) => {
-    const ids = nodes.filter(({ startup }) => startup === status).map(({ node }) => node);
-    return `${status} (${describeStartupStatus(status)}): ${ids.join(', ')}`;
+    const found = nodes.filter(({ startup }) => startup === status);
+    const row = `${status} (${describeStartupStatus(status)}): ${found.map(({ node }) => node).join(', ')}`;
+    if (!isWaiting(status)) return row;
+    const only = found.length === 1 ? found[0]?.intersection : undefined;
+    return `${row}\nTo end the wait, ${describeRemedy(status, only ?? undefined)}`;
   });
   return rows.length > 0 ? [`\nStart-up status\n${rows.join('\n')}`] : [];
 };

@@ -25,18 +25,28 @@ export interface Answer extends LogPosition {
 const isBehind = (a: LogPosition, b: LogPosition): boolean =>
   (a.term - b.term || a.index - b.index) < 0;
 
+export const toAnswer = ({
+  group,
+  digest,
+  orders,
+  lastTerm = 0,
+  lastIndex = 0,
+}: InboundMessageOf<'startup.answer'>): Answer => ({
+  cluster: group,
+  term: lastTerm,
+  index: lastIndex,
+  ...(digest !== undefined && { digest }),
+  ...(orders && { orders }),
+});
+
 export const withAnswer = (
   answers: readonly Answer[],
-  { group, digest, orders, lastTerm = 0, lastIndex = 0 }: InboundMessageOf<'startup.answer'>,
+  message: InboundMessageOf<'startup.answer'>,
 ): readonly Answer[] => {
-  const answer = {
-    cluster: group,
-    term: lastTerm,
-    index: lastIndex,
-    ...(digest !== undefined && { digest }),
-    ...(orders && { orders }),
-  };
-  const known = answers.find(({ cluster }) => cluster === group);
+  // A node without a log answers only a roll call, and does not speak for a cluster.
+  if (message.nonce !== undefined && message.lastIndex === undefined) return answers;
+  const answer = toAnswer(message);
+  const known = answers.find(({ cluster }) => cluster === answer.cluster);
   // Peers of earlier releases state no position, so there a digest counts more than none.
   const isNewer = !known || isBehind(known, answer) || (!isBehind(answer, known) && !known.digest);
   return isNewer ? [...answers.filter((one) => one !== known), answer].slice(-VIEW_MAX) : answers;
@@ -45,9 +55,12 @@ export const withAnswer = (
 export const hasMerged = (state: State | undefined, cluster: string): boolean =>
   state?.merges?.receipts.some(({ group }) => group === cluster) === true;
 
-/** Drops the answers from the node's own cluster that its log has overtaken. */
+/** True if an answer comes from the node's own cluster, and the node has applied at least as much. */
+export const isOvertaken = (answer: Answer, cluster: string, applied: LogPosition): boolean =>
+  answer.cluster === cluster && applied.index > 0 && !isBehind(applied, answer);
+
 export const withoutApplied = (answers: readonly Answer[], cluster: string, applied: LogPosition) =>
-  answers.filter((one) => one.cluster !== cluster || applied.index === 0 || isBehind(applied, one));
+  answers.filter((one) => !isOvertaken(one, cluster, applied));
 
 export const summariseAnswers = (answers: readonly Answer[], running: Intersection | null) => ({
   orders: answers.flatMap(({ orders = [] }) => orders),

@@ -21,6 +21,7 @@ import {
   withAnswer,
   withoutApplied,
 } from './peer-answers.ts';
+import { beginRound, isClearedByAll, nonceOf, withReply } from './roll-call.ts';
 import {
   type Context,
   hasAnswered,
@@ -32,6 +33,7 @@ import {
 import {
   computeStatus,
   computeStoreStatus,
+  followsFileIfAlone,
   isStoredLoss,
   needsSupplier,
   type Progress,
@@ -66,6 +68,15 @@ const reportStatus = (context: Context, progress: Progress): Emitted => ({
   status: computeStatus(context, progress),
 });
 
+const buildRequest = (
+  { district, intersection }: Context,
+  rollCall?: { nonce: string },
+): Emitted => ({
+  type: 'wire.send',
+  to: ALL,
+  message: { type: 'startup.ask', district, intersection: intersection?.id ?? '', ...rollCall },
+});
+
 /** Returns the event that reports the answers, if they say something else than before. */
 const reportAnswers = (
   { answers: before, intersection }: Context,
@@ -92,6 +103,10 @@ export const startupSetup = setup({
     needsSupplier: ({ context }) => needsSupplier(context.storeStatus),
     hasEmptyStore: ({ context }) => computeStoreStatus(context, 'holding') === 'emptyStore',
     hasStoredLoss: ({ context }) => isStoredLoss(context.storeStatus),
+    isLockedOut: ({ context }) => context.storeStatus === 'lockedOut',
+    followsFileIfAlone: ({ context }) => followsFileIfAlone(context.storeStatus),
+    mayStart: ({ context }) => mayStart(context),
+    isClearedByAll: ({ context }) => isClearedByAll(context),
     isFirstGreen: ({ context, event }) => {
       assertEvent(event, 'lamps.shown');
       const isEmpty = computeStoreStatus(context, 'holding') === 'emptyStore';
@@ -205,6 +220,12 @@ export const startupSetup = setup({
       for (const report of reportAnswers(context, answers)) enqueue.emit(report);
       enqueue.assign({ answers });
     }),
+    recordReply: assign(({ context, event }) => {
+      assertEvent(event, 'startup.answer');
+      return { rollCall: withReply(context, event) };
+    }),
+    beginRound: assign({ rollCall: ({ context }) => beginRound(context.rollCall) }),
+    callRoll: emit(({ context }) => buildRequest(context, { nonce: nonceOf(context) })),
     recordOrders: assign(({ context: { countdowns }, event }) => {
       assertEvent(event, 'orders.changed');
       const lasting = event.orders.filter(
@@ -214,11 +235,7 @@ export const startupSetup = setup({
       return { lampOrder: orderedLamps(event.orders) ? 'ending' : 'none' };
     }),
     countRequest: assign({ silentRequests: ({ context }) => context.silentRequests + 1 }),
-    askPeers: emit(({ context: { district, intersection } }) => ({
-      type: 'wire.send' as const,
-      to: ALL,
-      message: { type: 'startup.ask' as const, district, intersection: intersection?.id ?? '' },
-    })),
+    askPeers: emit(({ context }) => buildRequest(context)),
     reportStatus: enqueueActions(({ context, enqueue }, { progress }: { progress: Progress }) => {
       if (context.intersection) enqueue.emit(reportStatus(context, progress));
     }),

@@ -2,11 +2,14 @@
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Answer, LogPosition } from './peer-answers.ts';
+import { NO_ROLL_CALL, type RollCall } from './roll-call.ts';
 import { needsSupplier, type StatusFacts, type StatusInput, withStatus } from './startup-status.ts';
 
 export interface StartupInput extends StatusInput {
   readonly id: string;
   readonly store: string;
+  /** Distinguishes the roll calls of this incarnation from earlier ones. */
+  readonly incarnation?: number;
   readonly district: string;
   readonly intersection: Intersection | null;
   /** The other nodes of the district file. */
@@ -42,6 +45,7 @@ export interface Context extends Omit<StartupInput, keyof StatusInput>, StatusFa
   /** Whether the node follows a flash or dark order, and whether that outlasts the wait for the log. */
   readonly lampOrder: 'none' | 'ending' | 'lasting';
   readonly silentRequests: number;
+  readonly rollCall: RollCall;
 }
 
 export const createContext = (input: StartupInput): Context => {
@@ -62,6 +66,7 @@ export const createContext = (input: StartupInput): Context => {
     target: null,
     lampOrder: 'none',
     silentRequests: 0,
+    rollCall: NO_ROLL_CALL,
   };
 };
 

@@ -11,7 +11,7 @@ import type { AgreedDescription } from './description-choice.ts';
 /** The statuses that follow from the store and the log. The verifier adds `unverifiedOrder`. */
 export type StoreStatus = Exclude<StartupStatus, 'unverifiedOrder'>;
 
-/** Why a cabinet may have lost an order, or `accepted` once a technician has ended the wait. */
+/** Why a cabinet may have lost an order, or `accepted` once a technician or a roll call has ended the wait. */
 export type StoredLoss = 'damagedStore' | 'unreadableStore' | 'lockedOut' | 'accepted';
 
 /** What a store records about start-up. It survives a merge. */
@@ -41,7 +41,7 @@ export const deriveStatus = ({ stored, agreed, waitForDistrict }: StartupFacts):
   return hasLog(stored) || carried || loss ? 'unverified' : 'emptyStore';
 };
 
-/** True if the store records a loss that only a peer or a technician can make good. */
+/** True if the store records a loss that only peers or a technician can make good. */
 export const isStoredLoss = (status: StoreStatus): boolean =>
   status === 'damagedStore' || status === 'unreadableStore' || status === 'lockedOut';
 
@@ -55,6 +55,10 @@ export const withholdsFile = (status: StoreStatus): boolean =>
 /** True if the node sends no lamp command until a peer that has its intersection supplies it. */
 export const needsSupplier = (status: StoreStatus): boolean =>
   status === 'reassigned' || withholdsFile(status);
+
+/** True if the node listens for its district, and follows its file if it reaches nobody. */
+export const followsFileIfAlone = (status: string): boolean =>
+  status === 'emptyStore' || status === 'unverified';
 
 /** The states of `startup.ts` on which the status depends. */
 export type Progress = 'holding' | 'released' | 'checked' | 'restarting';

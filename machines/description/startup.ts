@@ -16,6 +16,8 @@
  *   does not know the intersection is not its district, whoever leads it. Its own log proves nothing,
  *   because it may come from a bench, and neither does a newcomer that has copied that log. Once the
  *   node is supplied and its own log has confirmed it, it stores that and never waits again.
+ * - A locked-out board may be part of a new district, which nobody can supply. Its wait also ends if
+ *   a roll call shows that no peer has anything to supply (`roll-call.ts`).
  * - Any other node that reaches nobody follows its file, and asks at first contact. At a shared
  *   intersection it starts at once, because it needs the log for every green.
  *
@@ -49,6 +51,8 @@ const LOCK_OUT = [
   { type: 'storeLoss', params: { loss: 'lockedOut' } },
 ] as const;
 
+const END_WAIT = { type: 'storeLoss', params: { loss: 'accepted' } } as const;
+
 const onVerification = (progress: Progress) =>
   ({
     description: 'Records whether a flash or dark override cannot be verified.',
@@ -75,6 +79,11 @@ export const startupMachine = startupSetup.createMachine({
     'orders.changed': {
       description: 'Records whether a flash or dark override is active.',
       actions: 'recordOrders',
+    },
+    'storage.written': {
+      description: 'The store has recorded a loss, or the end of a wait: requests the restart.',
+      guard: 'isLossStored',
+      actions: 'requestRestart',
     },
   },
   states: {
@@ -130,12 +139,12 @@ export const startupMachine = startupSetup.createMachine({
           description: 'A technician accepts that an order may be lost.',
           guard: 'hasStoredLoss',
           target: 'restarting',
-          actions: { type: 'storeLoss', params: { loss: 'accepted' } },
+          actions: END_WAIT,
         },
       },
       states: {
         unsettled: {
-          description: 'The duplicate id check is running.',
+          description: 'The duplicate id check is running, or the node waits for its address.',
           always: {
             description: 'The node controls no intersection.',
             guard: 'hasNoIntersection',
@@ -153,8 +162,47 @@ export const startupMachine = startupSetup.createMachine({
                 guard: 'hasConfirmedStore',
                 target: 'syncing',
               },
+              {
+                description: 'The board is locked out.',
+                guard: 'isLockedOut',
+                target: 'callingRoll',
+              },
               { description: 'The description is unconfirmed.', target: 'listening' },
             ],
+            'node.lossAccepted': {
+              description: 'A technician lets the node start without listening for its district.',
+              guard: 'followsFileIfAlone',
+              target: '#startup.restartingCutOff',
+              actions: END_WAIT,
+            },
+          },
+        },
+        callingRoll: {
+          description: 'Asks every node of the file whether it knows of the intersection.',
+          entry: ['beginRound', 'callRoll'],
+          always: [
+            { description: 'A peer can supply the board.', guard: 'mayStart', target: 'listening' },
+            {
+              description: 'No peer has an order that the board lacks.',
+              guard: 'isClearedByAll',
+              target: '#startup.restarting',
+              actions: END_WAIT,
+            },
+          ],
+          on: {
+            'startup.answer': {
+              description: 'Records what a peer’s log has, and whether the peer clears the board.',
+              guard: 'isOwnAnswer',
+              actions: ['recordAnswer', 'recordReply'],
+            },
+          },
+          after: {
+            ask: {
+              description: 'Request timeout: reports the wait and begins the next round.',
+              target: 'callingRoll',
+              reenter: true,
+              actions: 'reportHeld',
+            },
           },
         },
         listening: {
@@ -357,14 +405,11 @@ export const startupMachine = startupSetup.createMachine({
       },
     },
     restarting: {
-      description: 'A loss was found or accepted. The next incarnation reads it from the store.',
-      on: {
-        'storage.written': {
-          description: 'The store has recorded it: requests the restart.',
-          guard: 'isLossStored',
-          actions: 'requestRestart',
-        },
-      },
+      description:
+        'A loss was found, or its wait has ended. The next incarnation reads it from the store.',
+    },
+    restartingCutOff: {
+      description: 'The next incarnation does not wait for its address.',
     },
     idle: { description: 'The node has no lamps.' },
   },

@@ -5,6 +5,7 @@
  */
 import { formatAlarm, formatNames, type MergedAlarm } from '../alarm-rows.ts';
 import { describeFallback } from '../cabinet/fallback-notice.ts';
+import { describeWait, isWaiting } from '../startup-status.ts';
 
 /** Maximum number of different reasons that a row lists. */
 const REASONS_MAX = 4;
@@ -24,6 +25,8 @@ export interface AlarmRow {
 export interface RunningNode {
   readonly node: string;
   readonly intersection?: string | null | undefined;
+  /** The start-up status, if the view knows it. */
+  readonly startup?: string | undefined;
 }
 
 /** The nodes that the same reporters cannot reach, and the alarms that follow from that. */
@@ -83,8 +86,25 @@ const findOutages = (alarms: readonly MergedAlarm[], running: readonly RunningNo
 const explainPartition = (subjects: readonly string[]): string =>
   `${formatNames(subjects)} ${subjects.length === 1 ? 'is' : 'are'} running, so check the network`;
 
-const explainOutage = ({ isPartition, lost, fallbacks }: Outage): string[] => {
-  if (isPartition) return [explainPartition(subjectsOf(lost))];
+/** A node that waits at start-up may stay outside the cluster although the network works. */
+const explainRunning = (subjects: readonly string[], running: readonly RunningNode[]): string[] => {
+  const waits = running.flatMap(({ node, intersection, startup: status = '' }) =>
+    subjects.includes(node) && isWaiting(status)
+      ? [{ node, text: describeWait({ node, status }, intersection ?? undefined) }]
+      : [],
+  );
+  const cutOff = subjects.filter((subject) => !waits.some(({ node }) => node === subject));
+  return [
+    ...(cutOff.length > 0 ? [explainPartition(cutOff)] : []),
+    ...waits.slice(0, REASONS_MAX).map(({ text }) => text),
+  ];
+};
+
+const explainOutage = (
+  { isPartition, lost, fallbacks }: Outage,
+  running: readonly RunningNode[],
+): string[] => {
+  if (isPartition) return explainRunning(subjectsOf(lost), running);
   const reasons = [...new Set(lost.flatMap(({ reason }) => reason ?? []))].map((reason) => {
     const subjects = subjectsOf(lost.filter((alarm) => alarm.reason === reason));
     const words = reason.split(/[ ,;]/);
@@ -105,7 +125,7 @@ const explainOutage = ({ isPartition, lost, fallbacks }: Outage): string[] => {
   ];
 };
 
-const toOutageRow = (outage: Outage): AlarmRow => {
+const toOutageRow = (outage: Outage, running: readonly RunningNode[]): AlarmRow => {
   const { first, lost, fallbacks, isLeaderless, minorityAlarms } = outage;
   const verb = first.nodes.length === 1 ? 'has' : 'have';
   const suffix = isLeaderless ? `, and ${verb} no leader` : '';
@@ -113,7 +133,7 @@ const toOutageRow = (outage: Outage): AlarmRow => {
     first,
     alarms: [...lost, ...fallbacks, ...minorityAlarms],
     text: `${formatAlarm({ ...first, about: formatNames(subjectsOf(lost)) })}${suffix}`,
-    reasons: explainOutage(outage),
+    reasons: explainOutage(outage, running),
   };
 };
 
@@ -131,7 +151,7 @@ export const summariseAlarms = (
   alarms: readonly MergedAlarm[],
   running: readonly RunningNode[] = [],
 ): AlarmRow[] => {
-  const outageRows = findOutages(alarms, running).map(toOutageRow);
+  const outageRows = findOutages(alarms, running).map((outage) => toOutageRow(outage, running));
   const rowOf = new Map(outageRows.flatMap((row) => row.alarms.map((alarm) => [alarm, row])));
   return alarms.flatMap((alarm) => {
     const row = rowOf.get(alarm) ?? toSingleRow(alarm, running);

@@ -319,7 +319,11 @@ export const messages = {
   /** A node that lacks the log asks its peers for the agreed description of its intersection. */
   'startup.ask': {
     scope: 'open',
-    payload: Type.Object({ district: nameSchema, intersection: entityId }),
+    payload: Type.Object({
+      district: nameSchema,
+      intersection: entityId,
+      nonce: Type.Optional(digest),
+    }),
   },
   /** Response to `startup.ask`, with the description's digest and the overrides in the sender's log. */
   'startup.answer': {
@@ -332,6 +336,9 @@ export const messages = {
       records: Type.Optional(Type.Array(commandRecordSchema, { maxItems: 2 * ORDERS_MAX })),
       lastTerm: Type.Optional(count),
       lastIndex: Type.Optional(count),
+      nonce: Type.Optional(digest),
+      status: Type.Optional(nameSchema),
+      hasLampOrder: Type.Optional(Type.Boolean()),
     }),
   },
   /** A node multicasts this message when it leaves the cluster gracefully. */

@@ -126,7 +126,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node that serves an intersection',
     to: 'an observer that requested alarms in its announcement, or an operator who acknowledged an alarm',
     via: 'one',
-    when: 'Sent immediately on request. Before 0.3.0, a node without alarms or operator overrides responds only to a status request (`phases.ask`). Also sent after each change of an alarm, if the request set `alarmChanges`.',
+    when: 'Sent immediately on request. Before 0.3.0, a node without alarms or operator overrides responds only to a status request (`phases.ask`). Also sent after each change of an alarm, if the request set `alarmChanges`. A node that waits at start-up also sends it in response to every announcement of an observer.',
     fields: {
       district,
       ended:
@@ -182,11 +182,15 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'a node that has not compared its file with the district',
     to: 'every node',
     via: 'all',
-    when: 'Sent at most every 2 s while the node receives announcements from a cluster, but not its log.',
-    fields: { district, intersection: 'Id of the sender’s intersection in its district file.' },
+    when: 'Sent at most every 2 s while the node receives announcements from a cluster, but not its log. A locked-out board sends it every 2 s for its roll call.',
+    fields: {
+      district,
+      intersection: 'Id of the sender’s intersection in its district file.',
+      nonce: 'Identifies one round of the roll call of a locked-out board.',
+    },
   },
   'startup.answer': {
-    from: 'every node that has a cluster',
+    from: 'every node that has a log; in a roll call, also a node that has neither a log nor a cluster',
     to: 'every node; only the requester uses it',
     via: 'all',
     when: 'Sent immediately in response to `startup.ask`.',
@@ -200,6 +204,11 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       records: 'The signed commands of those overrides, once the shared keys are disabled.',
       lastTerm,
       lastIndex,
+      nonce: 'The nonce of the request, if it has one.',
+      status:
+        'The start-up status of the sender, without regard to `unverifiedOrder`. Sent only with `nonce`.',
+      hasLampOrder:
+        'True if the log has a flash or dark override for the intersection, but no description.',
     },
   },
   'membership.goodbye': {

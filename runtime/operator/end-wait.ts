@@ -4,11 +4,11 @@ import { readSocketLines } from '../../cabinet/lines.ts';
 import { connectLocal } from '../../cabinet/local-socket.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { mayHaveLostOrder } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
 import {
+  canEndWait,
   formatWaitChallenge,
   parseStartupLine,
   type StartupLine,
@@ -29,24 +29,34 @@ export interface EndWaitResult {
   readonly before: string;
   readonly startup: string;
   readonly isCleared: boolean;
+  /** Set if the node was waiting for the address of `--interface`. */
+  readonly awaitedAddress?: true;
   /** The reason why the wait was not ended. */
   readonly refused?: string;
 }
 
-/** Returns the node of an intersection on this host, preferring one that may have lost an order. */
+interface LocalNode {
+  readonly node: string;
+  readonly status: string;
+  readonly awaitsAddress: boolean;
+}
+
+/** Returns the node of an intersection on this host, preferring one whose wait can be ended. */
 export const findLocalNode = async (
   district: District,
   intersection: string,
-): Promise<{ node: string; status: string } | undefined> => {
-  const found: { node: string; status: string }[] = [];
+): Promise<LocalNode | undefined> => {
+  const found: LocalNode[] = [];
   for (const node of district.intersections
     .filter(({ id }) => id === intersection)
     .flatMap(nodesOf)) {
     const path = startupSocket(district, node);
-    const status = (await isListening(path)) ? (await exchange(path)).status : undefined;
-    if (status !== undefined) found.push({ node, status });
+    const { status, awaitsAddress = false }: StartupLine = (await isListening(path))
+      ? await exchange(path)
+      : {};
+    if (status !== undefined) found.push({ node, status, awaitsAddress });
   }
-  return found.find(({ status }) => mayHaveLostOrder(status)) ?? found[0];
+  return found.find(canEndWait) ?? found[0];
 };
 
 /** Lets a cabinet that may have lost an order show greens. Throws if its node does not run here. */
@@ -64,8 +74,13 @@ export const endWait = async (
     );
   }
   const { node, status: before } = local;
-  const common = { intersection, node, before };
-  if (!mayHaveLostOrder(before)) return { ...common, startup: before, isCleared: false };
+  const common = {
+    intersection,
+    node,
+    before,
+    ...(local.awaitsAddress && { awaitedAddress: true as const }),
+  };
+  if (!canEndWait(local)) return { ...common, startup: before, isCleared: false };
   const { status: startup = before, refused } = await exchange(
     startupSocket(district, node),
     (nonce) => buildRequest(keyring, intersection, nonce),

@@ -8,6 +8,7 @@ import { findUnsupported } from '../../protocol/cluster/features.ts';
 import { orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
+import { findWait, isWaiting, type NodeWait } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import {
   buildOrderCommand,
@@ -29,6 +30,8 @@ import type { OrderExpiry } from './order-expiry.ts';
  * still apply.
  */
 const LAMPS_TIMEOUT_MS = 120_000;
+/** How long a node that seems absent has to report that it only waits. */
+const WAIT_REPORT_TIMEOUT_MS = 1_000;
 
 interface OrderRequest {
   /** The target intersection, or undefined for all intersections. */
@@ -38,13 +41,15 @@ interface OrderRequest {
 }
 
 /** Why an intersection has not confirmed a committed override. */
-export type PendingReason = 'absent' | 'silent' | 'lamps' | 'ended' | 'store';
+export type PendingReason = 'absent' | 'silent' | 'waiting' | 'lamps' | 'ended' | 'store';
 
 /** The result of an override at one intersection, as printed with `--json`. */
 export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
   readonly intersection: string;
   readonly outcome: 'done' | 'pending';
   readonly reason?: PendingReason;
+  /** The nodes of a pending intersection that run, but wait at start-up. */
+  readonly waiting?: readonly NodeWait[];
   /** Set if the node is out of reach, and its signals may be running the fallback cycle. */
   readonly mayStillCycle?: true;
   /** The nodes that follow a flash or dark override, but would forget it in a power cut. */
@@ -76,7 +81,7 @@ export const submitOrder = async (
   return Promise.all(
     changedIds.map(async (id) => {
       const target = { id, description: descriptions.get(id), command, spec, sinceMs };
-      const effect = await waitForEffect(session, target);
+      const effect = await withWaits(session, target, await waitForEffect(session, target));
       const isOutOfReach = effect.reason === 'absent' || effect.reason === 'silent';
       const mayStillCycle =
         isOutOfReach &&
@@ -123,7 +128,28 @@ interface Target {
   readonly sinceMs: number;
 }
 
-type Effect = Pick<OrderResult, 'outcome' | 'reason' | 'unstoredAt' | 'knownMs' | 'lampsMs'>;
+type Effect = Pick<
+  OrderResult,
+  'outcome' | 'reason' | 'waiting' | 'unstoredAt' | 'knownMs' | 'lampsMs'
+>;
+
+/** A node that waits at start-up may look absent or silent, because it does not follow the order yet. */
+const withWaits = async (
+  { observer, reports }: OrderSession,
+  { description }: Target,
+  effect: Effect,
+): Promise<Effect> => {
+  const { reason } = effect;
+  if (!description || !(reason === 'absent' || reason === 'silent' || reason === 'lamps'))
+    return effect;
+  const nodes = nodesOf(description);
+  const haveAllReported = () => nodes.every((node) => reports.byNode.has(node));
+  if (reason === 'absent')
+    await reports.waitUntil(observer, haveAllReported, WAIT_REPORT_TIMEOUT_MS);
+  const waiting = nodes.flatMap((node) => findWait(node, reports.byNode.get(node)?.startup));
+  if (waiting.length === 0) return effect;
+  return { ...effect, waiting, ...(haveAllReported() && { reason: 'waiting' }) };
+};
 
 const waitForEffect = async (
   { observer, reports }: OrderSession,
@@ -166,7 +192,15 @@ const waitForEffect = async (
   if (!haveAllReceived() && isStopped()) return pending('absent');
   if (!haveAllReceived()) return pending(hasEnded() ? 'ended' : 'silent');
   const knownMs = performance.now() - sinceMs;
-  await reports.waitUntil(observer, () => hasEnded() || doLampsMatch(), LAMPS_TIMEOUT_MS);
+  const isOver = () => hasEnded() || doLampsMatch();
+  const isAnyWaiting = () => nodeReports().some((report) => isWaiting(report?.startup ?? ''));
+  // A wait at start-up that this order or a peer is about to end needs only a moment.
+  await reports.waitUntil(observer, isOver, REPORT_TIMEOUT_MS);
+  await reports.waitUntil(
+    observer,
+    () => isOver() || isAnyWaiting(),
+    LAMPS_TIMEOUT_MS - REPORT_TIMEOUT_MS,
+  );
   if (!doLampsMatch() && hasEnded()) return pending('ended', knownMs);
   const shown: Effect = doLampsMatch()
     ? { outcome: 'done', knownMs, lampsMs: performance.now() - sinceMs }

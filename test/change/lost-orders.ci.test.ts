@@ -160,6 +160,54 @@ describe('a cabinet that cannot accept the keys of its peers', () => {
   });
 });
 
+describe('a new district with one wrong key', () => {
+  const keyOf = (id: string, from = root) => from.createKeyring(id, { role: 'board' });
+  const install = async (count: number, expected: number, delayMs = 0) => {
+    const intersections = [1, 2, 3].slice(0, count).map(crossroad);
+    const district = new ChangingDistrict({ ...town, expect: expected, intersections }, 1, (id) =>
+      keyOf(id, id === 'n2' ? new TestRoot('town', 'bench') : root),
+    );
+    district.host('n2').powerOff();
+    await district.pass(delayMs);
+    district.host('n2').powerOn();
+    await district.pass(8_000);
+    expect(statusOf(district, 'n1')).toBe('lockedOut');
+    return district;
+  };
+  const correctKey = (district: ChangingDistrict) => {
+    district.host('n2').seal = keyOf('n2');
+    restart(district, 'n2');
+  };
+
+  test.each([
+    { count: 2, expected: 2, delayMs: 0 },
+    { count: 3, expected: 3, delayMs: 0 },
+    // By then, n1 has bootstrapped a cluster, whose log n2 copies.
+    { count: 2, expected: 1, delayMs: 3_000 },
+  ])(
+    'starts once the key is corrected ($count boards, expect $expected)',
+    async ({ count, expected, delayMs }) => {
+      const district = await install(count, expected, delayMs);
+      expect(district.host('n1').alarms.join()).toMatch(/either may be wrong.*at the cabinet/);
+      correctKey(district);
+      expect(await showsGreen(district, 30_000, 'x1')).toBe(true);
+      const statuses = [...district.hosts.keys()].map((id) => statusOf(district, id));
+      expect(statuses).toEqual(Array(count).fill('verified'));
+    },
+  );
+
+  test.each([
+    ['is silent', (district: ChangingDistrict) => district.host('n3').powerOff()],
+    ['has a damaged store', (district: ChangingDistrict) => damage(district, 'n3')],
+  ])('keeps waiting while another node %s', async (_, disturb) => {
+    const district = await install(3, 3);
+    disturb(district);
+    correctKey(district);
+    expect(await showsGreen(district, 25_000, 'x1')).toBe(false);
+    expect(statusOf(district, 'n1')).toBe('lockedOut');
+  });
+});
+
 test('an empty board shows no green under an order of a revoked key, until a valid command ends it', async () => {
   const district = await darken({ hasKeys: true });
   const others = [
@@ -191,6 +239,20 @@ test('a voter that runs with a new store is not reported as down', async () => {
   expect(formatVoters(readQuorumStatus(getSnapshot)?.voters ?? [])).toBe(
     'n1, n2 (store lost), n3 (store lost); no majority',
   );
+});
+
+test('a board whose wait a technician has ended runs without its address', async () => {
+  const district = await darken();
+  district.network.partition([['n3']]);
+  const runsCutOff = () => {
+    const { file, store } = district.host('n3');
+    return store && canRunCutOff(file, 'n3', store);
+  };
+  damage(district);
+  expect(runsCutOff()).toBe(false);
+  district.host('n3').node?.description?.acceptLostOrders();
+  await district.pass(1_000);
+  expect(runsCutOff()).toBe(true);
 });
 
 test('a board that has only run alone, as on a bench, does not run without its address', async () => {

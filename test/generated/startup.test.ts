@@ -33,6 +33,10 @@ const starts = {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
     countdowns: {}, status: 'damagedStore', storedRoster: [], districtWaitMs: 5000,
   },
+  'a locked-out board': {
+    id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
+    countdowns: {}, status: 'lockedOut', storedRoster: [], districtWaitMs: 5000,
+  },
   'a restarted node': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: true,
     countdowns: {}, status: 'verified', storedRoster: [], districtWaitMs: 5000,
@@ -118,6 +122,14 @@ const events = {
   'startup.answer, no digest, node c, no orders': {
     type: 'startup.answer', node: 'c', from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
+  'startup.answer, no digest, nonce 2bb6b5a8ae9df7f2, no orders, st': {
+    type: 'startup.answer', node: 'b', status: 'emptyStore', nonce: '2bb6b5a8ae9df7f2', from: 'a',
+    group: 'g', incarnation: 1, bytes: 100,
+  },
+  'startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st': {
+    type: 'startup.answer', node: 'b', status: 'emptyStore', nonce: '2bb9b5a8aea02dc9', from: 'a',
+    group: 'g', incarnation: 1, bytes: 100,
+  },
   'storage.written, ticket 2': { ...usual['storage.written'], ticket: 2 },
   'verifier.changed, hasUnverifiedOrder false': {
     ...usual['verifier.changed'], hasUnverifiedOrder: false,
@@ -136,11 +148,13 @@ given('an empty board', `
     status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
       announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
       isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
   election.elected → stays
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
-  node.lossAccepted → stays
+  node.lossAccepted → restartingCutOff
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}], removes:
+      []}
   membership.settled → holding.listening; districtWait of holding.listening in 5000 ms
   membership.announce → stays; announced = [a]; sighted = [g]
   membership.announce, group → stays; announced = [a]
@@ -169,7 +183,7 @@ given('an empty board', `
     says startup.changed {status: emptyStore}
     hasUnverifiedOrder = false
   storage.written → stays
-  storage.written, ticket 2 → stays
+  storage.written, ticket 2 → stays; says description.outdated
 `);
 
 given('a board that must wait', `
@@ -178,7 +192,8 @@ given('a board that must wait', `
     status = null; storeStatus = awaitingDistrict; hasShownGreen = false; cluster = ""; isFounder =
       false; announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection =
       false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
+  node.lossAccepted → stays
   lamps.shown → stays
   wire.keyRejected → stays
 `);
@@ -189,10 +204,24 @@ given('a board whose store was damaged', `
     status = null; storeStatus = damagedStore; hasShownGreen = false; cluster = ""; isFounder =
       false; announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection =
       false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
   node.lossAccepted → restarting
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}], removes:
       []}
+`);
+
+given('a locked-out board', `
+  starts in holding.unsettled
+    says startup.changed {status: lockedOut}
+    status = null; storeStatus = lockedOut; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
+  membership.settled → holding.callingRoll
+    says wire.send {to: *, message: startup.ask {district: d, intersection: x, nonce:
+      2bb9b5a8aea02dc9}}
+    rollCall.round = 1
+    ask of holding.callingRoll in 2000 ms
 `);
 
 given('a restarted node', `
@@ -201,7 +230,7 @@ given('a restarted node', `
     status = null; storeStatus = verified; hasShownGreen = false; cluster = ""; isFounder = false;
       announced = []; sighted = []; answers = []; isLogFromPeer = false; logHasIntersection = false;
       isConfirmed = true; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
   membership.settled → holding.syncing; logWait of holding.syncing in 10000 ms
   detector.beat → stays; isLogFromPeer = true; target = {term: 1, index: 1}
   replica.restored → stays; logHasIntersection = true
@@ -213,7 +242,7 @@ given('the only node of its district', `
     status = null; storeStatus = unverified; hasShownGreen = false; cluster = ""; isFounder = false;
       announced = []; sighted = []; answers = []; isLogFromPeer = false; logHasIntersection = false;
       isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
 `);
 
 given('a node at a shared intersection', `
@@ -222,7 +251,7 @@ given('a node at a shared intersection', `
     status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
       announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
       isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
   membership.settled → released.unchecked.alone; says orders.checked {isCurrent: false}
 `);
 
@@ -231,7 +260,9 @@ given('a node without lamps', `
     status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
       announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
       isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
-      silentRequests = 0
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
+  storage.written → stays
+  storage.written, ticket 2 → stays; says description.outdated
 `);
 
 given('an empty board; election.elected, leader b', `
@@ -271,7 +302,7 @@ given('an empty board; membership.settled', `
     says startup.changed {status: emptyStore}
     hasUnverifiedOrder = false
   storage.written → stays
-  storage.written, ticket 2 → stays
+  storage.written, ticket 2 → stays; says description.outdated
   wait → released.unchecked.alone
     says orders.checked {isCurrent: false}
     no districtWait of holding.listening
@@ -306,18 +337,40 @@ given('an empty board; replica.committed', `
     logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
-given('an empty board; wire.keyRejected', `
-  in restarting
-  storage.written → stays
-  storage.written, ticket 2 → stays; says description.outdated
-`);
-
 given('a board that must wait; membership.settled', `
   in holding.listening
   membership.announce, group → stays; announced = [a]
   lamps.shown → stays
   wire.keyRejected → stays
   wait → stays; says startup.held; no districtWait of holding.listening
+`);
+
+given('a locked-out board; membership.settled', `
+  in holding.callingRoll
+  election.elected, leader b → stays; target = {term: 1, index: 0}
+  election.elected, leader c → stays
+  startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st → stays
+    rollCall.clearances = [{node: a, incarnation: 1, first: 1, latest: 1}]
+  startup.answer, no digest, node c, no orders → stays
+  startup.answer → holding.listening
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+    districtWait of holding.listening in 5000 ms; no ask of holding.callingRoll
+  wait → stays
+    says startup.held
+    says wire.send {to: *, message: startup.ask {district: d, intersection: x, nonce:
+      2bb6b5a8ae9df7f2}}
+    rollCall.round = 2
+    ask of holding.callingRoll in 2000 ms
+`);
+
+given('a locked-out board; startup.answer', `
+  in holding.unsettled
+  membership.settled → holding.listening
+    says wire.send {to: *, message: startup.ask {district: d, intersection: x, nonce:
+      2bb9b5a8aea02dc9}}
+    rollCall.round = 1
+    districtWait of holding.listening in 5000 ms
 `);
 
 given('a restarted node; membership.settled', `
@@ -351,7 +404,7 @@ given('a restarted node; membership.settled', `
     says startup.changed {status: verified}
     hasUnverifiedOrder = false
   storage.written → stays
-  storage.written, ticket 2 → stays
+  storage.written, ticket 2 → stays; says description.outdated
   wait → released.checked; says orders.checked {isCurrent: false}; no logWait of holding.syncing
 `);
 
@@ -400,7 +453,7 @@ given('a node at a shared intersection; membership.settled', `
     says startup.changed {status: emptyStore}
     hasUnverifiedOrder = false
   storage.written → stays
-  storage.written, ticket 2 → stays
+  storage.written, ticket 2 → stays; says description.outdated
 `);
 
 given('a node without lamps; orders.changed', `
@@ -435,7 +488,7 @@ given('an empty board; membership.settled; membership.announce', `
     says startup.changed {status: emptyStore}
     hasUnverifiedOrder = false
   storage.written → stays
-  storage.written, ticket 2 → stays
+  storage.written, ticket 2 → stays; says description.outdated
   wait → holding.contacted.asking
     says wire.send {to: *, message: startup.ask {district: d, intersection: x}}
     silentRequests = 1
@@ -469,7 +522,7 @@ given('an empty board; membership.settled; membership.announce, group', `
     says startup.changed {status: emptyStore}
     hasUnverifiedOrder = false
   storage.written → stays
-  storage.written, ticket 2 → stays
+  storage.written, ticket 2 → stays; says description.outdated
 `);
 
 given('an empty board; membership.settled; replica.restored', `
@@ -503,6 +556,26 @@ given('a board that must wait; membership.settled; membership.announce, group', 
   membership.announce → holding.contacted.fetching
     sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
+`);
+
+given('a locked-out board; membership.settled; startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st', `
+  in holding.callingRoll
+  startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st → stays
+`);
+
+given('a locked-out board; membership.settled; startup.answer', `
+  in holding.listening
+  startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st → stays
+  startup.answer, no digest, node c, no orders → stays
+  startup.answer → stays
+`);
+
+given('a locked-out board; membership.announce; membership.settled', `
+  in holding.callingRoll
+  startup.answer → holding.contacted.fetching
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+    logWait of holding.contacted.fetching in 10000 ms; no ask of holding.callingRoll
 `);
 
 given('a restarted node; election.elected, leader b; membership.settled', `
@@ -653,6 +726,22 @@ given('an empty board; membership.settled; membership.announce; detector.beat', 
   replica.committed → stays; applied.index = 1; applied.term = 1
 `);
 
+given('a locked-out board; membership.settled; startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st; wait', `
+  in holding.callingRoll
+  startup.answer, no digest, nonce 2bb6b5a8ae9df7f2, no orders, st → restarting
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}], removes:
+      []}
+    rollCall.clearances = [{node: a, incarnation: 1, first: 1, latest: 2}]
+    no ask of holding.callingRoll
+`);
+
+given('a locked-out board; membership.announce; membership.settled; startup.answer', `
+  in holding.contacted.fetching
+  startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st → stays
+  startup.answer, no digest, node c, no orders → stays
+  startup.answer → stays
+`);
+
 given('a restarted node; membership.settled; startup.answer; orders.changed', `
   in released.unchecked.alone
   replica.restored → stays; logHasIntersection = true
@@ -767,6 +856,13 @@ given('a restarted node; membership.settled; startup.answer; orders.changed; gen
   replica.committed → released.checked
     says startup.supplied {orders: [], isContradicted: false}
     answers = []; applied.index = 1; applied.term = 1
+`);
+
+given('a locked-out board; membership.announce; membership.settled; startup.answer; wait × 2', `
+  in released.unchecked.alone
+  startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st → stays
+  startup.answer, no digest, node c, no orders → stays
+  startup.answer → stays
 `);
 
 given('a board that must wait; membership.settled; membership.announce; startup.answer; wait × 2; replica.committed', `

@@ -10,6 +10,7 @@ import { type Order, orderedLamps } from '../../../protocol/cluster/orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { cycleSecondsOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { describeWait } from '../../../protocol/startup-status.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Arguments, SupportedCommand } from '../exchange-list/commands.ts';
 import { type Component, type SiteNames, UncertainOutcomeError } from '../session/equipment.ts';
@@ -259,6 +260,13 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
     const order = status === 'Dark' ? 'dark' : 'flash';
     if (status === 'NormalControl') await setNormalControl(context, forMs);
     else await setOverride(context, { order, ...(forMs > 0 && { forMs, suspends: true }) });
+    // This command itself replaces or ends an order that a node cannot verify.
+    const wait = context.view.reports.waits.find((one) => one.status !== 'unverifiedOrder');
+    if (wait) {
+      throw new UncertainOutcomeError(
+        `M0001 takes effect later: ${describeWait(wait, context.view.intersection.id)}`,
+      );
+    }
     if (!context.view.isResponding()) {
       throw new UncertainOutcomeError(
         `M0001 takes effect when the nodes of ${context.view.intersection.id} respond again`,

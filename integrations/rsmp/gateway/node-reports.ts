@@ -5,6 +5,7 @@
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
+import { findWait, type NodeWait } from '../../../protocol/startup-status.ts';
 
 /** A node counts as unreachable after this time without a message: three status requests. */
 export const CONTACT_TIMEOUT_MS = 30_000;
@@ -15,6 +16,7 @@ interface Report {
   receivedMs: number;
   lamps?: Lamps;
   orders?: readonly Order[];
+  waits?: readonly NodeWait[];
   /** The time since which the node has named no leader. */
   leaderlessSinceMs?: number | undefined;
 }
@@ -41,6 +43,7 @@ export class NodeReports {
     this.#reports.set(message.from, report);
     if (message.type === 'node.alarms') {
       report.orders = message.orders ?? [];
+      report.waits = findWait(message.from, message.startup);
       if (message.lamps) report.lamps = message.lamps;
     } else if (message.type === 'detector.beat' || message.type === 'membership.announce') {
       report.leaderlessSinceMs =
@@ -76,6 +79,11 @@ export class NodeReports {
 
   get orders(): readonly Order[] | undefined {
     return this.#current().find(({ orders }) => orders)?.orders;
+  }
+
+  /** The nodes that run, but wait at start-up. */
+  get waits(): NodeWait[] {
+    return this.#current().flatMap(({ waits = [] }) => waits);
   }
 
   #current(): Report[] {

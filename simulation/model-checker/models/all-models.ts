@@ -14,6 +14,7 @@ import { lease } from './lease.ts';
 import { merge, mergeOfThree, mergeRestarted } from './merge.ts';
 import { admitRequest, replicaModel } from './replica.ts';
 import { rightsModel } from './rights.ts';
+import { startupLockedOut } from './roll-call.ts';
 import { roster } from './roster.ts';
 import { startupDamaged, startupEmpty, startupIntact } from './startup.ts';
 import { votersModel } from './voters.ts';
@@ -380,4 +381,5 @@ export const models: readonly Model[] = [
   startupEmpty,
   startupDamaged,
   startupIntact,
+  startupLockedOut,
 ];

@@ -24,34 +24,16 @@ import type { Snapshot } from '../../../machines/replicated-state/snapshot.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import { mayHaveLostOrder } from '../../../protocol/startup-status.ts';
 import { noLog } from '../abstract-log.ts';
 import { type Disk, recover } from '../disk-model.ts';
 import type { Model, Transition } from '../model.ts';
 import { type Environment, type NodeView, storeOf } from '../node-model.ts';
 import { votersOf } from './election.ts';
+import { crossing as file } from './start-up-crossing.ts';
 
 const [LEADER, NODE, CLUSTER] = ['a', 'b', 'g'];
 const self = { node: NODE, store: storeOf(NODE) };
-
-const groups = ['west', 'north'];
-const file: Intersection = {
-  id: 'x',
-  node: NODE,
-  position: [0, 0],
-  groups: groups.map((id) => ({
-    id,
-    kind: 'vehicle',
-    minGreenS: 5,
-    maxGreenS: 30,
-    amberS: 3,
-    redClearanceS: 1,
-  })),
-  conflicts: [['west', 'north']],
-  yields: [],
-  stages: groups.map((id) => ({ id, green: [id] })),
-};
 
 type Signature = 'signed' | 'unsigned';
 const darkOf = (requestId: Signature): Order => ({ intersection: 'x', order: 'dark', requestId });
@@ -317,7 +299,7 @@ export const startupEmpty = startupModel({
   name: 'startup-empty',
   title: 'a cabinet starts with an empty store under a dark order',
   disk: {},
-  counts: { states: 9_323, transitions: 18_678, depth: 13 },
+  counts: { states: 9_464, transitions: 18_850, depth: 13 },
   stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed],
   sometimes: { ...afterLoss, 'the cabinet is locked out': hasStatus('lockedOut') },
 });

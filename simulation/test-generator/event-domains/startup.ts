@@ -2,6 +2,7 @@
  * Test generator inputs for the checks before the first green (`startup`): empty boards and restarted
  * nodes, whose district has a leader, has none, or is out of reach.
  */
+import { nonceOf, type RollCall } from '../../../machines/description/roll-call.ts';
 import type { EventDomain } from '../event-domain.ts';
 import {
   committedEvent,
@@ -64,11 +65,19 @@ const events = [
   { type: 'storage.written', owner: 'startup', ticket: 2 },
 ];
 
+/** Other events would use up the search before a roll call has had two rounds. */
+const listAnswers = (rollCall: RollCall) => [
+  answer({ node: 'b', status: 'emptyStore', nonce: nonceOf({ store: board.store, rollCall }) }),
+  answer({ node: 'c' }),
+  answer({ node: 'b', digest: '0123456789abcdef', orders: [] }),
+];
+
 export const startup: EventDomain = {
   starts: {
     'an empty board': board,
     'a board that must wait': { ...board, status: 'awaitingDistrict' },
     'a board whose store was damaged': { ...board, status: 'damagedStore' },
+    'a locked-out board': { ...board, status: 'lockedOut' },
     'a restarted node': { ...board, hasStoredLog: true, status: 'verified' },
     'the only node of its district': {
       ...board,
@@ -81,7 +90,10 @@ export const startup: EventDomain = {
   },
   leaves: events.map(({ type }) => type),
   values: { term: [1] },
-  events,
+  events: (context) => {
+    const rollCall = context['rollCall'] as RollCall;
+    return rollCall.round > 0 ? listAnswers(rollCall) : events;
+  },
   openings: [
     [...contacted, receive(beat('a')), receive(opened)],
     [...contacted, receive(founded), receive(announcement('own')), wait],

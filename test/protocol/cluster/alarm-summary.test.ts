@@ -97,6 +97,20 @@ test('only a node from which the view has no news may be on its fallback cycle',
   expect(lone?.reasons).toEqual(['its node is running, so check the network']);
 });
 
+test('the network is not blamed for a node that waits at start-up', () => {
+  const running = run('123').map((one) =>
+    one.node === 'n2' ? { ...one, startup: 'awaitingDistrict' } : one,
+  );
+  expect(
+    summariseAlarms(mergeAlarms(lose('1', '23')), running).flatMap(({ reasons }) => reasons),
+  ).toEqual([
+    'n3 is running, so check the network',
+    expect.stringMatching(
+      /^n2 is running, but waits with the status awaitingDistrict.*To end the wait/,
+    ),
+  ]);
+});
+
 test('a row about several nodes keeps the reason of each', () => {
   const retired = raise('nodeLost', '1', '3', { reason: 'replace n3, which is retired' });
   const [row] = summarise([...raise('nodeLost', '1', '2'), ...retired]);

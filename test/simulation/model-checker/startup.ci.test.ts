@@ -2,8 +2,11 @@
 import { expect, test } from 'vitest';
 import * as search from '../../../simulation/model-checker/breadth-first-search.ts';
 import * as spaces from '../../../simulation/model-checker/cluster-state-space.ts';
-import * as models from '../../../simulation/model-checker/models/startup.ts';
+import * as rollCall from '../../../simulation/model-checker/models/roll-call.ts';
+import * as startup from '../../../simulation/model-checker/models/startup.ts';
 import { copyOf } from './sabotaged-copy.ts';
+
+const models = { ...startup, ...rollCall };
 
 test.each(Object.values(models))('the rule on lost orders holds if $title', (model) => {
   const space = new spaces.StateSpace(model);
@@ -16,6 +19,8 @@ test.each(Object.values(models))('the rule on lost orders holds if $title', (mod
 });
 
 const STARTUP = 'machines/description/startup-setup.ts';
+const ROLL_CALL = 'machines/description/roll-call.ts';
+const ENDED = 'the wait ends although the board lacks an order, beside';
 const GREEN = 'may have lost an order may show green';
 
 test.each([
@@ -52,11 +57,77 @@ test.each([
     by: 'hasEmptyStore: () => true',
     found: 'intact store is stopped',
   },
+  {
+    fault: 'one answer from each peer ends a roll call',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: 'first < common',
+    by: 'first <= common',
+    found: `${ENDED} a peer with`,
+  },
+  {
+    fault: 'a peer may restart between its answers',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: ' && one.incarnation === incarnation',
+    by: '',
+    found: `${ENDED} a peer with`,
+  },
+  {
+    fault: 'the answers of the peers need not overlap in time',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: '({ first }) => first < common',
+    by: '({ first, latest }) => first < latest',
+    found: `${ENDED} a peer with`,
+  },
+  {
+    fault: 'all rounds have one nonce',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: 'incarnation, rollCall.round]',
+    by: 'incarnation]',
+    found: `${ENDED} a peer with`,
+  },
+  {
+    fault: 'an earlier incarnation has the same nonces',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: '[store, incarnation, ',
+    by: '[store, ',
+    found: ENDED,
+  },
+  {
+    fault: 'a damaged peer clears the board',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: 'damagedStore: true',
+    by: 'damagedStore: false',
+    found: `${ENDED} a damaged store`,
+  },
+  {
+    fault: 'an order without a description is overlooked',
+    model: 'startupLockedOut',
+    file: ROLL_CALL,
+    replace: ' && !reply.hasLampOrder',
+    by: '',
+    found: `${ENDED} a peer with only the order`,
+  },
+  {
+    fault: 'any log of the own cluster counts as a copy',
+    model: 'startupLockedOut',
+    file: 'machines/description/peer-answers.ts',
+    replace: ' && !isBehind(applied, answer)',
+    by: '',
+    found: ENDED,
+  },
 ] as const)('the model finds a violation if $fault', async ({ model, found, ...sabotage }) => {
   const copy = copyOf(sabotage);
   const load = (file: string) => copy.load(`simulation/model-checker/${file}.ts`);
   const { explore } = (await load('breadth-first-search')) as typeof search;
   const { StateSpace } = (await load('cluster-state-space')) as typeof spaces;
-  const copied = (await load('models/startup')) as typeof models;
+  const copied = (await load(
+    model === 'startupLockedOut' ? 'models/roll-call' : 'models/startup',
+  )) as typeof models;
   expect(explore(new StateSpace(copied[model])).wrong).toContain(found);
 });

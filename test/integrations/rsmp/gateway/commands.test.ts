@@ -50,6 +50,15 @@ const createSite = () => {
   return { site, context, send };
 };
 
+test('M0001 is committed for a node that waits at start-up, and the response says so', async () => {
+  const { site, send } = createSite();
+  site.report({ startup: 'damagedStore' });
+  await expect(send('M0001', { status: 'Dark' })).rejects.toThrow(/n1 is running, but waits/);
+  expect(site.state.orders).toMatchObject([{ order: 'dark' }]);
+  site.report({ startup: 'verified' });
+  await send('M0001', { status: 'NormalControl' });
+});
+
 test('M0001 with a timeout counts elapsed time, and returns to the previous position', async () => {
   const { site, send } = createSite();
   site.access.recordTime(5_000);
