@@ -41,6 +41,7 @@ import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { newStoreId } from '../store/level-store.ts';
 import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
+import { FailureSignal } from './failure-signal.ts';
 import { createObserverNode } from './observer-node.ts';
 import { remedyFor } from './status-listener.ts';
 
@@ -110,11 +111,7 @@ const startObserver = async (
   warnIfInsecure(address, keys);
   if (keyring) persistRegistry(keyring);
   const watchers: ((event: Emitted & { at: number }) => void)[] = onEvent ? [onEvent] : [];
-  let fail: (error: Error) => void = () => {};
-  const failed = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
-  failed.catch(() => {});
+  const failure = new FailureSignal();
   const node = createObserverNode({
     decode,
     id: `operator-${newStoreId()}`,
@@ -123,7 +120,7 @@ const startObserver = async (
     district: { ...district, intersections: [], links: [], plans: [] },
     transport: udpTcp({ discovery: district.discovery, interface: address, peers, keys: keyring }),
     seal: keyring,
-    failed: (reason) => fail(new OperatorError(reason)),
+    failed: (reason) => failure.fail(new OperatorError(reason)),
   });
   let hasJoined = false;
   let activeContract: Contract | undefined;
@@ -136,11 +133,11 @@ const startObserver = async (
         : new OperatorError(text);
       // A single rejection may come from an unrelated host on the network. Fail only if no other
       // node admits the observer in time.
-      setTimeout(() => hasJoined || fail(error), REJECTION_GRACE_MS).unref();
+      setTimeout(() => hasJoined || failure.fail(error), REJECTION_GRACE_MS).unref();
     }
     for (const watch of watchers) watch(event);
   });
-  const observer = new JoinedObserver(node, { watchers, failed, keyring, user });
+  const observer = new JoinedObserver(node, { watchers, failure, keyring, user });
   node.start();
   if (onJoinError) {
     // A rejection fails the observer only during the first attempt to join.
@@ -162,8 +159,8 @@ const startObserver = async (
 
 interface ObserverDependencies {
   readonly watchers: ((event: Emitted & { at: number }) => void)[];
-  /** A promise that rejects when the observer node fails. */
-  readonly failed: Promise<never>;
+  /** Signals that the observer node has failed. */
+  readonly failure: FailureSignal;
   readonly keyring: Keyring | undefined;
   readonly user: string | undefined;
 }
@@ -171,16 +168,16 @@ interface ObserverDependencies {
 class JoinedObserver implements Observer {
   readonly node: GreenwaveNode;
   readonly #watchers: ((event: Emitted & { at: number }) => void)[];
-  readonly #failed: Promise<never>;
+  readonly #failure: FailureSignal;
   readonly #keyring: Keyring | undefined;
   readonly #user: string | undefined;
   #requestTimer: NodeJS.Timeout | undefined;
 
-  constructor(node: GreenwaveNode, { watchers, failed, keyring, user }: ObserverDependencies) {
+  constructor(node: GreenwaveNode, { watchers, failure, keyring, user }: ObserverDependencies) {
     this.#user = user;
     this.node = node;
     this.#watchers = watchers;
-    this.#failed = failed;
+    this.#failure = failure;
     this.#keyring = keyring;
   }
 
@@ -265,10 +262,13 @@ class JoinedObserver implements Observer {
     this.assertAllowed(command);
     const startMs = performance.now();
     const audit = this.#user !== undefined && { by: { user: this.#user } };
-    const result = await Promise.race([
-      new Promise<CommandOutcome>((resolve) => this.node.submit({ ...audit, ...command }, resolve)),
-      this.#failed.catch((): CommandOutcome => ({ outcome: 'unknown' })),
-    ]);
+    const submitted = new Promise<CommandOutcome>((resolve) =>
+      this.node.submit({ ...audit, ...command }, resolve),
+    );
+    const result = await this.#failure.race(submitted).catch((error): CommandOutcome => {
+      if (!(error instanceof OperatorError)) throw error;
+      return { outcome: 'unknown' };
+    });
     if (result.outcome === 'refused') throw rejectionError(result.problems);
     if (result.outcome === 'unknown') {
       throw new UnknownOutcomeError(
@@ -338,7 +338,7 @@ class JoinedObserver implements Observer {
     this.#watchers.push(check);
     check();
     try {
-      await Promise.race([satisfied, this.#failed]);
+      await this.#failure.race(satisfied);
     } finally {
       clearTimeout(timer);
       this.#watchers.splice(this.#watchers.indexOf(check), 1);

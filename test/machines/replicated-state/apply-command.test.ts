@@ -1,7 +1,4 @@
 /** Tests how each command changes the replicated state, and when it is rejected. */
-import { setImmediate } from 'node:timers/promises';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from 'vitest';
 import {
   apply,
@@ -15,6 +12,7 @@ import {
   PREEMPTIONS_MAX,
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
+import { collectGarbage } from '../../collect-garbage.ts';
 import { crossroad } from '../../e2e/crossroads.ts';
 import { admitting, changing, opening, voter, voters } from '../consensus/replica-fixtures.ts';
 import { found, x1 } from '../merge/clusters.ts';
@@ -56,10 +54,7 @@ describe('the replicated state', () => {
       state = apply(state, { kind, intersection: x1.id, order: 'fixed', requestId: `${k}` });
       return new WeakRef(state);
     });
-    // A weak reference holds its target until the current task ends.
-    await setImmediate();
-    setFlagsFromString('--expose-gc');
-    runInNewContext('gc')();
+    await collectGarbage();
     expect(versions.flatMap((version) => version.deref() ?? [])).toEqual([state]);
   });
 
