@@ -1,0 +1,90 @@
+/** Checks that the memory of long-running processes does not depend on how much they have done. */
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { commandTable } from '../../../protocol/cluster/log-commands.ts';
+import type { Observer } from '../../../runtime/operator/observer.ts';
+import { listCommands } from './commands.ts';
+import { ServicedDistrict } from './district.ts';
+
+const ROUNDS = 6;
+const SAMPLES_PER_ROUND = 5;
+const COMMANDS_PER_SAMPLE = 500;
+/** After this round, the bounded histories are full. */
+const BASELINE_ROUND = 4;
+/**
+ * A replica's heap varies by about 4 MB between compactions. The journal that `watch` retains has a
+ * fixed number of lines, but their size varies too.
+ */
+const GROWTH_MB_MAX = { n1: 3, n2: 3, x1: 0.5, x2: 0.5, watch: 6 };
+
+let serial = 0;
+
+const giveCommands = async (observer: Observer): Promise<void> => {
+  for (let count = 0; count < COMMANDS_PER_SAMPLE; ) {
+    const commands = listCommands(serial++);
+    const results = await Promise.allSettled(commands.map((one) => observer.commit(one)));
+    count += results.filter(({ status }) => status === 'fulfilled').length;
+    expect(serial, 'too few commands are committed').toBeLessThan(5_000);
+  }
+};
+
+/** A shared intersection commits its own commands only if an override lasts for a while. */
+const flashSharedIntersection = async (observer: Observer): Promise<void> => {
+  const committed: string[] = [];
+  observer.onCommit(({ kind }) => committed.push(kind));
+  await observer.commit({ kind: 'order.give', intersection: 'x2', order: 'flash' });
+  await expect.poll(() => committed, { timeout: 120_000 }).toContain('right.rest');
+  await observer.commit({ kind: 'order.end', intersection: 'x2' });
+};
+
+const maintain = async (district: ServicedDistrict, round: number): Promise<void> => {
+  await district.run(`key add town.json --person p${round} --key-file admin.key`);
+  await district.run(`key revoke p${round} town.json --key-file admin.key`);
+  await district.elect();
+  if (round % 2 === 1) return district.merge();
+  await district.operate(flashSharedIntersection);
+  await district.changeTiming(2_000 + 100 * round);
+  await district.changeIntersection(10 + round);
+  await district.replaceBoard();
+};
+
+/** Returns the lowest heap of each process, because a log grows until it is compacted. */
+const sampleHeapsMB = (district: ServicedDistrict) =>
+  district.operate(async (observer) => {
+    const lowest: Record<string, number> = {};
+    for (let sample = 0; sample < SAMPLES_PER_ROUND; sample += 1) {
+      await giveCommands(observer);
+      const measure = async (name: string) => {
+        const heapMB = (await district.measureHeapBytes(name)) / 1e6;
+        lowest[name] = Math.min(heapMB, lowest[name] ?? heapMB);
+      };
+      await Promise.all(Object.keys(GROWTH_MB_MAX).map(measure));
+    }
+    return lowest;
+  });
+
+test('after 15,000 commands with elections, merges and key changes, every heap is level', {
+  tags: 'posix',
+  timeout: 3_600_000,
+}, async () => {
+  const district = new ServicedDistrict();
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    return district.sandbox.clear();
+  });
+  vi.stubEnv('STATE_DIRECTORY', district.sandbox.path('state-operator'));
+  await district.start();
+  const heapsMB = [await sampleHeapsMB(district)];
+  for (let round = 1; round < ROUNDS; round += 1) {
+    await maintain(district, round);
+    heapsMB.push(await sampleHeapsMB(district));
+  }
+  for (const [name, limitMB] of Object.entries(GROWTH_MB_MAX)) {
+    const series = heapsMB.map((heaps) => heaps[name] ?? Number.NaN);
+    const growthMB = (series.at(-1) ?? Number.NaN) - (series[BASELINE_ROUND - 1] ?? Number.NaN);
+    expect.soft(growthMB, `${name}: ${series.join(', ')} MB`).toBeLessThan(limitMB);
+  }
+  // Only an upgrade begins the registers, and `merge` checks the outcome of its records.
+  const seen = new Set(district.listCommittedKinds());
+  const unseen = Object.keys(commandTable).filter((kind) => !seen.has(kind));
+  expect(unseen.filter((kind) => !['registers.begin', 'merge.record'].includes(kind))).toEqual([]);
+});
