@@ -53,6 +53,8 @@ export class StreamEngine implements StorageEngine {
   #domain: string | undefined;
   /** The running or successful check of the streams. */
   #preparation: Promise<void> | undefined;
+  /** Settles after the latest check. Two checks at once would disturb each other's gaps. */
+  #lastCheck: Promise<void> = Promise.resolve();
   /** The id of the server process whose streams were last prepared. */
   #serverId: string | undefined;
   #lastError: string | undefined;
@@ -159,8 +161,9 @@ export class StreamEngine implements StorageEngine {
 
   /** Runs an operation on the streams. If it fails, reports the error and returns undefined. */
   async #attempt<T>(operation: () => Promise<T>): Promise<T | undefined> {
-    this.#preparation ??= this.#prepare();
+    this.#preparation ??= this.#lastCheck.then(() => this.#prepare());
     const preparation = this.#preparation;
+    this.#lastCheck = preparation.catch(() => {});
     try {
       await preparation;
       const result = await operation();
