@@ -92,7 +92,7 @@ export type NodeFactory = (store: Store, next: RestartOptions) => GreenwaveNode;
 export interface IncarnationOptions {
   readonly create: NodeFactory;
   readonly open: OpenStore;
-  /** False while something else than the store forbids a start from the data directory. */
+  /** False while something else than the store forbids a substitute's node to use the directory. */
   readonly mayRepair?: () => boolean;
   /** The node's monotonic clock. */
   readonly now?: () => number;
@@ -163,13 +163,16 @@ export const runIncarnations = (
       ...(agreed && { agreed }),
     });
     const captureOrders = watchUnstoredOrders(node, store, now);
+    // An incarnation that has ended refuses nothing, because a refusal is reported.
     const accepts = (stored: Store['recovered']) =>
-      !hasEnded && !isStopping && mayRepair() && canSucceed(store, stored, captureOrders());
+      hasEnded || canSucceed(store, stored, captureOrders());
     const tryRepair = async () => {
       if (hasEnded || isStopping || !isDirectoryStore(store)) return;
-      const repaired = await store.repair(store.incarnation, accepts);
-      if (repaired && accepts(repaired.recovered)) {
+      const isAllowed = !store.isSubstitute || mayRepair();
+      const repaired = isAllowed ? await store.repair(store.incarnation, accepts) : undefined;
+      if (repaired && !hasEnded && !isStopping && accepts(repaired.recovered)) {
         lastRepair = { atMs: now(), delayMs: repairDelayMs ?? 0 };
+        node.alarms.end('storeFailed');
         return restart({ repaired }, outbids);
       }
       await repaired?.close();

@@ -238,7 +238,11 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     keyring.records.onChange(checkOwnKey);
     checkOwnKey();
   }
-  const openStore = createStoreOpener(options.data, report);
+  const openStore = createStoreOpener(options.data, (message, alarm) => {
+    // The alarm gives the latest cause.
+    if (alarm !== undefined) current?.alarms.end(alarm);
+    report(message, alarm);
+  });
   let unpinRecords: (() => void) | undefined;
   const open: OpenStore = async (previous) => {
     const opened = await openStore(previous);

@@ -9,8 +9,8 @@
  * and no file system metadata change. LevelDB ignores files whose names it does not recognise.
  */
 import { constants } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
-import { join } from 'node:path';
+import { type FileHandle, open, stat } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { syncDirectory } from '../../cabinet/durable-file.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
@@ -53,17 +53,20 @@ export const parseConfirmed = (bytes: Buffer): Confirmed => {
 
 export class LastConfirmed {
   readonly #file: FileHandle;
+  readonly #path: string;
+  #inode: bigint | undefined;
   #slot: number;
 
-  private constructor(file: FileHandle, slot: number) {
+  private constructor(file: FileHandle, path: string, slot: number) {
     this.#file = file;
+    this.#path = path;
     this.#slot = slot;
   }
 
   /** Opens the file in a store's directory, and creates it if it does not exist. */
   static async open(directory: string, { nextSlot }: Confirmed): Promise<LastConfirmed> {
-    const file = await open(join(directory, CONFIRMED_FILE), O_WRONLY | O_DSYNC | O_CREAT, 0o600);
-    return new LastConfirmed(file, nextSlot);
+    const path = resolve(directory, CONFIRMED_FILE);
+    return new LastConfirmed(await open(path, O_WRONLY | O_DSYNC | O_CREAT, 0o600), path, nextSlot);
   }
 
   /**
@@ -86,6 +89,17 @@ export class LastConfirmed {
     await this.#file.write(text, slot * SLOT_BYTES);
     if (O_DSYNC === 0) await this.#file.datasync();
     this.#slot = 1 - slot;
+    await this.#assertInPlace();
+  }
+
+  /** Writes to a deleted or unmounted store succeed, but the next start would not find them. */
+  async #assertInPlace(): Promise<void> {
+    this.#inode ??= (await this.#file.stat({ bigint: true })).ino;
+    const found = await stat(this.#path, { bigint: true }).catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+    });
+    if (found?.ino !== this.#inode)
+      throw new Error('its files were deleted, replaced or unmounted');
   }
 
   close(): Promise<void> {

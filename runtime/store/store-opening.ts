@@ -110,6 +110,7 @@ const openInspected = async (
   };
   const store = await openStore(lock, found, onFailure, known);
   const release = lock.hold();
+  const repair = createRepair(place, { mayBeNew: false });
   let closing: Promise<void> | undefined;
   const closeDatabase = () => {
     closing ??= store.close();
@@ -121,7 +122,7 @@ const openInspected = async (
     repair: async (newest, accepts) => {
       if (!hasFailed) return undefined;
       await closeDatabase();
-      return reopen(place, { known: newest, accepts, mayBeNew: false });
+      return repair(newest, accepts);
     },
   };
 };
@@ -149,13 +150,12 @@ const createSubstitute = (
   const { directory } = place.lock;
   const unread: StoredLoss | undefined = isAbsent(directory) ? undefined : 'unreadableStore';
   const loss = found ? storedIn(found).loss : unread;
+  const { meta, recovered } = (found && 'contents' in found && found.contents) || {};
   const shared = {
     isSubstitute: true as const,
-    repair: (newest: number, accepts: (stored: Stored) => boolean) =>
-      reopen(place, { known: newest, accepts, mayBeNew: !loss }),
+    repair: createRepair(place, { mayBeNew: !loss && !meta }),
   };
   const release = place.lock.hold();
-  const { meta, recovered } = (found && 'contents' in found && found.contents) || {};
   if (meta && recovered && holdsHistory(recovered)) {
     const problem = `the store cannot be written, so this node does not vote: ${reason}; free up space or repair the disk`;
     place.report(`${directory}: ${problem}`);
@@ -182,34 +182,56 @@ const createSubstitute = (
   return { ...store, ...shared, close: () => store.close().then(release) };
 };
 
+/** The obstacles to a repair that freeing or repairing the disk does not remove. */
+const WAITS = {
+  missing:
+    'the store has vanished; mount its disk again or, if the store is lost, restart the node with --wait-for-district',
+  refused:
+    'the store can be used again, but belongs to another cluster than an override that this node follows; end that override',
+};
+
+/** @param options `mayBeNew` is false if the directory has held a store, or may have. */
+const createRepair = (
+  place: Directory,
+  { mayBeNew }: { readonly mayBeNew: boolean },
+): DirectoryStore['repair'] => {
+  const { lock, report } = place;
+  let reported: keyof typeof WAITS | undefined;
+  return async (known, accepts) => {
+    const release = lock.hold();
+    // An error proves nothing. The alarm names the first one, and stands until an attempt succeeds.
+    const result = await reopen(place, { known, accepts, mayBeNew }).catch(() => undefined);
+    await release();
+    if (typeof result !== 'string') return result;
+    if (result !== reported) report(`${lock.directory}: ${WAITS[result]}`, 'storeFailed');
+    reported = result;
+    return undefined;
+  };
+};
+
 interface Repair {
   readonly known: number;
   readonly accepts: (stored: Stored) => boolean;
-  /** False if the directory is known to have held a store, or may have. */
   readonly mayBeNew: boolean;
 }
 
 /** A disk without room is not tried, because each attempt would wear it, and fill it completely. */
-const reopen = async (place: Directory, { known, accepts, mayBeNew }: Repair) => {
+const reopen = async (
+  place: Directory,
+  { known, accepts, mayBeNew }: Repair,
+): Promise<DirectoryStore | keyof typeof WAITS | undefined> => {
   const { lock } = place;
-  const release = lock.hold();
-  try {
-    if (mayBeNew) await ensureDirectory(lock.directory);
-    // An empty directory may be a mount point whose disk is missing.
-    else if (!(await mayHoldStore(lock.directory))) return undefined;
-    await lock.acquire();
-    lock.assertWritable();
-    const freeBytes = await measureFreeBytes(lock.directory);
-    if (freeBytes < SPARE_BYTES) return undefined;
-    const found = await inspectStore(lock);
-    if (freeBytes < found.logBytes + SPARE_BYTES) return undefined;
-    return accepts(storedIn(found)) ? await openInspected(place, found, known) : undefined;
-  } catch {
-    // The alarm names the first cause, and stands until an attempt succeeds.
-    return undefined;
-  } finally {
-    await release();
-  }
+  const { directory } = lock;
+  if (mayBeNew) await ensureDirectory(directory);
+  // What looks empty may be a mount point whose disk is missing.
+  else if (isAbsent(directory) || !(await mayHoldStore(directory))) return 'missing';
+  await lock.acquire();
+  lock.assertWritable();
+  const freeBytes = await measureFreeBytes(directory);
+  if (freeBytes < SPARE_BYTES) return undefined;
+  const found = await inspectStore(lock);
+  if (freeBytes < found.logBytes + SPARE_BYTES) return undefined;
+  return accepts(storedIn(found)) ? openInspected(place, found, known) : 'refused';
 };
 
 /** Some file systems report no size. */

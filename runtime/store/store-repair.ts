@@ -17,9 +17,12 @@ import { ALL_KEYS } from './store-writer.ts';
 const movesToDisk = (previous: Store, stored: Stored): previous is RetainedStore =>
   isRetained(previous) && !holdsHistory(stored);
 
-/** True if the node can go on from `stored` without forgetting an override that it follows. */
+/**
+ * True if the node can go on from `stored` without forgetting an override that it follows. A store
+ * that replaces a corrupt one shows no green until a peer has supplied the overrides.
+ */
 export const canSucceed = (previous: Store, stored: Stored, select: SelectAdditions): boolean =>
-  movesToDisk(previous, stored) || select(stored) !== undefined;
+  stored.loss === 'damagedStore' || movesToDisk(previous, stored) || select(stored) !== undefined;
 
 /** Returns `next` with what it lacked. If the write fails, that is in memory, as in a substitute. */
 export const succeedStore = async (

@@ -145,6 +145,30 @@ test('a store that can be read but not written is intact, and confirms no write'
 });
 
 test.each<[string, () => unknown]>([
+  ['was running', () => {}],
+  ['could not be written', () => change(/^LOCK/, (lock) => [rmSync(lock), mkdirSync(lock)])],
+])(
+  'a store that %s confirms no write once it has vanished, and is not created anew',
+  async (_, fault) => {
+    await createStore();
+    fault();
+    const reports: string[] = [];
+    const store = (await openLevelStore(data, (message) =>
+      reports.push(message),
+    )) as DirectoryStore;
+    renameSync(data, join(folder, 'elsewhere'));
+    const outcome = await new Promise((resolve) =>
+      store.write({ puts: [], removes: [] }, () => resolve('done'), resolve),
+    );
+    expect(outcome).toMatch(/cannot be written/);
+    expect([await isRepaired(store), await isRepaired(store)]).toEqual([false, false]);
+    expect(readdirSync(folder)).toEqual(['elsewhere']);
+    expect(reports.slice(1)).toEqual([expect.stringContaining('has vanished')]);
+    await store.close();
+  },
+);
+
+test.each<[string, () => unknown]>([
   ['an intact', () => {}],
   ['a corrupt', () => change(/^MANIFEST/, zero)],
 ])('a command that inspects %s store changes none of its bytes', async (_, damage) => {
