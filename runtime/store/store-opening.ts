@@ -41,7 +41,7 @@ export const isDirectoryStore = (store: Store): store is DirectoryStore => 'repa
 export const holdsHistory = (stored: Stored): boolean =>
   hasLog(stored) || (stored.carried ?? stored.added) !== undefined;
 
-/** A repair needs this much room beside the rewritten log, or the next writes would fail again. */
+/** A disk with less room counts as full. The store would fail soon, and take the latch's last block. */
 const SPARE_BYTES = 64 * 1024;
 
 const DAMAGED: Stored = { ...emptyStoredState, loss: 'damagedStore' };
@@ -81,6 +81,7 @@ export const openLevelStore = async (
   try {
     await ensureDirectory(directory);
     found = await inspectStore(place.lock);
+    if ((await measureFreeBytes(directory)) < SPARE_BYTES) throw new Error('the disk is full');
     return await openInspected(place, found, known);
   } catch (error) {
     if (error instanceof OperatorError) throw error;

@@ -77,7 +77,7 @@ given('a node', `
     spawns 16.node.running from coordination with 478 characters, digest dab4570d6e4d09e0
     spawns 17.node.running from orders with 492 characters, digest 6d4316c72d1e1440
     spawns 18.node.running from description with 472 characters, digest 85f1c00217179488
-    spawns 19.node.running from startup with 592 characters, digest 09f4a7387f5fd3a5
+    spawns 19.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
     spawns 20.node.running from reload
     spawns 21.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
     spawns 22.node.running from schedule with 467 characters, digest 89d5de77c9a08f22
