@@ -23,7 +23,7 @@ test('the status names the intersections that the leader does not retime, and wh
     { notRetimed: [{ reason: 'noMeasurements', intersections: ['x1'] }] },
   ]);
   expect(formatStatusLines(status, { district, isRejected: false }).join()).toContain(
-    'Not retimed by the leader\nx1: it has reported no traffic',
+    'Not retimed by the leader\nx1: the leader has no recent measurements',
   );
 });
 
