@@ -59,7 +59,10 @@ export class NatsServer {
     await once(process, 'exit');
   }
 
-  /** Returns all messages in a stream, parsed as JSON. */
+  /**
+   * Returns all messages in a stream, parsed as JSON. While a gateway leaves a gap in the sequence
+   * numbers, the stream also has empty messages, and is read again.
+   */
   async contentOf<T>(stream: string): Promise<T[]> {
     if (!this.#connection) return [];
     const manager = await jetstreamManager(this.#connection);
@@ -67,9 +70,14 @@ export class NatsServer {
     if (state.messages === 0) return [];
     const consumer = await jetstream(this.#connection).consumers.get(stream, {});
     const found: JsMsg[] = [];
-    for await (const message of await consumer.fetch({ max_messages: state.messages })) {
+    for await (const message of await consumer.fetch({
+      max_messages: state.messages,
+      expires: 5_000,
+    })) {
       found.push(message);
     }
+    if (found.some(({ subject }) => subject.startsWith('greenwave_gap.')))
+      return this.contentOf(stream);
     return found.map((message) => message.json<T>());
   }
 }
