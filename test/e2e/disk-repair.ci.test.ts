@@ -83,7 +83,8 @@ const expectDarkAfterPowerCut = async () => {
 test.each(['at the start', 'later'])(
   'a dark order is pending on a disk that is full %s, and is stored once the disk is freed',
   async (time) => {
-    sandbox.file('town.json', { ...crossroads(3, discoveryPort(0)), fallbackCycle: true });
+    const district = crossroads(3, discoveryPort(time === 'later' ? 3 : 0));
+    sandbox.file('town.json', { ...district, fallbackCycle: true });
     const peers = ['n2', 'n3'].map(start);
     let node = start('n1');
     await node.fact('replica.configured', ({ voters }) => voters.length === 3);

@@ -6,9 +6,12 @@ import { crossroads } from './crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
 let sandbox: Sandbox;
+let serial = 0;
 beforeEach(() => {
   sandbox = new Sandbox();
-  const district = crossroads(2, discoveryPort(0), 'waiting');
+  // The lamp driver of the previous test may still be playing its fallback cycle.
+  serial += 1;
+  const district = crossroads(2, discoveryPort(serial), `waiting-${serial}`);
   sandbox.file('town.json', { ...district, expect: 1, fallbackCycle: true });
 });
 afterEach(() => sandbox.clear());

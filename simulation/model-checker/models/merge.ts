@@ -167,7 +167,7 @@ export const merge = mergeModel({
   title: 'two clusters of one node each, with orders',
   nodes: ['a', 'b'],
   bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 2, beats: 0, requests: 4, letters: 2 },
-  counts: { states: 188_426, transitions: 566_526, depth: 25 },
+  counts: { states: 188_408, transitions: 566_481, depth: 25 },
 });
 
 export const mergeRestarted = mergeModel({
