@@ -175,7 +175,7 @@ export const mergeRestarted = mergeModel({
   title: 'two clusters of one node each, with orders and a crash',
   nodes: ['a', 'b'],
   bounds: { crashes: 1, drops: 0, duplicates: 0, timeouts: 1, beats: 0, requests: 4, letters: 2 },
-  counts: { states: 864_385, transitions: 2_559_342, depth: 23 },
+  counts: { states: 863_151, transitions: 2_556_336, depth: 23 },
 });
 
 export const mergeOfThree = mergeModel({
