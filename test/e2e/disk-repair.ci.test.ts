@@ -75,6 +75,8 @@ const awaitRelease = (node: Process, from: number) =>
 
 const expectDarkAfterPowerCut = async () => {
   const alone = start('n1');
+  // The lamp driver outlives its node, so dark lamps alone would prove nothing.
+  await alone.fact('orders.changed', ({ orders }) => orders.some(({ order }) => order === 'dark'));
   await awaitRelease(alone, 0);
   await alone.until('dark lamps', () => listDisplays(alone).includes('dark'));
   expect(listDisplays(alone)).not.toContain('green');
