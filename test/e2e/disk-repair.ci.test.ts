@@ -132,6 +132,23 @@ test('a new crossing on a full disk keeps its cluster and its order once the dis
   expect(await greenwave('order', 'x1', 'normal')).toMatchObject({ code: 0 });
 });
 
+test('a crossing whose store is damaged on a full disk replaces it, and waits instead of showing green', async () => {
+  sandbox.file('town.json', crossroads(1, discoveryPort(4)));
+  const first = start('n1');
+  await first.until('a green', () => listDisplays(first).includes('green'));
+  expect(await greenwave('order', 'x1', 'dark')).toMatchObject({ code: 0 });
+  await cutPower(first);
+  fill();
+  const node = start('n1');
+  await node.fact('orders.changed');
+  writeFileSync(join(disk, 'n1', 'CONFIRMED'), '');
+  free();
+  await node.until('the wait', () =>
+    node.lines.some((line) => line.kind === 'startup' && line.status === 'damagedStore'),
+  );
+  expect(listDisplays(node)).not.toContain('green');
+});
+
 test('the checks of a nearly full disk leave its files as they are', async () => {
   sandbox.file('town.json', crossroads(1, discoveryPort(2)));
   const first = start('n1');
