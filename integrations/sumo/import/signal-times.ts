@@ -24,7 +24,8 @@ export interface TimingOverrides {
   readonly minGreenS?: number;
   /**
    * If true, the times of the SUMO program are kept even where they are short, so that the program
-   * can run unchanged: its shortest yellow and red, and its pedestrian clearance.
+   * can run unchanged: its shortest yellow after each type of green, its shortest red, and its
+   * pedestrian clearance.
    */
   readonly asFiled?: boolean;
   /** If true, additional stages may protect a movement that the program only ever permits. */
@@ -37,6 +38,7 @@ type Times = Pick<
   | 'maxGreenS'
   | 'assumedMaxGreenS'
   | 'amberS'
+  | 'permissiveAmberS'
   | 'redClearanceS'
   | 'redAmberS'
   | 'crossingLengthM'
@@ -72,7 +74,11 @@ export const computeGroupTimes = (
   const { programs, edges } = source;
   const link = group.signals[0]?.link ?? 0;
   const lengthM = group.kind === 'pedestrian' ? measureCrossingM(group, edges) : 0;
-  const { amberS, redClearanceS } = computeChangeTimes(group, source, overrides);
+  const {
+    amberS,
+    permissiveAmberS = 0,
+    redClearanceS,
+  } = computeChangeTimes(group, source, overrides);
   const redAmberS = findRedAmberS(group, programs);
   const greenPhases = programs.flatMap(({ phases }) =>
     phases.filter(({ state }) => state[link]?.toLowerCase() === 'g'),
@@ -103,6 +109,7 @@ export const computeGroupTimes = (
     maxGreenS,
     ...(group.kind !== 'pedestrian' && { assumedMaxGreenS: maxGreenS }),
     amberS: Math.min(amberS, SECONDS_MAX),
+    ...(permissiveAmberS > amberS && { permissiveAmberS: Math.min(permissiveAmberS, SECONDS_MAX) }),
     redClearanceS: Math.min(redClearanceS, RED_CLEARANCE_S_MAX),
     ...(redAmberS > 0 && { redAmberS }),
     ...(lengthM > 0 && { crossingLengthM: Math.min(lengthM, CROSSING_M_MAX) }),
@@ -122,7 +129,7 @@ const computeChangeTimes = (
   group: SignalGroup,
   { groups, programs, edges, course }: TimingSource,
   overrides: TimingOverrides,
-): Pick<Group, 'amberS' | 'redClearanceS'> => {
+): Pick<Group, 'amberS' | 'permissiveAmberS' | 'redClearanceS'> => {
   const greens = course.shown.filter(
     ({ group: id, isEndless, isCut }) => id === group.id && !isEndless && !isCut,
   );
@@ -139,14 +146,18 @@ const computeChangeTimes = (
     return overrides.redClearanceS ?? roundToMs(filedS);
   };
   const link = group.signals[0]?.link ?? 0;
-  const shortestS = greens.length > 0 ? Math.min(...greens.map(({ yellowS }) => yellowS)) : 0;
   const yellowS =
-    (overrides.asFiled && shortestS) ||
+    (overrides.asFiled && findShortestYellowS(greens)) ||
     longestIntervalS(programs, (state) => isYellow(state[link])) ||
     (changes.length > 0 ? AMBER_S : fitInsertedAmberS(greens, course.cycleS));
   if (group.kind !== 'pedestrian') {
     const amberS = overrides.amberS ?? yellowS;
-    return { amberS, redClearanceS: computeRedS((filedS) => filedS || amberS) };
+    const permissive = greens.filter(({ parts }) => parts.at(-1)?.permissive);
+    return {
+      amberS,
+      permissiveAmberS: overrides.amberS ?? findShortestYellowS(permissive),
+      redClearanceS: computeRedS((filedS) => filedS || amberS),
+    };
   }
   const fullS = Math.max(Math.ceil(measureCrossingM(group, edges) / WALK_MPS), yellowS);
   const filedS = Math.min(...changes.map(({ changeS }) => roundToMs(changeS - BUFFER_S)));
@@ -159,6 +170,9 @@ const computeChangeTimes = (
     ),
   };
 };
+
+const findShortestYellowS = (greens: readonly GreenInterval[]): number =>
+  greens.length > 0 ? Math.min(...greens.map(({ yellowS }) => yellowS)) : 0;
 
 /**
  * Returns the amber for a signal group that has neither a yellow nor foes. It is shorter than the

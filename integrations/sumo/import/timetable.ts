@@ -196,10 +196,11 @@ const fitGreens = (
   const minRedS = overrides.asFiled ? RED_S_MIN : DEFAULT_MIN_RED_S;
   const groupGreens = shown.filter((green) => green.group === group.id);
   const ends = groupGreens.map(({ parts, gaps, yellowS }) => {
-    const shortfallS = computeShortfallS(gaps, group, rules);
+    const leastS = (parts.at(-1)?.permissive && group.permissiveAmberS) || amberS;
+    const shortfallS = computeShortfallS(gaps, { ...group, amberS: leastS }, rules);
     const filedS = shortfallS > 0 ? 0 : Math.min(yellowS, overrides.amberS ?? yellowS);
     const endS = roundToMs((parts.at(-1) as GreenPart).untilS - shortfallS);
-    return { endS, amberS: Math.max(filedS, amberS) };
+    return { endS, amberS: Math.max(filedS, leastS) };
   });
   return groupGreens.map((green, k) => {
     const { endS, amberS: lastS } = ends[k] as (typeof ends)[number];

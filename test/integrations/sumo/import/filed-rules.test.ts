@@ -358,3 +358,18 @@ describe('a lane that is too short for a loop', () => {
     expect(recalled(await importSketch(sketch(3)))).toEqual([]);
   });
 });
+
+test.each([
+  [{}, [4.5, undefined]],
+  [{ asFiled: true }, [3, 4.5]],
+  [{ asFiled: true, redClearanceS: 4 }, [3, 4.5]],
+  [{ asFiled: true, amberS: 4 }, [4, undefined]],
+])(
+  'a permissive green does not get the shorter amber of its arrow (%o)',
+  async (options, ambersS) => {
+    const program = '10 GGrr, 3 Gyrr, 1 Grrr, 30 GgGr, 4.5 yyyr, 1 rrrr, 20 rrrG, 3 rrry, 1 rrrr';
+    const { group, programs } = await importSketch({ ...CROSSROADS, program }, options);
+    expect([group('W-l')?.amberS, group('W-l')?.permissiveAmberS]).toEqual(ambersS);
+    expect(programs?.[0]?.timetable).toBeDefined();
+  },
+);
