@@ -2,15 +2,21 @@
  * `npm run test:changed [REVISION]`: runs the quick tests that the changes since a revision reach.
  * `vitest related` would spend half a minute on the selection, because it transforms every module.
  */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { startVitest } from 'vitest/node';
 import { selectChangedTests } from './changed-tests.ts';
 import { LAYERS } from './layers.ts';
 import { ROOT, readFolder, readSource } from './source-text.ts';
 
 const [revision = 'HEAD'] = process.argv.slice(2);
-const listFiles = (...args: string[]) =>
-  execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' }).split('\0').filter(Boolean);
+const listFiles = (...args: string[]) => {
+  const { status, stdout, stderr, error } = spawnSync('git', args, { cwd: ROOT, encoding: 'utf8' });
+  if (status === 0) return stdout.split('\0').filter(Boolean);
+  console.error(
+    `Git cannot list the changes since ${revision}: ${error?.message ?? stderr.trim()}`,
+  );
+  return process.exit(2);
+};
 
 const changed = [
   ...listFiles('diff', '-z', '--name-only', '--no-renames', revision, '--'),

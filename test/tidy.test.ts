@@ -416,8 +416,8 @@ describe('every event', () => {
     expect(own).toEqual([]);
   });
 
-  test('has a type that is prefixed with the name of its owner', () => {
-    const owners = [
+  test('has a type that is prefixed with a known topic', () => {
+    const topics = [
       ...Object.keys(concerns),
       'wire',
       'storage',
@@ -428,7 +428,7 @@ describe('every event', () => {
       'node',
     ];
     for (const type of known) {
-      expect(owners).toContain(type.split('.')[0]);
+      expect(topics).toContain(type.split('.')[0]);
     }
   });
 });

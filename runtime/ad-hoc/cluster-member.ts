@@ -14,7 +14,7 @@ const departures = new Map<string, Promise<void>>();
 
 /**
  * Actor logic that is a member of an application's cluster while it runs, and sends its parent each
- * {@link ClusterEvent}. It never throws: a failure is the event `cluster.failed`. Stopping the actor
+ * {@link ClusterEvent}. A failure is the event `cluster.failed`, not an error. Stopping the actor
  * starts the departure, and a new actor with the same id waits until that has ended.
  *
  * @example
@@ -32,7 +32,7 @@ export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> 
     const { cluster, id, inspect, onError = console.error } = input;
     const key = JSON.stringify([cluster, id]);
     const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
-    role.on('*', sendBack);
+    role.on('*', (event) => (event.type === 'warning' ? onError(event.message) : sendBack(event)));
     role.start();
     let isStopped = false;
     const onFailed = (reason: string) => {

@@ -17,6 +17,11 @@ export type ClusterEvent =
   /** This member could not join, or has stopped for good. Invoke the actor again to retry. */
   | { type: 'cluster.failed'; reason: string };
 
+type Warning = { type: 'warning'; message: string };
+
+/** Several times as long as a bootstrap or an election takes. */
+const LEADERLESS_WARNING_MS = 30_000;
+
 interface Context {
   readonly id: string;
   readonly cluster: string;
@@ -25,7 +30,13 @@ interface Context {
 }
 
 export const memberRoleMachine = setup({
-  types: {} as { input: { id: string }; context: Context; events: Fact; emitted: ClusterEvent },
+  types: {} as {
+    input: { id: string };
+    context: Context;
+    events: Fact;
+    emitted: ClusterEvent | Warning;
+  },
+  delays: { leaderlessWarning: LEADERLESS_WARNING_MS },
   guards: {
     isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
@@ -64,13 +75,21 @@ export const memberRoleMachine = setup({
       type: 'cluster.following' as const,
       leader: event.type === 'election.elected' ? event.leader : null,
     })),
+    warnLeaderless: emit(({ context: { id } }) => ({
+      type: 'warning' as const,
+      message:
+        `${id} has had no leader for ${LEADERLESS_WARNING_MS / 1000} s. An election needs a majority ` +
+        'of the voters, each with its store. If they cannot return, stop all members, and start ' +
+        'them with empty stores to form a new cluster',
+    })),
   },
 }).createMachine({
   id: 'memberRole',
   description: "Tells an application whether its member leads the application's cluster.",
   context: ({ input }) => ({ id: input.id, cluster: '', term: 0, peers: [] }),
-  entry: 'reportMembers',
-  initial: 'following',
+  // A parent that is restored from a persisted snapshot may still be in its leader's state.
+  entry: ['reportMembers', 'reportFollowing'],
+  initial: 'leaderless',
   on: {
     'genesis.formed': { description: "Records the cluster's id.", actions: 'recordCluster' },
     'membership.joined': { description: 'Adds a peer.', actions: ['updatePeers', 'reportMembers'] },
@@ -93,12 +112,21 @@ export const memberRoleMachine = setup({
     ],
     'election.lost': {
       description: 'No leader is known any more.',
-      target: '.following',
+      target: '.leaderless',
       actions: 'reportFollowing',
     },
   },
   states: {
-    following: { description: 'This member is not the leader.' },
+    leaderless: {
+      description: 'This member knows no leader.',
+      after: {
+        leaderlessWarning: {
+          description: 'Warns the application once.',
+          actions: 'warnLeaderless',
+        },
+      },
+    },
+    following: { description: 'Another member leads.' },
     elected: {
       description: 'The new leader waits for a commit in its own term.',
       on: {
@@ -115,7 +143,7 @@ export const memberRoleMachine = setup({
       on: {
         'node.stopping': {
           description: 'The member is leaving.',
-          target: 'following',
+          target: 'leaderless',
           actions: 'reportFollowing',
         },
       },
