@@ -152,10 +152,9 @@ const computeChangeTimes = (
     (changes.length > 0 ? AMBER_S : fitInsertedAmberS(greens, course.cycleS));
   if (group.kind !== 'pedestrian') {
     const amberS = overrides.amberS ?? yellowS;
-    const permissive = greens.filter(({ parts }) => parts.at(-1)?.permissive);
     return {
       amberS,
-      permissiveAmberS: overrides.amberS ?? findShortestYellowS(permissive),
+      permissiveAmberS: overrides.amberS ?? findPermissiveAmberS(group, groups, course),
       redClearanceS: computeRedS((filedS) => filedS || amberS),
     };
   }
@@ -173,6 +172,29 @@ const computeChangeTimes = (
 
 const findShortestYellowS = (greens: readonly GreenInterval[]): number =>
   greens.length > 0 ? Math.min(...greens.map(({ yellowS }) => yellowS)) : 0;
+
+/**
+ * Returns the shortest yellow after a group's permissive green, or 0 if it has no such green. If
+ * the program always continues that green with an arrow, the through traffic beside it decides.
+ */
+const findPermissiveAmberS = (
+  turn: SignalGroup,
+  groups: readonly SignalGroup[],
+  { shown }: ProgramGreens,
+): number => {
+  const listGreens = ({ id }: SignalGroup) =>
+    shown.filter(({ group, isEndless, isCut }) => group === id && !isEndless && !isCut);
+  const permissive = listGreens(turn).filter(({ parts }) => parts.some((one) => one.permissive));
+  if (permissive.length === 0) return 0;
+  const ended = permissive.filter(({ parts }) => parts.at(-1)?.permissive);
+  if (ended.length > 0) return findShortestYellowS(ended);
+  const listMovements = ({ signals }: SignalGroup) => signals.flatMap(({ movements }) => movements);
+  const streets = listMovements(turn).map(({ from }) => from);
+  const through = groups.filter((one) =>
+    listMovements(one).some(({ from, direction }) => direction === 's' && streets.includes(from)),
+  );
+  return findShortestYellowS(through.flatMap(listGreens));
+};
 
 /**
  * Returns the amber for a signal group that has neither a yellow nor foes. It is shorter than the

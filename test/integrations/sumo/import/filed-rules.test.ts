@@ -373,3 +373,10 @@ test.each([
     expect(programs?.[0]?.timetable).toBeDefined();
   },
 );
+
+test('a permissive green that always becomes an arrow has the amber of its through traffic', async () => {
+  const program = '30 GgGr, 4.5 ygyr, 1 rgrr, 10 rGrr, 3 ryrr, 1 rrrr, 20 rrrG, 5 rrry, 1 rrrr';
+  const { group, programs } = await importSketch({ ...CROSSROADS, program });
+  expect(group('W-l')).toMatchObject({ amberS: 3, permissiveAmberS: 4.5 });
+  expect(programs?.[0]?.timetable).toBeDefined();
+});
