@@ -144,11 +144,19 @@ const findLateWalkWarnings = (
 };
 
 const findNearSideWarnings = (intersection: Intersection): TimingWarning[] =>
-  findUnstatedNearSidePairs(intersection).map(([turn, oncoming]) => ({
-    code: 'unstatedOpposing',
-    path: [intersection.opposing ? 'opposing' : 'yields'],
-    message: `${turn} waits for ${oncoming}, which turns into the same street, but only the controller avoids that yellow trap, and only out of sequence; import the file again, or list [${turn}, ${oncoming}] in yields and opposing, and in yellowTraps if the sequence has that trap, and delete the adaptiveStages that then conflict`,
-  }));
+  findUnstatedNearSidePairs(intersection).map(([turn, oncoming]) => {
+    const opposed = (intersection.adaptiveStages ?? [])
+      .filter((stage) => stage.green.includes(oncoming) && greenGroupsOf(stage).includes(turn))
+      .map(({ id }) => id);
+    return {
+      code: 'unstatedOpposing',
+      path: [intersection.opposing ? 'opposing' : 'yields'],
+      message:
+        `${turn} waits for ${oncoming}, which turns into the same street, but the lamp driver does not prevent that yellow trap; ` +
+        `import the file again, or list [${turn}, ${oncoming}] in yields and opposing, and in yellowTraps if the sequence has that trap` +
+        (opposed.length > 0 ? `, and delete ${opposed.join(', ')} from adaptiveStages` : ''),
+    };
+  });
 
 const findUnstatedRules = (intersection: Intersection): TimingWarning[] => {
   const { groups, opposing, stages, adaptiveStages = [] } = intersection;

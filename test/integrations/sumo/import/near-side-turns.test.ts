@@ -111,6 +111,18 @@ describe.each([
     expect(listEndsMs(earlier, false)).toEqual([0, 0]);
     expect(listEndsMs(earlier, true)).toEqual([0, 'continues']);
   });
+
+  test('the warning names the generated stages that have the arrow beside the turn', async () => {
+    const earlier = withoutPair((await importProgram(PROGRAMS.plain)).intersection);
+    const adaptiveStages = [
+      { id: 'a1', green: [oncoming, turn] },
+      { id: 'a2', green: [oncoming, 'E-s'] },
+      { id: 'a3', green: [oncoming, 'E-s'], permissive: [turn] },
+    ];
+    expect(listUnstated({ ...earlier, adaptiveStages })[0]?.message).toContain(
+      'delete a1, a3 from',
+    );
+  });
 });
 
 test('two approaches that have one signal for both turns oppose each other', async () => {
