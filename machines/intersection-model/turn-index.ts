@@ -6,6 +6,7 @@ interface TurnIndex {
   readonly turnLanes: ReadonlySet<string>;
   readonly protectedGroups: ReadonlySet<string>;
   readonly unopposedTurns: ReadonlySet<string>;
+  readonly opposedTurns: ReadonlySet<string>;
 }
 
 const cache = new WeakMap<Intersection, TurnIndex>();
@@ -19,11 +20,17 @@ const turnIndexOf = (intersection: Intersection): TurnIndex => {
   const turnLanes = new Set(movements.map(({ from }) => from));
   for (const { from } of through) turnLanes.delete(from);
   const protectedGroups = new Set([...stages, ...adaptiveStages].flatMap(({ green }) => green));
-  const unopposedTurns = new Set(stages.flatMap(({ permissive = [] }) => permissive));
-  for (const [turn] of timingTableOf(intersection).opposing) unopposedTurns.delete(turn);
-  for (const { id, movements: own = [] } of groups)
-    if (own.some(({ from }) => !turnLanes.has(from))) unopposedTurns.delete(id);
-  const index = { turnLanes, protectedGroups, unopposedTurns };
+  const permissiveTurns = groups
+    .filter(({ movements: own = [] }) => own.every(({ from }) => turnLanes.has(from)))
+    .map(({ id }) => id)
+    .filter((id) => stages.some(({ permissive }) => permissive?.includes(id)));
+  const opposed = new Set(timingTableOf(intersection).opposing.map(([turn]) => turn));
+  const index = {
+    turnLanes,
+    protectedGroups,
+    unopposedTurns: new Set(permissiveTurns.filter((id) => !opposed.has(id))),
+    opposedTurns: new Set(permissiveTurns.filter((id) => opposed.has(id))),
+  };
   cache.set(intersection, index);
   return index;
 };
@@ -39,3 +46,7 @@ export const hasArrow = (intersection: Intersection, group: string): boolean =>
 /** True for a turn whose permissive green has no oncoming traffic, such as a near-side overlap. */
 export const isUnopposedTurn = (intersection: Intersection, group: string): boolean =>
   turnIndexOf(intersection).unopposedTurns.has(group);
+
+/** True for a turn with its own lanes whose permissive green serves it only in oncoming gaps. */
+export const isOpposedTurn = (intersection: Intersection, group: string): boolean =>
+  turnIndexOf(intersection).opposedTurns.has(group);

@@ -25,6 +25,7 @@ import {
 import { type GreenTimes, lampIn, openGreenOf } from '../intersection-model/green-times.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { QUEUE_GAP_S } from '../intersection-model/tuning.ts';
+import { isOpposedTurn } from '../intersection-model/turn-index.ts';
 import { listBlockedGroups } from './congestion-policy.ts';
 import { catchesVehicle } from './dilemma-zone.ts';
 import { cutsQueue } from './gated-service.ts';
@@ -133,19 +134,25 @@ const listMaxima = (
 
 /**
  * Lists the stages that can be reached in the file's order. A stage may be skipped if the later one
- * also serves everybody who waits for it, apart from queues that cannot move.
+ * also serves everybody who waits for it, apart from queues that cannot move. As in an actuated
+ * controller, an opposed turn that has stopped waits for its arrow, even during its permissive green.
  */
 const listStagesInOrder = (
-  { intersection: { stages }, stage, expected }: TrafficView,
+  { intersection, stage, expected }: TrafficView,
   waiting: readonly string[],
 ): Stage[] => {
+  const { stages } = intersection;
   const index = stages.findIndex(({ id }) => id === stage.id);
   const order = [...stages.slice(index + 1), ...stages.slice(0, Math.max(0, index))];
   const blocked = listBlockedGroups(expected);
-  const calls = waiting.filter((group) => !blocked.includes(group));
+  const turns = expected.lanes
+    .flatMap(({ vehicles: [first] }) => (first && first.waitedS > 0 ? first.groups : []))
+    .filter((group) => isOpposedTurn(intersection, group) && !stage.green.includes(group));
+  const calls = [
+    ...waiting.map((group) => ({ group, isServedBy: (one: Stage) => Boolean(lampIn(one, group)) })),
+    ...turns.map((group) => ({ group, isServedBy: (one: Stage) => one.green.includes(group) })),
+  ].filter(({ group }) => !blocked.includes(group));
   return order.filter((to, k) =>
-    calls.every(
-      (group) => lampIn(to, group) || !order.slice(0, k).some((skipped) => lampIn(skipped, group)),
-    ),
+    calls.every(({ isServedBy }) => isServedBy(to) || !order.slice(0, k).some(isServedBy)),
   );
 };

@@ -154,8 +154,7 @@ export const estimateTraffic = (
     Math.max((lanesById.get(lane)?.speedMps ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
   const approachOf = (lane: string) => lanesById.get(lane)?.approach;
   const { yields } = timingTableOf(intersection).conflicts;
-  const { control = 'adaptive', keepsStageOrder } = intersection;
-  const choosesStages = control === 'adaptive' && !keepsStageOrder;
+  const { control = 'adaptive' } = intersection;
   const identifiesVehicles = read.sensing === 'vehicles';
   const observation = identifiesVehicles
     ? observeVehicles(previous, read, { speedOf, lamps })
@@ -182,7 +181,7 @@ export const estimateTraffic = (
       first,
       lamp: lamps[group] ?? 'red',
       stepS: read.stepS,
-      needsArrow: choosesStages && hasArrow(intersection, group),
+      needsArrow: control === 'adaptive' && hasArrow(intersection, group),
       queuedS: isUnopposedTurn(intersection, group) ? 0 : findQueuedS(observation.tracks, group),
     });
     const arrived = (observation.arrived.get(group) ?? 0) / read.stepS;
@@ -394,7 +393,7 @@ interface GroupObservation {
   readonly first: FirstVehicle | undefined;
   readonly lamp: Lamps[string];
   readonly stepS: number;
-  /** True if a long wait calls for a protected green. A fixed order of stages has its own arrows. */
+  /** True if a long wait calls for a protected green. The other modes run arrows in sequence. */
   readonly needsArrow: boolean;
   /** The time for which a turn lane of the group has had a queue without a break. */
   readonly queuedS: number;

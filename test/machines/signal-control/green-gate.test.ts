@@ -125,6 +125,19 @@ describe('with `keepsStageOrder`', () => {
     expect(nextOf(['left'])).toEqual(['side', 'left']);
   });
 
+  test.each([
+    ['leading', ['side', 'left', 'main+(left)']],
+    ['lagging', ['main+(left)', 'left', 'side']],
+  ])('a stopped turn gets its %s arrow, although it also has a permissive green', (_, stages) => {
+    const crossroads = fromStages(
+      ['left', 'main', 'side'].map((id) => vehicles(id)),
+      { stages },
+      { keepsStageOrder: true, yields: [['left', 'main']], opposing: [['left', 'main']] },
+    );
+    expect(limitsOf(crossroads, ['left', 'main', 'side']).slice(1)).toEqual(['left']);
+    expect(limitsOf(crossroads, ['main', 'side']).slice(1)).toEqual(stages.slice(1));
+  });
+
   test('a transit call comes first', () => {
     expect(nextOf(['left', 'side'], { bus: 'left' })).toContain('left');
   });

@@ -118,6 +118,7 @@ describe('the long wait of a turn', () => {
 
   test('runs on through a permissive green that leaves its queue behind', () => {
     expect(waitedS(withArrow, blocked)).toBeGreaterThan(75);
+    expect(waitedS({ ...withArrow, keepsStageOrder: true }, blocked)).toBeGreaterThan(75);
   });
 
   test('runs on if the loops have counted too few vehicles into its lane', () => {
@@ -128,7 +129,6 @@ describe('the long wait of a turn', () => {
   test.each([
     ['with its arrow', withArrow, [...blocked, { left: 'green', stand: ['W_2'] }]],
     ['when the vehicles that waited have left', withArrow, [...emptied, ...repeat(10, { left })]],
-    ['with any green in a fixed order', { ...withArrow, keepsStageOrder: true }, blocked],
     ['with a permissive green if it has no arrow', createJunction([PERMISSIVE]), blocked],
     ['with any green under actuated control', { ...withArrow, control: 'actuated' }, blocked],
   ] satisfies [string, Intersection, Second[]][])('ends %s', (_, intersection, after) => {
