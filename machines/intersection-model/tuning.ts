@@ -211,6 +211,12 @@ export const FLOW_MARGIN = 1.2;
  * in less than 1 %. Until then, the waiting limit serves it.
  */
 export const SUSPECT_AFTER_S = 300;
+/**
+ * A turn behind a silent sensor gets its arrow only from this time after the start, because an
+ * unused arrow stops the oncoming traffic. A lane with 20 turns an hour is silent for five minutes
+ * in 19 % of the cases, and for this time in less than 1 %.
+ */
+export const UNSEEN_ARROW_AFTER_S = 900;
 /** If no approach reports anything, the program runs after this time. That delays nobody detected. */
 export const ALL_SILENT_AFTER_S = 60;
 /** A suspect approach is presumed at most this many times as saturated as a concurrent one. */

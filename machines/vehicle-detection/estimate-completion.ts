@@ -85,6 +85,7 @@ export const completeEstimate = (
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
+    barred: [...new Set([...expected.barred, ...completed.barred])],
     ...describeInside(
       completed.inside.map((group) => [group]),
       expected,

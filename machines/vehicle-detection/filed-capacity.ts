@@ -16,6 +16,8 @@ export interface FiledCapacity {
   readonly greenShare: number;
   /** Share of the cycle with any green, in which a permissive green counts fully. */
   readonly displayedShare: number;
+  /** Share of the cycle with a protected green. */
+  readonly protectedShare: number;
   /** Vehicles per second that the program can serve. */
   readonly perS: number;
   /** Capacity of a permissive green relative to a protected one. */
@@ -48,6 +50,8 @@ const computeCapacities = (intersection: Intersection): FiledCapacity[] => {
   const steps =
     programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
   const cycleS = steps.reduce((sum, { greenS, splitS = greenS }) => sum + splitS, 0);
+  const computeShare = (includes: (stage: string) => boolean) =>
+    steps.reduce((sum, { stage, greenS }) => sum + (includes(stage) ? greenS : 0), 0) / cycleS;
   const weights = new Map(
     groups.map(({ id }) => [id, computeGreenWeights(intersection, [id], stages)]),
   );
@@ -63,8 +67,10 @@ const computeCapacities = (intersection: Intersection): FiledCapacity[] => {
       lanes: own,
       greenS,
       greenShare: greenS / cycleS,
-      displayedShare:
-        steps.reduce((sum, one) => sum + (served.has(one.stage) ? one.greenS : 0), 0) / cycleS,
+      displayedShare: computeShare((stage) => served.has(stage)),
+      protectedShare: computeShare((stage) =>
+        stages.some(({ id, green }) => id === stage && green.includes(group)),
+      ),
       perS: (own.length * greenS) / cycleS / HEADWAY_S,
       permissiveWeight: Math.min(...served.values()),
       concurrent: [...weights]

@@ -1,5 +1,5 @@
 /**
- * Presumes the flow behind a silent or failed sensor of any kind. A pure helper function for
+ * Presumes the flow behind a silent or failed sensor of any kind. Pure helper functions for
  * `unseen-demand.ts`.
  *
  * A program gives its critical streams about the same degree of saturation, so a stream that cannot
@@ -7,6 +7,9 @@
  * empty road, which is more likely than several failures. The flow is therefore divided by the
  * number of silent approaches, and is zero if the upstream neighbour has sent nobody.
  */
+import type { Intersection } from '../../protocol/district/district.ts';
+import { isOpposedTurn } from '../intersection-model/turn-index.ts';
+import { groupCapacityOf } from './filed-capacity.ts';
 import type { Stream, UnseenFlow } from './unseen-vehicles.ts';
 
 export interface SensedStream extends Stream {
@@ -49,4 +52,19 @@ export const presumeFlows = (
     if (groups.every((group) => unfed.includes(group))) return [];
     return { stream, perS: perS / silentApproaches };
   });
+};
+
+/**
+ * No sensor shows whether an unseen turn finds gaps. If the program gives it an arrow, this keeps only
+ * the arrow's share of its flow, which no permissive green serves. Any other flow is unchanged.
+ */
+export const restrictToArrow = (intersection: Intersection, flow: UnseenFlow): UnseenFlow => {
+  const { stream, perS } = flow;
+  const turn = stream.groups.find((group) => isOpposedTurn(intersection, group));
+  const filed = turn === undefined ? undefined : groupCapacityOf(intersection, turn);
+  if (!filed?.protectedShare) return flow;
+  return {
+    stream: { ...stream, groups: [filed.group], permissiveWeight: 0 },
+    perS: (perS * filed.protectedShare) / filed.displayedShare,
+  };
 };

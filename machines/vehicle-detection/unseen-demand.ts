@@ -11,7 +11,7 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { OVERLOADED_S } from '../intersection-model/tuning.ts';
+import { OVERLOADED_S, UNSEEN_ARROW_AFTER_S } from '../intersection-model/tuning.ts';
 import {
   type ApproachActivity,
   initialApproachActivity,
@@ -37,7 +37,7 @@ import {
   listLoopStreams,
   updateLoopActivity,
 } from './loop-activity.ts';
-import { presumeFlows } from './presumed-flows.ts';
+import { presumeFlows, restrictToArrow } from './presumed-flows.ts';
 import {
   addStopLineQueues,
   advanceStopLineQueues,
@@ -63,6 +63,8 @@ export interface UnseenDemand {
   readonly turns: UnseenTurns;
   /** Remaining time for which the program counts as overloaded, in seconds. */
   readonly overloadedS: number;
+  /** Time since the first sensor update, up to `UNSEEN_ARROW_AFTER_S`. */
+  readonly observedS: number;
 }
 
 export const initialUnseenDemand: UnseenDemand = {
@@ -74,6 +76,7 @@ export const initialUnseenDemand: UnseenDemand = {
   blind: [],
   turns: [],
   overloadedS: 0,
+  observedS: 0,
 };
 
 interface Observation extends LoopUpdate {
@@ -89,19 +92,24 @@ interface Observation extends LoopUpdate {
 }
 
 /**
- * Returns the state after one sensor update, the detected and estimated vehicles on the lanes, and
- * the signal groups of the estimated vehicles inside the intersection.
+ * Returns the state after one sensor update, the detected and estimated vehicles on the lanes, the
+ * signal groups of the estimated vehicles inside the intersection, and those that need an arrow.
  */
 export const estimateUnseenDemand = (
   intersection: Intersection,
   previous: UnseenDemand,
   observation: Observation,
-): { unseen: UnseenDemand; lanes: TrafficEstimate['lanes']; inside: string[] } => {
+): {
+  unseen: UnseenDemand;
+  lanes: TrafficEstimate['lanes'];
+  inside: string[];
+  barred: string[];
+} => {
   const { read, lamps, estimator, recalled, unfed } = observation;
   const { stepS } = read;
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive')
-    return { unseen: initialUnseenDemand, lanes: observation.detected, inside: [] };
+    return { unseen: initialUnseenDemand, lanes: observation.detected, inside: [], barred: [] };
   const step = { lamps, estimator, stepS };
   const loops = updateLoopActivity(previous.loops, observation);
   const loopLanes = listLoopLanes(intersection, loops, observation);
@@ -133,10 +141,15 @@ export const estimateUnseenDemand = (
     ...(hasCameras && !isPartial ? listCameraStreams(intersection, activity, observation) : []),
   ];
   const blindFlows = presumeFlows(streams, unfed);
+  const observedS = Math.min(UNSEEN_ARROW_AFTER_S, previous.observedS + stepS);
+  const queuedFlows =
+    observedS < UNSEEN_ARROW_AFTER_S
+      ? blindFlows
+      : blindFlows.map((flow) => restrictToArrow(intersection, flow));
   const known = missed.lanes;
   const blind = advanceUnseenQueues(previous.blind, {
     ...step,
-    flows: blindFlows,
+    flows: queuedFlows,
     known,
     // The vehicles that an advance loop has counted are part of the presumed flow.
     detected: known.filter(({ lane }) => !loopLanes.some((one) => one.lane === lane)),
@@ -154,12 +167,16 @@ export const estimateUnseenDemand = (
     missed: missed.queues,
     blind: blind.queues,
     turns,
+    observedS,
     overloadedS:
       !read.connectedOnly && hasOverflowingQueue(intersection, read)
         ? OVERLOADED_S
         : Math.max(0, previous.overloadedS - stepS),
   };
-  return { unseen, lanes: blind.lanes, inside };
+  const barred = queuedFlows.flatMap(({ stream }) =>
+    stream.permissiveWeight === 0 ? stream.groups : [],
+  );
+  return { unseen, lanes: blind.lanes, inside, barred };
 };
 
 /** Returns the fields of an estimate that report poor detection. */
