@@ -113,8 +113,8 @@ export const NETWORKS: readonly Network[] = [
   { kind: 'network', name: 'acosta' },
   { kind: 'network', name: 'doerpfeld' },
   { kind: 'town', name: 'town-01' },
-  { kind: 'town', name: 'town-02', isHeldOut: true },
-  { kind: 'town', name: 'town-03', isHeldOut: true },
+  { kind: 'town', name: 'town-02' },
+  { kind: 'town', name: 'town-03' },
   { kind: 'town', name: 'town-11' },
 ];
 
