@@ -19,7 +19,7 @@ import {
   lan,
 } from '../../protocol/district/timing.ts';
 import { Type } from '../../protocol/schema.ts';
-import { schemaCheck } from '../../protocol/schema-check.ts';
+import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { createNode } from '../create-node.ts';
@@ -43,6 +43,22 @@ const applicationValidator = schemaCheck(
     discovery: discoverySchema,
   }),
 );
+
+/** These options often come from the environment, where each is text and may be empty. */
+const hostValidator = schemaCheck(
+  Type.Object({
+    data: Type.Optional(Type.String({ minLength: 1 })),
+    interface: Type.Optional(Type.String()),
+    peers: Type.Optional(Type.Array(Type.String())),
+    keyFile: Type.Optional(Type.String({ minLength: 1 })),
+    insecure: Type.Optional(Type.Boolean()),
+  }),
+);
+
+const assertValid = (options: object, validator: Pick<SchemaCheck, 'errors'>): void => {
+  const { problems } = findSchemaProblems(options, validator);
+  if (problems.length > 0) throw new ConfigError(problems);
+};
 
 /** Options for {@link joinCluster}. */
 export interface JoinClusterOptions
@@ -71,10 +87,9 @@ const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () =
 
 const toDistrict = ({ cluster, discovery }: JoinClusterOptions): District => {
   const empty = { intersections: [], links: [], plans: [] };
-  if (typeof cluster === 'object') return { ...cluster, ...empty };
+  if (cluster && typeof cluster === 'object') return { ...cluster, ...empty };
   const own = { cluster, discovery: { ...discoveryDefault, ...discovery } };
-  const { problems } = findSchemaProblems(own, applicationValidator);
-  if (problems.length > 0) throw new ConfigError(problems);
+  assertValid(own, applicationValidator);
   return { name: `${NAME_PREFIX}${cluster}`, ...empty, timing: lan(), discovery: own.discovery };
 };
 
@@ -90,7 +105,7 @@ const findOtherOwner = ({ id: store, recovered }: Store, id: string): string | u
  *
  * @param options The cluster, this process's id in it, and the listener for its events.
  * @returns A handle for reading the node's machines and for leaving the cluster.
- * @throws `ConfigError` if the cluster's name, the id or `discovery` is invalid.
+ * @throws `ConfigError` if an option is malformed, such as an empty `data` or an invalid id.
  * @throws `OperatorError` if the interface, the seed peers, the store or the keys cannot be used.
  * @example
  * ```ts
@@ -107,6 +122,7 @@ export const startMember = async (
   onFailed: (reason: string) => void,
 ): Promise<Member> => {
   const { id, interface: address = '127.0.0.1', peers, onError = console.error } = options;
+  assertValid(options, hostValidator);
   const district = toDistrict(options);
   const isObserver = typeof options.cluster !== 'string';
   const fault = validateUnicastAddress(address);

@@ -70,7 +70,14 @@ test.each([
   ['cluster', { cluster: '' }],
   ['cluster', { cluster: 'x'.repeat(53) }],
   ['cluster', { cluster: undefined }],
+  ['cluster', { cluster: null }],
   ['id', { id: undefined }],
+  ['data', { data: '' }],
+  ['data', { data: null }],
+  ['interface', { interface: null }],
+  ['peers', { peers: '127.0.0.2' }],
+  ['keyFile', { keyFile: '' }],
+  ['insecure', { insecure: 'false' }],
   ['discovery.port', { discovery: { port: -1 } }],
   ['discovery.address', { discovery: { address: '127.0.0.1' } }],
 ])('an invalid %s is rejected by name: %j', async (name, invalid) => {
@@ -79,4 +86,16 @@ test.each([
     name: 'ConfigError',
     message: expect.stringContaining(name),
   });
+});
+
+test('an option that is undefined has its default', async () => {
+  const names = ['data', 'interface', 'peers', 'keyFile', 'insecure'];
+  const member = await joinCluster({
+    ...Object.fromEntries(names.map((name) => [name, undefined])),
+    cluster: 'defaults',
+    id: 'a',
+    discovery: { port: discoveryPort(0) },
+  });
+  onTestFinished(() => member.stop());
+  await expect.poll(() => member.currentNode.getSnapshot('election')?.matches('leader')).toBe(true);
 });
