@@ -48,10 +48,11 @@ const applicationValidator = schemaCheck(
 const hostValidator = schemaCheck(
   Type.Object({
     data: Type.Optional(Type.String({ minLength: 1 })),
-    interface: Type.Optional(Type.String()),
+    interface: Type.Optional(Type.String({ minLength: 1 })),
     peers: Type.Optional(Type.Array(Type.String())),
     keyFile: Type.Optional(Type.String({ minLength: 1 })),
     insecure: Type.Optional(Type.Boolean()),
+    discovery: Type.Optional(Type.Object({})),
   }),
 );
 
@@ -85,10 +86,11 @@ type Member = Pick<RunningNode, 'currentNode' | 'stop'>;
 
 const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () => {} });
 
-const toDistrict = ({ cluster, discovery }: JoinClusterOptions): District => {
+const toDistrict = ({ cluster, discovery = {} }: JoinClusterOptions): District => {
   const empty = { intersections: [], links: [], plans: [] };
   if (cluster && typeof cluster === 'object') return { ...cluster, ...empty };
-  const own = { cluster, discovery: { ...discoveryDefault, ...discovery } };
+  const given = Object.entries(discovery).filter(([, value]) => value !== undefined);
+  const own = { cluster, discovery: { ...discoveryDefault, ...Object.fromEntries(given) } };
   assertValid(own, applicationValidator);
   return { name: `${NAME_PREFIX}${cluster}`, ...empty, timing: lan(), discovery: own.discovery };
 };

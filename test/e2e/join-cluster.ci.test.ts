@@ -78,6 +78,7 @@ test.each([
   ['peers', { peers: '127.0.0.2' }],
   ['keyFile', { keyFile: '' }],
   ['insecure', { insecure: 'false' }],
+  ['discovery', { discovery: 5007 }],
   ['discovery.port', { discovery: { port: -1 } }],
   ['discovery.address', { discovery: { address: '127.0.0.1' } }],
 ])('an invalid %s is rejected by name: %j', async (name, invalid) => {
@@ -89,12 +90,12 @@ test.each([
 });
 
 test('an option that is undefined has its default', async () => {
-  const names = ['data', 'interface', 'peers', 'keyFile', 'insecure'];
+  const unset = (...names: string[]) => Object.fromEntries(names.map((name) => [name, undefined]));
   const member = await joinCluster({
-    ...Object.fromEntries(names.map((name) => [name, undefined])),
+    ...unset('data', 'interface', 'peers', 'keyFile', 'insecure'),
     cluster: 'defaults',
     id: 'a',
-    discovery: { port: discoveryPort(0) },
+    discovery: { ...unset('address', 'tcpPort'), port: discoveryPort(0) },
   });
   onTestFinished(() => member.stop());
   await expect.poll(() => member.currentNode.getSnapshot('election')?.matches('leader')).toBe(true);
