@@ -39,6 +39,12 @@ const cases: Readonly<Record<string, Case>> = {
     file: ELECTION_SETUP,
     replace: '(event.term === context.term && context.votedFor === null)',
     by: '(event.term === context.term)',
+    // The node's own assertion would stop it before the checker's rule is tested.
+    also: {
+      file: ELECTION_SETUP,
+      replace: 'assertVote(context, { term, votedFor: from });',
+      by: '',
+    },
     check: 'an election with a crash',
     found: /had persisted a vote|are both leaders/,
   },
