@@ -54,7 +54,8 @@ export const delayForClearance = (
   const delayMs = Math.max(next.fromMs, ...startsMs) - next.fromMs;
   // A green with a short intergreen is held too, although the rest of its stage starts no later.
   const heldMs = Math.max(0, ...starting.map((id) => startOf(times, id) - startOf(next.times, id)));
-  const postponedMs = (next.postponedMs ?? 0) + heldMs;
+  // The limit applies to each green and to the stage, because forecasts promise both.
+  const postponedMs = (next.postponedMs ?? 0) + Math.max(heldMs, delayMs);
   if (heldMs === 0 || postponedMs > GREEN_DELAY_MS_MAX) return null;
   const [fromMs, untilMs] = [next.fromMs + delayMs, next.untilMs + delayMs];
   const delayed = { ...next, fromMs, untilMs, times, postponedMs };

@@ -22,6 +22,7 @@ it.each<[Control, number, number, string]>([
   ['actuated', 18, 170, 'a group at its waiting limit that starts before its stage'],
   ['fixed', 18, 15, 'starts that the controller cannot always postpone'],
   ['adaptive', 5, 130, 'an exclusive walk after start-up'],
+  ['adaptive', 7, 140, 'a clearance hold of a turn that starts after its stage'],
 ])('holds under %s control (seed %i, %i s) with %s', (control, seed, lengthS) => {
   const { violations, counts } = judgeRandomRun({ seed, control, lengthS });
   expect(violations).toEqual([]);
