@@ -6,8 +6,13 @@ import { listCommands } from './commands.ts';
 import { ServicedDistrict } from './district.ts';
 
 const ROUNDS = 6;
-const SAMPLES_PER_ROUND = 5;
-const COMMANDS_PER_SAMPLE = 500;
+const COMMANDS_PER_ROUND = 2_500;
+/**
+ * The samples at the end of a round span two compactions of the log. They are close together, so
+ * that one follows a compaction, and few commands wait in the buffer of n1's live feed.
+ */
+const SAMPLES_PER_ROUND = 12;
+const COMMANDS_PER_SAMPLE = 45;
 /** After this round, the bounded histories are full. */
 const BASELINE_ROUND = 4;
 /**
@@ -18,8 +23,8 @@ const GROWTH_MB_MAX = { n1: 3, n2: 3, x1: 0.5, x2: 0.5, watch: 6 };
 
 let serial = 0;
 
-const giveCommands = async (observer: Observer): Promise<void> => {
-  for (let count = 0; count < COMMANDS_PER_SAMPLE; ) {
+const giveCommands = async (observer: Observer, total: number): Promise<void> => {
+  for (let count = 0; count < total; ) {
     const commands = listCommands(serial++);
     const results = await Promise.allSettled(commands.map((one) => observer.commit(one)));
     count += results.filter(({ status }) => status === 'fulfilled').length;
@@ -51,8 +56,9 @@ const maintain = async (district: ServicedDistrict, round: number): Promise<void
 const sampleHeapsMB = (district: ServicedDistrict) =>
   district.operate(async (observer) => {
     const lowest: Record<string, number> = {};
+    await giveCommands(observer, COMMANDS_PER_ROUND - SAMPLES_PER_ROUND * COMMANDS_PER_SAMPLE);
     for (let sample = 0; sample < SAMPLES_PER_ROUND; sample += 1) {
-      await giveCommands(observer);
+      await giveCommands(observer, COMMANDS_PER_SAMPLE);
       const measure = async (name: string) => {
         const heapMB = (await district.measureHeapBytes(name)) / 1e6;
         lowest[name] = Math.min(heapMB, lowest[name] ?? heapMB);
@@ -78,6 +84,7 @@ test('after 15,000 commands with elections, merges and key changes, every heap i
     await maintain(district, round);
     heapsMB.push(await sampleHeapsMB(district));
   }
+  console.table(heapsMB);
   for (const [name, limitMB] of Object.entries(GROWTH_MB_MAX)) {
     const series = heapsMB.map((heaps) => heaps[name] ?? Number.NaN);
     const growthMB = (series.at(-1) ?? Number.NaN) - (series[BASELINE_ROUND - 1] ?? Number.NaN);
