@@ -9,6 +9,8 @@ export interface RawLight {
   readonly sameEdge: Map<number, Set<number>>;
   /** `response[a]` are the links that link `a` must yield to. */
   readonly response: Map<number, Set<number>>;
+  /** `rightTurns[a]` are the right turns into the same edge as the left turn `a`. */
+  readonly rightTurns: Map<number, Set<number>>;
 }
 
 const attribute = (tag: string, name: string): string =>
@@ -26,7 +28,13 @@ export const rawLights = (xml: string): Map<string, RawLight> => {
   const lights = new Map<string, RawLight>();
   for (const [, head = '', body = ''] of xml.matchAll(/(<tlLogic\s[^>]*>)([\s\S]*?)<\/tlLogic>/g)) {
     const states = tags(body, 'phase').map((tag) => attribute(tag, 'state'));
-    const light = { states, foes: new Map(), sameEdge: new Map(), response: new Map() };
+    const light = {
+      states,
+      foes: new Map(),
+      sameEdge: new Map(),
+      response: new Map(),
+      rightTurns: new Map(),
+    };
     lights.set(attribute(head, 'id'), light);
   }
   const connections = tags(xml, 'connection').filter(
@@ -53,6 +61,9 @@ export const rawLights = (xml: string): Map<string, RawLight> => {
         const isSame = attribute(a, 'from') === attribute(b, 'from');
         if (foes.at(-1 - k) === '1') add(isSame ? light.sameEdge : light.foes, from, to);
         if (response.at(-1 - k) === '1') add(light.response, from, to);
+        const turns = `${attribute(a, 'dir')}${attribute(b, 'dir')}`.toLowerCase();
+        if (turns === 'lr' && attribute(a, 'to') === attribute(b, 'to'))
+          add(light.rightTurns, from, to);
       });
     });
   }
@@ -73,3 +84,20 @@ export const filteredPairs = ({ states, foes }: RawLight): [permissive: number, 
   }
   return [...found.values()];
 };
+
+/**
+ * Returns each permissive left turn with the oncoming right turn that it waits for. A right turn that
+ * also runs beside the protected left turn does not meet it.
+ */
+export const listOncomingTurns = ({
+  states,
+  rightTurns,
+}: RawLight): [left: number, right: number][] =>
+  [...rightTurns].flatMap(([left, rights]) =>
+    [...rights].flatMap((right): [number, number][] => {
+      const shown = states
+        .filter((state) => /g/i.test(state.charAt(right)))
+        .map((state) => state[left]);
+      return shown.includes('g') && !shown.includes('G') ? [[left, right]] : [];
+    }),
+  );

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { filteredPairs, rawLights } from './raw-network.ts';
+import { filteredPairs, listOncomingTurns, rawLights } from './raw-network.ts';
 import {
   hasScenarios,
   importText,
@@ -89,13 +89,15 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
     }
   });
 
-  test('lists every pair of foes as a conflict, and no other pair', async () => {
+  test('lists every pair of foes or oncoming turns as a conflict, and no other pair', async () => {
     const { district, lights } = await loadScenario(name);
     for (const intersection of district.intersections) {
       const groups = groupsByLink(intersection);
       const pair = (a: string | undefined, b: string | undefined) => [a, b].sort().join(' ');
-      const expected = [...(lights.get(intersection.id)?.foes ?? [])].flatMap(([a, others]) =>
-        [...others].map((b) => pair(groups.get(a), groups.get(b))),
+      const raw = lights.get(intersection.id) ?? expect.unreachable();
+      const foes = [...raw.foes].flatMap(([a, others]) => [...others].map((b) => [a, b] as const));
+      const expected = [...foes, ...listOncomingTurns(raw)].map(([a, b]) =>
+        pair(groups.get(a), groups.get(b)),
       );
       const found = intersection.conflicts.map(([a, b]) => pair(a, b));
       expect(found.sort()).toEqual([...new Set(expected)].sort());
