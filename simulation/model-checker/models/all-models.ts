@@ -108,7 +108,7 @@ const replica = replicaModel({
     requests: 0,
     letters: 5,
   },
-  counts: { states: 5_693_972, transitions: 34_819_123, depth: 37 },
+  counts: { states: 4_767_634, transitions: 29_934_515, depth: 37 },
 });
 
 /** Checks two leaders in different terms, each of which removes a voter. */

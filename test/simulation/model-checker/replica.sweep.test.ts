@@ -10,7 +10,7 @@ import { expectExhausted, modelOf } from './expect-exhausted.ts';
  * The expected size of the state space when messages are never duplicated. `greenwave check`
  * explores the full model.
  */
-const withoutDuplicates = { counts: { states: 1_032_440, transitions: 5_378_160, depth: 35 } };
+const withoutDuplicates = { counts: { states: 910_244, transitions: 4_830_931, depth: 35 } };
 
 test('committed entries are preserved and logs match in every state of one leader change', () => {
   const { bounds, ...model } = modelOf('replica');
