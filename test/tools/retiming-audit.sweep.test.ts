@@ -24,13 +24,10 @@ test.runIf(existsSync(tempe))(
     expect(retimed).toBeGreaterThan(10);
     expect(problems).toEqual([]);
     const { district } = importUtdf(text, { name: 'tempe', only: input.ids });
-    const late = readFiledControllers(text)
-      .filter(({ id }) => input.ids.includes(id))
-      .filter((controller) => judgeController(district, controller, 'fixed').excessive.length > 0);
-    // Signal 83 has only 6.8 s a cycle above its minimum greens, so it reaches its offset slowly.
-    expect(late.map(({ id }) => id)).toEqual(['83']);
-    const deviations = late.flatMap(
-      (one) => judgeController(district, one, 'fixed', Math.ceil(one.cycleS / 6.8)).excessive,
+    const controllers = readFiledControllers(text).filter(({ id }) => input.ids.includes(id));
+    expect(controllers.length).toBeGreaterThan(10);
+    const deviations = controllers.flatMap(
+      (one) => judgeController(district, one, 'fixed').excessive,
     );
     expect(deviations).toEqual([]);
   },

@@ -34,14 +34,13 @@ export const compareTiming = (
   district: DistrictFile,
   filed: FiledController,
   mode: Mode,
-  warmUpCycles = WARM_UP_CYCLES,
 ): Deviation[] => {
   const intersection = district.intersections.find(({ id }) => id === filed.id);
   if (!intersection) return [{ subject: 'import', errorS: Number.POSITIVE_INFINITY }];
-  const { changes, violations } = run(district, { filed, intersection }, { mode, warmUpCycles });
+  const { changes, violations } = run(district, { filed, intersection }, mode);
   const signals = listSignals(filed, intersection).map((signal) => ({
     ...signal,
-    shown: findShownGreens(changes, signal, warmUpCycles * filed.cycleS),
+    shown: findShownGreens(changes, signal, filed.cycleS),
   }));
   return [
     ...violations.map((subject) => ({ subject, errorS: Number.POSITIVE_INFINITY })),
@@ -61,11 +60,11 @@ export const listPhasesWithoutVehicles = ({ phases, movements }: FiledController
 const run = (
   district: DistrictFile,
   { filed, intersection }: { filed: FiledController; intersection: NumberedIntersection },
-  { mode, warmUpCycles }: { mode: Mode; warmUpCycles: number },
+  mode: Mode,
 ) => {
   const control = mode === 'fixed' ? 'fixed' : 'coordinated';
   const bench = startBench(district, filed.id, control);
-  const endS = (warmUpCycles + COMPARED_CYCLES + 1) * filed.cycleS;
+  const endS = (WARM_UP_CYCLES + COMPARED_CYCLES + 1) * filed.cycleS;
   for (let atS = 1; mode === 'coordinated, constant queues' && atS < endS; atS += 1) {
     bench.clock.run(atS * 1000);
     bench.send({ type: 'sensors.read', ...reportQueues(intersection, bench.driver.lamps()) });
@@ -123,11 +122,11 @@ const listSignals = (filed: FiledController, intersection: NumberedIntersection)
 const findShownGreens = (
   changes: readonly LampChange[],
   { group = '', isProtected }: Signal,
-  warmUpS: number,
+  cycleS: number,
 ): Span[] =>
   findSpans(changes, ({ lamps }) =>
     isProtected ? lamps[group] === 'green' : lamps[group]?.startsWith('green') === true,
-  ).filter(({ fromS }) => fromS >= warmUpS);
+  ).filter(({ fromS }) => fromS >= WARM_UP_CYCLES * cycleS);
 
 const wrap = (seconds: number, cycleS: number): number => ((seconds % cycleS) + cycleS) % cycleS;
 

@@ -22,9 +22,8 @@ export const judgeController = (
   district: DistrictFile,
   filed: FiledController,
   mode: Mode,
-  warmUpCycles?: number,
 ): Verdict => {
-  const deviations = compareTiming(district, filed, mode, warmUpCycles);
+  const deviations = compareTiming(district, filed, mode);
   const excessive = deviations.filter(({ errorS }) => !(errorS <= TOLERANCE_S));
   const reason = excessive.length > 0 && mode !== 'fixed' ? explain(filed) : undefined;
   return { id: filed.id, deviations, excessive, reason };
