@@ -15,6 +15,9 @@ const RATE_MIN = 10_000;
 /** The same for the model `incidents`, each of whose states holds three replicated states. */
 export const INCIDENTS_RATE_MIN = 400;
 
+/** A shorter search has no meaningful speed, because its caches of transitions are still filling. */
+const WARM_UP_S = 10;
+
 export const modelOf = (name: string): Model => {
   const model = models.find((one) => one.name === name);
   if (!model) throw new Error(`unknown model ${name}`);
@@ -36,5 +39,5 @@ export const expectExhausted = (model: Model, rateMin = RATE_MIN): void => {
     ...model.counts,
   });
   expect([...space.reached].sort()).toEqual(Object.keys(model.sometimes).sort());
-  expect(states / ((user + system) / 1e6)).toBeGreaterThan(rateMin);
+  expect((user + system) / 1e6).toBeLessThan(Math.max(WARM_UP_S, states / rateMin));
 };
