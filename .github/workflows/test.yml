@@ -66,7 +66,7 @@ jobs:
     container:
       image: node:20-bookworm
       options: --privileged --init
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
         with:
