@@ -66,7 +66,7 @@ test('a member becomes leader after all the others have stopped at once, and the
   expect(all.flatMap(({ errors }) => errors)).toEqual([]);
 });
 
-test.each([
+test.each<[string, object]>([
   ['cluster', { cluster: '' }],
   ['cluster', { cluster: 'x'.repeat(53) }],
   ['cluster', { cluster: undefined }],
