@@ -48,9 +48,9 @@ const applicationValidator = schemaCheck(
 const hostValidator = schemaCheck(
   Type.Object({
     data: Type.Optional(Type.String({ minLength: 1 })),
-    interface: Type.Optional(Type.String({ minLength: 1 })),
+    interface: Type.Optional(Type.String()),
     peers: Type.Optional(Type.Array(Type.String())),
-    keyFile: Type.Optional(Type.String({ minLength: 1 })),
+    keyFile: Type.Optional(Type.String()),
     insecure: Type.Optional(Type.Boolean()),
     discovery: Type.Optional(Type.Object({})),
   }),

@@ -76,7 +76,7 @@ test.each<[string, object]>([
   ['data', { data: null }],
   ['interface', { interface: null }],
   ['peers', { peers: '127.0.0.2' }],
-  ['keyFile', { keyFile: '' }],
+  ['keyFile', { keyFile: null }],
   ['insecure', { insecure: 'false' }],
   ['discovery', { discovery: 5007 }],
   ['discovery.port', { discovery: { port: -1 } }],
@@ -99,4 +99,9 @@ test('an option that is undefined has its default', async () => {
   });
   onTestFinished(() => member.stop());
   await expect.poll(() => member.currentNode.getSnapshot('election')?.matches('leader')).toBe(true);
+});
+
+test.each(['interface', 'keyFile'])('an empty %s is an OperatorError', async (name) => {
+  const joined = joinCluster({ cluster: 'workers', id: 'a', [name]: '' });
+  await expect(joined).rejects.toMatchObject({ name: 'OperatorError' });
 });
