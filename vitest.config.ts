@@ -24,6 +24,7 @@ const computing = {
   // These tests have no side effects and need no isolation. Reloading the same modules for each
   // file would take half of the total time.
   isolate: false,
+  setupFiles: [],
   // Simulations allocate many short-lived objects and leave no core free for parallel garbage
   // collection. Inlining is limited because in short tests it costs more time than it saves.
   execArgv: [
@@ -81,6 +82,7 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
     // Resolves the `greenwave` import in examples/project without installing the package.
     resolve: { alias: { greenwave: fileURLToPath(new URL('index.ts', import.meta.url)) } },
     test: {
+      setupFiles: 'test/process-cleanup.ts',
       ...options,
       ...(tier === 'ci' && ciOptions),
       name: `${tier}:${need}`,

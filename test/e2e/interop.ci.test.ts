@@ -31,7 +31,7 @@ beforeEach(() => {
 });
 afterEach(() => {
   child?.kill('SIGKILL');
-  sandbox.clear();
+  return sandbox.clear();
 });
 
 test('a Python node joins, votes, acknowledges log entries, and leaves', async () => {
