@@ -158,6 +158,8 @@ export interface Green {
   readonly endedBy?: 'gapOut' | 'maxOut';
   /** Id of the call that this green serves. */
   readonly call?: string;
+  /** When operators were last notified that this green serves `call`, if not at its start. */
+  readonly reportedMs?: number;
   /**
    * Set only on a stage that runs out of sequence. Holds the id of the configured stage whose
    * position in the cycle it takes.

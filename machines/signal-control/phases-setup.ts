@@ -477,11 +477,17 @@ export const phasesSetup = setup({
       };
       enqueue.emit(createShowRequest(context, { green: adjusted, at: event.at }, sequence));
     }),
-    /** Notifies subscribers that the stage that is already green serves a new call. */
+    /**
+     * Notifies subscribers that the stage that is already green serves a new call. A repeated call
+     * keeps its id, so it is recognised by its start.
+     */
     reportHeld: enqueueActions(({ context, event, enqueue }) => {
       const { current, preemption: call } = context;
-      if (!current || !call || current.call === call.id) return;
-      const status = { moment: 'lit' as const, ...greenFields({ ...current, call: call.id }) };
+      if (!current || !call || !canServe(current, call)) return;
+      if (current.call === call.id && call.fromMs <= (current.reportedMs ?? current.fromMs)) return;
+      const reported = { ...current, call: call.id, reportedMs: event.at };
+      enqueue.assign({ current: reported });
+      const status = { moment: 'lit' as const, ...greenFields(reported) };
       for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
     }),
     /** Extends or shortens the current green once for a transit call. */

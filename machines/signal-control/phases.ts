@@ -474,6 +474,11 @@ export const phasesMachine = phasesSetup.createMachine({
                 guard: 'isDecisionTimer',
                 target: 'decided',
               },
+              {
+                description: 'Selects the calls, and reports a new one that this green serves.',
+                guard: 'isCallTimer',
+                actions: ['selectCalls', 'reportHeld'],
+              },
             ],
           },
         },

@@ -2018,9 +2018,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
-      untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason
-      = preemption; conditions.call = preemption; conditions.isCallServed = true
+    current.call = fire; current.reportedMs = 5800; preemption = {id: fire, kind: district, group:
+      p, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6', `
@@ -2404,9 +2405,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
-      untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason
-      = preemption; conditions.call = preemption; conditions.isCallServed = true
+    current.call = fire; current.reportedMs = 5800; preemption = {id: fire, kind: district, group:
+      p, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5 (2)', `
@@ -2446,10 +2448,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
       r: [{lamp: red, untilMs: 27800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 18800}
-    current.untilMs = 19800; current.call = fire; next = null; preemption = {id: fire, kind:
-      district, group: p, rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null};
-      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    current.untilMs = 19800; current.call = fire; current.reportedMs = 16800; next = null;
+      preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 16800, untilMs: 46800,
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100', `
@@ -2514,9 +2516,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: lit, mode: preempted, reason: preemption, stage: P, call: fire}}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.call = fire; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800,
-      untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason
-      = preemption; conditions.call = preemption; conditions.isCallServed = true
+    current.call = fire; current.reportedMs = 5800; preemption = {id: fire, kind: district, group:
+      p, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x dark; wait', `
@@ -2624,6 +2627,17 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
       untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: fire}; preemption.group = q;
       mode.report.mode = free; conditions.isCallServed = false
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7', `
+  in green.held
+  wait → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    preemption = null; mode.report.mode = free; mode.report.reason = noSensors; conditions.call =
+      none; conditions.isCallServed = false
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5', `
@@ -2852,10 +2866,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
       r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
     says clock.wake {id: phases:decide, atMs: 12900}
-    current.untilMs = 13900; current.call = local:p; next = null; preemption = {id: local:p, kind:
-      local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null};
-      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    current.untilMs = 13900; current.call = local:p; current.reportedMs = 10900; next = null;
+      preemption = {id: local:p, kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null,
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; phases.ask', `
@@ -3059,6 +3073,11 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
+`);
+
+given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; lamps.input, group p', `
+  in green.held
+  wait → stays
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; phases.ask', `
