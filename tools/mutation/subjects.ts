@@ -45,6 +45,7 @@ const HAND_WRITTEN_TESTS = {
       'push-button',
       'ordered-control',
       'preemption',
+      'preemption-reports',
       'phases-calls',
       'phases-sensing.ci',
       'phases-in-step.ci',

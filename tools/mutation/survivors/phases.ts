@@ -42,6 +42,9 @@ export const phases = {
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
       ['ordered clock.due: guard removed (2)'],
+    'No test case repeats a preemption call while its green is held.': [
+      'green held clock.due: action reportHeld removed',
+    ],
     'No test case detects a vehicle of a group that is served only on call.': [
       'storeEstimate: ...addCalls(context, detected, event.at) is not assigned',
     ],
@@ -85,7 +88,6 @@ export const phases = {
         'startUp waiting clock.due: guard removed',
         'allRed clock.due: guard removed',
         'green switching clock.due: guard removed',
-        'green held clock.due: guard removed',
       ],
     'No test case has a preemption arrive between the decision to change stage and the start of amber.':
       [
