@@ -3180,3 +3180,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       11100, sinceMs: 5800}, {lamp: green, fromMs: 16100, untilMs: null, sinceMs: 16100}];
       next.times.q = []; next.endedBy = null; next.call = fire
 `);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
+  in green.held
+  wait → stays
+    says clock.wake {id: phases:call, atMs: 36800}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: lit, mode: preempted, reason: preemption, stage: P, call: fire}}
+    current.reportedMs = 6800; preemption.fromMs = 6800; preemption.untilMs = 36800
+`);

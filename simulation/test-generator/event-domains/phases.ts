@@ -192,4 +192,16 @@ export const phases: EventDomain = {
     [...firstGreen, receive(ordersChanged({ order: 'dark' })), wait],
     [...firstGreen, receive(ordersChanged({ order: 'stage', of: 'Q' })), wait],
   ],
+  cases: [
+    // A preemption call is repeated while its green is held.
+    [
+      ...firstGreen,
+      statusRequested,
+      receive(preempt('p')),
+      wait,
+      stall(1_000),
+      receive(preempt('p')),
+      wait,
+    ],
+  ],
 };

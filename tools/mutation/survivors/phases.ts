@@ -42,9 +42,6 @@ export const phases = {
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
       ['ordered clock.due: guard removed (2)'],
-    'No test case repeats a preemption call while its green is held.': [
-      'green held clock.due: action reportHeld removed',
-    ],
     'No test case detects a vehicle of a group that is served only on call.': [
       'storeEstimate: ...addCalls(context, detected, event.at) is not assigned',
     ],
