@@ -3,7 +3,7 @@
 import type { Context as Coordination } from '../../machines/coordination/coordination.ts';
 import type { Context as Leaseholder } from '../../machines/shared-intersection/holder.ts';
 import { controllerStateOf, type Context as Phases } from '../../machines/signal-control/phases.ts';
-import { findPlan } from '../../machines/signal-control/splits.ts';
+import { findPlan } from '../../machines/signal-control/stages/splits.ts';
 import {
   forecastGrantedChanges,
   forecastGrantedStates,

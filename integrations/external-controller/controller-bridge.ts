@@ -2,7 +2,7 @@
  * Connects an external controller to simulated nodes. After each step, it asks the controller for
  * its stages and adds them to the sensor frames. A node that gets no request runs its own planner,
  * so falling back needs no action here. Answers are validated only to explain and count failures:
- * the nodes enforce the timing rules themselves (`machines/signal-control/stage-request.ts`).
+ * the nodes enforce the timing rules themselves (`machines/signal-control/adaptive/stage-request.ts`).
  */
 import { inspect } from 'node:util';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';

@@ -15,7 +15,7 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
 import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
-import { listTimings, type SignalTiming } from '../signal-control/filed-timing.ts';
+import { listTimings, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
 import {
   computeGreenShare,
   computeOverflowDelayS,

@@ -15,7 +15,7 @@ import {
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
-import { findTimetable, type SignalTiming } from '../signal-control/filed-timing.ts';
+import { findTimetable, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
 import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 

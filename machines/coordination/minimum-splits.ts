@@ -10,7 +10,7 @@
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { listGreenWindows } from '../../protocol/district/plan-windows.ts';
-import { plannedChangeOf } from '../signal-control/splits.ts';
+import { plannedChangeOf } from '../signal-control/stages/splits.ts';
 import type { TargetSplit } from './cycle-and-splits.ts';
 
 /** Shortest split of a computed plan. */

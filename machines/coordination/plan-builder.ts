@@ -20,7 +20,7 @@ import { findStageTraps, opposingPairsOf } from '../../protocol/district/signal-
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { ALL_RED } from '../intersection-model/transition.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
-import { PLAN_CYCLE_S } from '../signal-control/filed-timing.ts';
+import { PLAN_CYCLE_S } from '../signal-control/plans/filed-timing.ts';
 import { type Corridor, findCorridors } from './corridors.ts';
 import {
   CYCLE_MAX_S,

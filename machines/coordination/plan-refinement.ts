@@ -24,7 +24,7 @@ import {
   keepsFiledActuation,
   type SignalTiming,
   wrapOffsetS,
-} from '../signal-control/filed-timing.ts';
+} from '../signal-control/plans/filed-timing.ts';
 import { findObstacle } from './adjustable.ts';
 import {
   countVehicles,

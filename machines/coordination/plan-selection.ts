@@ -4,7 +4,7 @@
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
  * times, the leader starts with the configured plan that has no schedule, or else with the existing
- * programs (`signal-control/filed-timing.ts`). Other intersections get a computed timing. It
+ * programs (`signal-control/plans/filed-timing.ts`). Other intersections get a computed timing. It
  * switches to another plan once measured flows promise clearly less delay. A district with existing
  * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
  *
@@ -43,8 +43,8 @@ import {
   filedTimingOf,
   keepsFiledActuation,
   listTimings,
-} from '../signal-control/filed-timing.ts';
-import { followsPlan } from '../signal-control/splits.ts';
+} from '../signal-control/plans/filed-timing.ts';
+import { followsPlan } from '../signal-control/stages/splits.ts';
 import { findObstacle } from './adjustable.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import {

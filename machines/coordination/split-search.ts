@@ -8,8 +8,8 @@
 import { sumOf } from '../../protocol/arithmetic.ts';
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { filedTimingOf, type SignalTiming } from '../signal-control/filed-timing.ts';
-import { computeSplitCutsS } from '../signal-control/stretched-program.ts';
+import { filedTimingOf, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { computeSplitCutsS } from '../signal-control/plans/stretched-program.ts';
 import { asRetimed, isStretchable } from './adjustable.ts';
 import type { TargetSplit } from './cycle-and-splits.ts';
 import type { Site } from './delay-estimate.ts';

@@ -23,8 +23,12 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import { findExpiredCalls } from '../intersection-model/active-calls.ts';
 import { findNewPlan, type LogPosition } from '../replicated-state/log-replay.ts';
-import { fallbackCycleOf } from '../signal-control/fallback-cycle.ts';
-import { applyCallEvent, type Call, type CallEvent } from '../signal-control/preemption-calls.ts';
+import { fallbackCycleOf } from '../signal-control/fallback/fallback-cycle.ts';
+import {
+  applyCallEvent,
+  type Call,
+  type CallEvent,
+} from '../signal-control/stages/preemption-calls.ts';
 
 const TAKEOVER_RETRY_MS = 2_000;
 /** Smaller corrections of cluster time are not passed on to the driver. */

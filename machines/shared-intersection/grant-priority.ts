@@ -26,8 +26,13 @@ import {
   isEmptyInterval,
   newestTimescaleOf,
 } from '../replicated-state/right-of-way.ts';
-import { type ControllerState, cycleSlack, findPlan, splitsOf } from '../signal-control/splits.ts';
-import { halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/transit-priority.ts';
+import { halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/plans/transit-priority.ts';
+import {
+  type ControllerState,
+  cycleSlack,
+  findPlan,
+  splitsOf,
+} from '../signal-control/stages/splits.ts';
 import {
   COMMIT_ALLOWANCE_MS,
   chooseUniqueDelayMs,

@@ -32,8 +32,8 @@ import {
   newestTimescaleOf,
   rightOf,
 } from '../replicated-state/right-of-way.ts';
-import { type ControllerState, findPlan } from '../signal-control/splits.ts';
-import { withoutUncalled } from '../signal-control/stage-change.ts';
+import { type ControllerState, findPlan } from '../signal-control/stages/splits.ts';
+import { withoutUncalled } from '../signal-control/stages/stage-change.ts';
 import {
   COMMIT_ALLOWANCE_MS,
   findLatestLease,

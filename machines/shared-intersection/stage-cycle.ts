@@ -20,7 +20,7 @@ import {
   type Split,
   splitsOf,
   synchronisedLengthMs,
-} from '../signal-control/splits.ts';
+} from '../signal-control/stages/splits.ts';
 
 /** Green time of a stage that has neither a split nor a time from a fixed-time program. */
 const DEFAULT_GREEN_MS = 20_000;

@@ -14,7 +14,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import { newestTimescaleOf, rightOf } from '../replicated-state/right-of-way.ts';
-import { limitMsOf } from '../signal-control/waiting-limit.ts';
+import { limitMsOf } from '../signal-control/stages/waiting-limit.ts';
 import { findLatestLease, LATE_MS, type ScheduleView, tailMs } from './grant.ts';
 import { type Cycle, type CycleStep, computeChangeMs } from './stage-cycle.ts';
 

@@ -2,14 +2,14 @@
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { findEstimateDefect } from './estimate-quality.ts';
-import { keepsFiledActuation, plannedProgramOf } from './filed-timing.ts';
-import { type ForecastCheck, isInFallback } from './forecast-check.ts';
-import { ownProgramOf } from './own-program.ts';
-import { activePreemption } from './preemption-calls.ts';
-import { canServe } from './preemption-stage.ts';
-import { type ControllerState, findPlan } from './splits.ts';
-import { findRequestedStage } from './stage-request.ts';
+import { findEstimateDefect } from './adaptive/estimate-quality.ts';
+import { type ForecastCheck, isInFallback } from './adaptive/forecast-check.ts';
+import { findRequestedStage } from './adaptive/stage-request.ts';
+import { keepsFiledActuation, plannedProgramOf } from './plans/filed-timing.ts';
+import { ownProgramOf } from './plans/own-program.ts';
+import { activePreemption } from './stages/preemption-calls.ts';
+import { canServe } from './stages/preemption-stage.ts';
+import { type ControllerState, findPlan } from './stages/splits.ts';
 
 export type Conditions = Omit<FactOf<'phases.assessed'>, 'type' | 'at'>;
 

@@ -10,13 +10,13 @@ import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
-import { plannedProgramOf } from './filed-timing.ts';
-import type { ForecastCheck } from './forecast-check.ts';
+import type { ForecastCheck } from './adaptive/forecast-check.ts';
 import type { ModeDecision } from './mode.ts';
 import type { Conditions } from './mode-conditions.ts';
-import { ownProgramOf } from './own-program.ts';
-import type { Call, CallEvent } from './preemption-calls.ts';
-import { type ControllerState, followsPlan, planFromProgram } from './splits.ts';
+import { plannedProgramOf } from './plans/filed-timing.ts';
+import { ownProgramOf } from './plans/own-program.ts';
+import type { Call, CallEvent } from './stages/preemption-calls.ts';
+import { type ControllerState, followsPlan, planFromProgram } from './stages/splits.ts';
 import type { Subscriber } from './status-subscribers.ts';
 
 export interface PhasesInput {

@@ -18,10 +18,9 @@ import {
   withLateStart,
 } from '../intersection-model/stage-sequence.ts';
 import { findNewPlan } from '../replicated-state/log-replay.ts';
-import { delayForClearance } from './clearance-hold.ts';
-import { planBridge } from './fallback-bridge.ts';
-import { checkForecast, isInFallback } from './forecast-check.ts';
-import { ownProgramOf } from './own-program.ts';
+import { checkForecast, isInFallback } from './adaptive/forecast-check.ts';
+import { adaptGreen, advanceChange, isSensorDriven } from './adaptive/sensor-control.ts';
+import { planBridge } from './fallback/fallback-bridge.ts';
 import {
   type Context,
   confirmedGreen,
@@ -34,6 +33,15 @@ import {
 import { assignWithMode, withMode } from './phases-mode.ts';
 import { assessSchedule, computeFirstGreenMs } from './phases-start.ts';
 import { buildStatusMessages, currentFields, greenFields } from './phases-status.ts';
+import { ownProgramOf } from './plans/own-program.ts';
+import {
+  applyPriority,
+  decideNext,
+  firstGreen,
+  firstGreenAfterFlash,
+} from './plans/stage-choice.ts';
+import { findAdaptiveExtension } from './plans/transit-priority.ts';
+import { delayForClearance } from './stages/clearance-hold.ts';
 import {
   activePreemption,
   activePriority,
@@ -42,14 +50,11 @@ import {
   type CallEvent,
   markServed,
   serveTransitCalls,
-} from './preemption-calls.ts';
-import { canServe, redirectChange } from './preemption-stage.ts';
-import { adaptGreen, advanceChange, isSensorDriven } from './sensor-control.ts';
-import { findMainStreet, plannedMinGreenMs, TIMER_MARGIN_MS } from './splits.ts';
-import { COMMAND_LEAD_MS } from './stage-change.ts';
-import { applyPriority, decideNext, firstGreen, firstGreenAfterFlash } from './stage-choice.ts';
+} from './stages/preemption-calls.ts';
+import { canServe, redirectChange } from './stages/preemption-stage.ts';
+import { findMainStreet, plannedMinGreenMs, TIMER_MARGIN_MS } from './stages/splits.ts';
+import { COMMAND_LEAD_MS } from './stages/stage-change.ts';
 import { acknowledgementOf, createSubscriber, withSubscriber } from './status-subscribers.ts';
-import { findAdaptiveExtension } from './transit-priority.ts';
 
 /**
  * Length of each extension of a green that is held for a preemption, in multiples of

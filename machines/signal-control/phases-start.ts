@@ -7,9 +7,9 @@ import {
   computeStartUpRedMs,
   computeTakeoverRedMs,
 } from '../intersection-model/start-up.ts';
+import { findRunningGreen, parseGreenTimes, RESUMPTION_LEAD_MS } from './fallback/resumption.ts';
 import { type Context, controllerStateOf, type Resumption } from './phases-context.ts';
-import { findRunningGreen, parseGreenTimes, RESUMPTION_LEAD_MS } from './resumption.ts';
-import { TIMER_MARGIN_MS } from './splits.ts';
+import { TIMER_MARGIN_MS } from './stages/splits.ts';
 
 /** True if the node has seen the greens of a fallback cycle end, so that no amber remains to run. */
 const hasSeenAmbersEnd = ({

@@ -48,7 +48,7 @@
  */
 
 import { assign } from 'xstate';
-import { initialForecastCheck } from './forecast-check.ts';
+import { initialForecastCheck } from './adaptive/forecast-check.ts';
 import { INITIAL_MODE } from './phases-mode.ts';
 import { phasesSetup } from './phases-setup.ts';
 

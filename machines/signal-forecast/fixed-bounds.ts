@@ -5,9 +5,9 @@
  */
 import { lampIn } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
-import { splitsOf } from '../signal-control/splits.ts';
-import { cyclePositionOf, withoutUncalled } from '../signal-control/stage-change.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
+import { splitsOf } from '../signal-control/stages/splits.ts';
+import { cyclePositionOf, withoutUncalled } from '../signal-control/stages/stage-change.ts';
 import type { ForecastInput } from './forecast-types.ts';
 import type { LampStep } from './lamp-steps.ts';
 import { computeLongestTurnMs, type LatestStarts } from './latest-starts.ts';

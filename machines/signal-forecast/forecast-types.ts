@@ -2,7 +2,7 @@
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
-import type { ControllerState } from '../signal-control/splits.ts';
+import type { ControllerState } from '../signal-control/stages/splits.ts';
 
 /** The controller state of an intersection, together with the state of its lamps. */
 export interface ForecastInput extends ControllerState {

@@ -5,8 +5,8 @@
  */
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
-import { computeLatenessMs, findDeadlines } from '../signal-control/waiting-limit.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
+import { computeLatenessMs, findDeadlines } from '../signal-control/stages/waiting-limit.ts';
 import type { ForecastInput } from './forecast-types.ts';
 
 /** The controller acts on a deadline only at a sensor update, which may be late. */

@@ -6,9 +6,9 @@
  * and latest times over all simulations.
  */
 import type { Intersection } from '../../protocol/district/district.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
-import { activePreemption, type Call } from '../signal-control/preemption-calls.ts';
-import { splitsOf } from '../signal-control/splits.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
+import { activePreemption, type Call } from '../signal-control/stages/preemption-calls.ts';
+import { splitsOf } from '../signal-control/stages/splits.ts';
 import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
 import { type Assumptions, rollOutPlan } from './planned-rollout.ts';

@@ -12,11 +12,15 @@ import {
 } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { stepBounds } from '../signal-control/own-program.ts';
-import { activePreemption, activePriority, type Call } from '../signal-control/preemption-calls.ts';
-import { canServe } from '../signal-control/preemption-stage.ts';
-import { type GreenBounds, splitBounds, splitsOf } from '../signal-control/splits.ts';
-import { applyPriority, decideNext } from '../signal-control/stage-choice.ts';
+import { stepBounds } from '../signal-control/plans/own-program.ts';
+import { applyPriority, decideNext } from '../signal-control/plans/stage-choice.ts';
+import {
+  activePreemption,
+  activePriority,
+  type Call,
+} from '../signal-control/stages/preemption-calls.ts';
+import { canServe } from '../signal-control/stages/preemption-stage.ts';
+import { type GreenBounds, splitBounds, splitsOf } from '../signal-control/stages/splits.ts';
 import type { ForecastInput } from './forecast-types.ts';
 
 /**

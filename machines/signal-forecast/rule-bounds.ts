@@ -9,12 +9,12 @@ import { restsInWalk } from '../../protocol/district/signal-rules.ts';
 import { lampIn, openGreenOf } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
-import { activePreemption } from '../signal-control/preemption-calls.ts';
-import { isSensorDriven } from '../signal-control/sensor-control.ts';
-import { TIMER_MARGIN_MS } from '../signal-control/splits.ts';
-import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
-import { findDeadlines } from '../signal-control/waiting-limit.ts';
+import { isSensorDriven } from '../signal-control/adaptive/sensor-control.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
+import { activePreemption } from '../signal-control/stages/preemption-calls.ts';
+import { TIMER_MARGIN_MS } from '../signal-control/stages/splits.ts';
+import { COMMAND_LEAD_MS } from '../signal-control/stages/stage-change.ts';
+import { findDeadlines } from '../signal-control/stages/waiting-limit.ts';
 import {
   blockingGroupsOf,
   computeEarliestEndMs,

@@ -6,9 +6,9 @@
 import type { Group } from '../../protocol/district/district.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
-import { GREEN_DELAY_MS_MAX } from '../signal-control/clearance-hold.ts';
-import { activePreemption } from '../signal-control/preemption-calls.ts';
-import { COMMAND_LEAD_MS } from '../signal-control/stage-change.ts';
+import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
+import { activePreemption } from '../signal-control/stages/preemption-calls.ts';
+import { COMMAND_LEAD_MS } from '../signal-control/stages/stage-change.ts';
 import {
   blockingGroupsOf,
   computeEarliestEndMs,

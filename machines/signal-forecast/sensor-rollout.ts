@@ -9,9 +9,13 @@
  */
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { endWalksAtMinimum } from '../intersection-model/walks.ts';
-import { planAhead } from '../signal-control/adaptive-planner.ts';
-import { findMainStreet } from '../signal-control/splits.ts';
-import { COMMAND_LEAD_MS, changeStage, type StartedGreen } from '../signal-control/stage-change.ts';
+import { planAhead } from '../signal-control/planner/adaptive-planner.ts';
+import { findMainStreet } from '../signal-control/stages/splits.ts';
+import {
+  COMMAND_LEAD_MS,
+  changeStage,
+  type StartedGreen,
+} from '../signal-control/stages/stage-change.ts';
 import type { ForecastInput } from './forecast-types.ts';
 
 /** Returns the greens that follow `last` in the adaptive planner's best plan. */

@@ -9,9 +9,9 @@
  */
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
-import { findCycle } from '../signal-control/actuated-coordination.ts';
-import { activePreemption } from '../signal-control/preemption-calls.ts';
-import { isSensorDriven } from '../signal-control/sensor-control.ts';
+import { findCycle } from '../signal-control/actuated/actuated-coordination.ts';
+import { isSensorDriven } from '../signal-control/adaptive/sensor-control.ts';
+import { activePreemption } from '../signal-control/stages/preemption-calls.ts';
 import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { forecastPlannedChanges } from './planned-changes.ts';
 import { forecastSensorChanges } from './sensor-changes.ts';

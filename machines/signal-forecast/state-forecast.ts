@@ -13,8 +13,8 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { lampIn } from '../intersection-model/green-times.ts';
 import { findContinuingGroups } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { activePreemption, activePriority } from '../signal-control/preemption-calls.ts';
-import { isSensorDriven } from '../signal-control/sensor-control.ts';
+import { isSensorDriven } from '../signal-control/adaptive/sensor-control.ts';
+import { activePreemption, activePriority } from '../signal-control/stages/preemption-calls.ts';
 import type { Change, ForecastInput } from './forecast-types.ts';
 import {
   type LampStep,

@@ -4,13 +4,13 @@ import type { Description } from '../../integrations/intersection-design/descrip
 import { designIntersection } from '../../integrations/intersection-design/design.ts';
 import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
 import { STRETCHING_NAME } from '../../machines/replicated-state/plan-ids.ts';
-import { fallbackCycleOf } from '../../machines/signal-control/fallback-cycle.ts';
+import { fallbackCycleOf } from '../../machines/signal-control/fallback/fallback-cycle.ts';
 import {
   assemblePlan,
   filedTimingOf,
   plannedProgramOf,
   type SignalTiming,
-} from '../../machines/signal-control/filed-timing.ts';
+} from '../../machines/signal-control/plans/filed-timing.ts';
 import { assert } from '../../protocol/assert.ts';
 import { isGreen, isOutOfService, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Control, Intersection } from '../../protocol/district/district.ts';

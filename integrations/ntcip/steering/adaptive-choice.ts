@@ -7,8 +7,8 @@
  * cleared. The planner then chooses what follows.
  */
 
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import { listBlockedGroups } from '../../../machines/signal-control/congestion-policy.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
+import { listBlockedGroups } from '../../../machines/signal-control/planner/congestion-policy.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { areConflicting, type MappedStage } from '../controller/phase-map.ts';

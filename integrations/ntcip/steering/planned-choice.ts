@@ -5,14 +5,14 @@
  * the following ones start early. The choice depends on the time alone, so a controller that a
  * pedestrian or a preemption has delayed is back in step at the next force-off.
  */
-import { hasActuation } from '../../../machines/signal-control/actuation.ts';
+import { hasActuation } from '../../../machines/signal-control/actuated/actuation.ts';
 import {
   type Cycle,
   nextWindow,
   type PlannedGroup,
   planWindowsOf,
   type Window,
-} from '../../../machines/signal-control/plan-windows.ts';
+} from '../../../machines/signal-control/actuated/plan-windows.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import { areConflicting, type MappedStage } from '../controller/phase-map.ts';
 import {

@@ -8,8 +8,11 @@ import {
   changeDurationMs,
   shortestGreenMs,
 } from '../../../machines/intersection-model/stage-sequence.ts';
-import { planFromProgram, TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';
-import { decideNext, firstGreen } from '../../../machines/signal-control/stage-choice.ts';
+import { decideNext, firstGreen } from '../../../machines/signal-control/plans/stage-choice.ts';
+import {
+  planFromProgram,
+  TIMER_MARGIN_MS,
+} from '../../../machines/signal-control/stages/splits.ts';
 import type {
   Intersection,
   Program,

@@ -1,5 +1,8 @@
 /** Builds the plan in which the dual-ring programs of a network keep their actuated coordination. */
-import { assemblePlan, filedTimingOf } from '../../../machines/signal-control/filed-timing.ts';
+import {
+  assemblePlan,
+  filedTimingOf,
+} from '../../../machines/signal-control/plans/filed-timing.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';

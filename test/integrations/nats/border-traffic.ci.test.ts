@@ -3,8 +3,8 @@
  * district.
  */
 import { expect, test } from 'vitest';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
 import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
 import { JoinedDistricts } from '../../../tools/bench/city/joined-districts.ts';
 
 /** The signal groups at a4 that serve the street from a3, which belongs to the other district. */

@@ -4,7 +4,7 @@
  */
 import { lampIn } from '../../../machines/intersection-model/green-times.ts';
 import type { Context } from '../../../machines/signal-control/phases.ts';
-import { withoutUncalled } from '../../../machines/signal-control/stage-change.ts';
+import { withoutUncalled } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { Control, Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { TestBench } from '../../../simulation/timing-check/test-bench.ts';

@@ -13,7 +13,7 @@ import {
   filedTimingOf,
   findTimetable,
   listTimings,
-} from '../../../machines/signal-control/filed-timing.ts';
+} from '../../../machines/signal-control/plans/filed-timing.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';

@@ -1,6 +1,6 @@
 /** Builds the greens that the controller would send, for tests of lamp sequences. */
 import type { Green } from '../../../machines/intersection-model/stage-sequence.ts';
-import { changeStage, startStage } from '../../../machines/signal-control/stage-change.ts';
+import { changeStage, startStage } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 
 /** Returns a green that starts at `fromMs` after all-red. */

@@ -10,7 +10,7 @@ import {
   computeStageWindows,
 } from '../../../machines/coordination/green-windows.ts';
 import { buildSequence, changeMs } from '../../../machines/intersection-model/stage-sequence.ts';
-import { coordinatedGreenMs } from '../../../machines/signal-control/splits.ts';
+import { coordinatedGreenMs } from '../../../machines/signal-control/stages/splits.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';

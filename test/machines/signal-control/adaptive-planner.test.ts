@@ -4,9 +4,9 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import { stageTableOf } from '../../../machines/signal-control/stage-table.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuated/actuation.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
+import { stageTableOf } from '../../../machines/signal-control/planner/stage-table.ts';
 import type { Group, Stage } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection } from '../any-intersection.ts';

@@ -1,8 +1,8 @@
 /** The next green waits only for vehicles inside the intersection that conflict with it. */
 import { expect, test } from 'vitest';
-import { delayForClearance } from '../../../machines/signal-control/clearance-hold.ts';
 import { controllerStateOf } from '../../../machines/signal-control/phases-context.ts';
-import { changeStage, startStage } from '../../../machines/signal-control/stage-change.ts';
+import { delayForClearance } from '../../../machines/signal-control/stages/clearance-hold.ts';
+import { changeStage, startStage } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { Stage } from '../../../protocol/district/district.ts';
 import { fromStages, vehicles } from './dual-ring.ts';
 import { startController } from './two-stage-intersection.ts';

@@ -1,6 +1,6 @@
 /** Tests the rules that hold without being stated, in the controller and in the safety checker. */
 import { expect, test } from 'vitest';
-import { ownProgramOf } from '../../../machines/signal-control/own-program.ts';
+import { ownProgramOf } from '../../../machines/signal-control/plans/own-program.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

@@ -1,7 +1,7 @@
 /** Crossings run beside greens that do not cross them, and may get priority over vehicles. */
 import { describe, expect, test } from 'vitest';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import { stageTableOf } from '../../../machines/signal-control/stage-table.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
+import { stageTableOf } from '../../../machines/signal-control/planner/stage-table.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { crossing, fromStages, runSignals, type Traffic, vehicles } from './dual-ring.ts';
 import { traffic } from './traffic-estimates.ts';

@@ -1,9 +1,9 @@
 /** A protected green serves the queue that stood when it began, on an invented junction. */
 import { expect, test } from 'vitest';
 import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
-import { decideGreen } from '../../../machines/signal-control/green-gate.ts';
-import type { TrafficView } from '../../../machines/signal-control/planner-input.ts';
-import { changeStage } from '../../../machines/signal-control/stage-change.ts';
+import { decideGreen } from '../../../machines/signal-control/adaptive/green-gate.ts';
+import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
+import { changeStage } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Stage } from '../../../protocol/district/district.ts';
 import { crossing, fromStages, vehicles } from './dual-ring.ts';

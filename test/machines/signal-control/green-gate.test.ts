@@ -1,7 +1,7 @@
 /** The limits of adaptive control: maximum greens, dilemma zones and the stage order. */
 import { describe, expect, test } from 'vitest';
 import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
-import { findGreenLimits } from '../../../machines/signal-control/green-gate.ts';
+import { findGreenLimits } from '../../../machines/signal-control/adaptive/green-gate.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { fromStages, vehicles } from './dual-ring.ts';

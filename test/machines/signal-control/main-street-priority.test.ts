@@ -1,11 +1,14 @@
 /** With `mainStreetPriority`, adaptive control favours the plan's coordinated groups, within its limits. */
 import { describe, expect, test } from 'vitest';
-import { planAhead, planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
 import {
   checkForecast,
   initialForecastCheck,
-} from '../../../machines/signal-control/forecast-check.ts';
-import type { TrafficView } from '../../../machines/signal-control/planner-input.ts';
+} from '../../../machines/signal-control/adaptive/forecast-check.ts';
+import {
+  planAhead,
+  planNextStage,
+} from '../../../machines/signal-control/planner/adaptive-planner.ts';
+import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import { CROSSING_SENSOR_PREFIX } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';

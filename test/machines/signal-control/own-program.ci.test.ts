@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { clearanceMs } from '../../../machines/intersection-model/stage-sequence.ts';
-import { ownProgramOf } from '../../../machines/signal-control/own-program.ts';
+import { ownProgramOf } from '../../../machines/signal-control/plans/own-program.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { computeGreenRuns } from '../../../protocol/district/timetable.ts';

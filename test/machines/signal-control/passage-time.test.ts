@@ -1,6 +1,6 @@
 /** Tests the passage time on a lane whose only sensor is a stop-line loop. */
 import { expect, test } from 'vitest';
-import { hasActuation } from '../../../machines/signal-control/actuation.ts';
+import { hasActuation } from '../../../machines/signal-control/actuated/actuation.ts';
 import {
   estimateTraffic,
   initialEstimatorState,

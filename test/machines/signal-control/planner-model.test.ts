@@ -1,7 +1,10 @@
 /** Tests what the adaptive planner knows of intergreens, waiting limits, storage and capacity. */
 import { describe, expect, test } from 'vitest';
-import { planAhead, planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import type { TrafficView } from '../../../machines/signal-control/planner-input.ts';
+import {
+  planAhead,
+  planNextStage,
+} from '../../../machines/signal-control/planner/adaptive-planner.ts';
+import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { junction, traffic } from './traffic-estimates.ts';

@@ -5,7 +5,7 @@ import {
   applyCallEvent,
   type Call,
   type CallEvent,
-} from '../../../machines/signal-control/preemption-calls.ts';
+} from '../../../machines/signal-control/stages/preemption-calls.ts';
 import type { Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { call, callTarget, inGreenOf, input, lastShow, pass } from './preemption-events.ts';

@@ -6,7 +6,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { clearanceMs, minGreenMs } from '../../../machines/intersection-model/stage-sequence.ts';
-import { TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';
+import { TIMER_MARGIN_MS } from '../../../machines/signal-control/stages/splits.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { anyIntersection, pick, type Random } from '../any-intersection.ts';

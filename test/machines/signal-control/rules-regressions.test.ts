@@ -12,10 +12,13 @@ import {
 } from '../../../machines/intersection-model/stage-sequence.ts';
 import { transition } from '../../../machines/intersection-model/transition.ts';
 import { endWalksAtMinimum } from '../../../machines/intersection-model/walks.ts';
-import { nextProgramGreen, ownProgramOf } from '../../../machines/signal-control/own-program.ts';
-import type { Call } from '../../../machines/signal-control/preemption-calls.ts';
-import { preempt } from '../../../machines/signal-control/preemption-stage.ts';
-import { withoutUncalled } from '../../../machines/signal-control/stage-change.ts';
+import {
+  nextProgramGreen,
+  ownProgramOf,
+} from '../../../machines/signal-control/plans/own-program.ts';
+import type { Call } from '../../../machines/signal-control/stages/preemption-calls.ts';
+import { preempt } from '../../../machines/signal-control/stages/preemption-stage.ts';
+import { withoutUncalled } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { firstGreenOf, greenAfter } from '../intersection-model/greens.ts';
 import { crossing, fromStages, runSignals, vehicles } from './dual-ring.ts';

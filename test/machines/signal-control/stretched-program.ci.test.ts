@@ -10,9 +10,9 @@ import {
   assemblePlan,
   filedTimingOf,
   type SignalTiming,
-} from '../../../machines/signal-control/filed-timing.ts';
-import { ownProgramOf } from '../../../machines/signal-control/own-program.ts';
-import { computeSplitCutsS } from '../../../machines/signal-control/stretched-program.ts';
+} from '../../../machines/signal-control/plans/filed-timing.ts';
+import { ownProgramOf } from '../../../machines/signal-control/plans/own-program.ts';
+import { computeSplitCutsS } from '../../../machines/signal-control/plans/stretched-program.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';

@@ -1,6 +1,6 @@
 /** Transit priority for vehicles that check in and out, and a planner that weighs people. */
 import { describe, expect, test } from 'vitest';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
 import type { Stage, Weighing } from '../../../protocol/district/district.ts';
 import { callTarget, committed, priority } from './preemption-events.ts';
 import { findViolations, SensedIntersection } from './sensed-intersection.ts';

@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { listBlockedGroups } from '../../../machines/signal-control/congestion-policy.ts';
+import { listBlockedGroups } from '../../../machines/signal-control/planner/congestion-policy.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';

@@ -1,6 +1,6 @@
 /** Tests the estimate of the vehicles that loop detectors do not see. */
 import { describe, expect, test } from 'vitest';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';

@@ -3,7 +3,7 @@
  * are served.
  */
 import { describe, expect, test } from 'vitest';
-import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuated/actuation.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { PedestrianReading } from '../../../protocol/cabinet/sensor-readings.ts';

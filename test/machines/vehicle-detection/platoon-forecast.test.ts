@@ -3,7 +3,7 @@
  * arrivals it derives from their forecasts.
  */
 import { describe, expect, test } from 'vitest';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
 import {
   advancePlatoons,
   applyForecast,

@@ -1,8 +1,11 @@
 /** Tests that adaptive control empties a link before its queue blocks the intersection upstream. */
 
 import { describe, expect, test } from 'vitest';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
-import { weighLane, weighVehicles } from '../../../machines/signal-control/vehicle-weights.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
+import {
+  weighLane,
+  weighVehicles,
+} from '../../../machines/signal-control/planner/vehicle-weights.ts';
 import { addStorageRatios } from '../../../machines/vehicle-detection/queue-storage.ts';
 import type { Link, Stage } from '../../../protocol/district/district.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';

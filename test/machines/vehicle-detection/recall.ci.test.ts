@@ -3,7 +3,7 @@
  * estimator and the stage controller run together.
  */
 import { describe, expect, test } from 'vitest';
-import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuated/actuation.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { VehicleReading } from '../../../protocol/cabinet/sensor-readings.ts';

@@ -3,8 +3,8 @@
  * groups are put on recall.
  */
 import { describe, expect, test } from 'vitest';
-import { chooseActuatedStage } from '../../../machines/signal-control/actuation.ts';
-import { planNextStage } from '../../../machines/signal-control/adaptive-planner.ts';
+import { chooseActuatedStage } from '../../../machines/signal-control/actuated/actuation.ts';
+import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type {
   LaneReading,

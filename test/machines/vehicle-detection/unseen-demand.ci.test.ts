@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { findEstimateDefect } from '../../../machines/signal-control/estimate-quality.ts';
+import { findEstimateDefect } from '../../../machines/signal-control/adaptive/estimate-quality.ts';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Reading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';

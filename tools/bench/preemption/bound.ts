@@ -10,8 +10,8 @@ import {
   type GroupTiming,
   timingTableOf,
 } from '../../../machines/intersection-model/timing-table.ts';
-import { TIMER_MARGIN_MS } from '../../../machines/signal-control/splits.ts';
-import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stage-change.ts';
+import { TIMER_MARGIN_MS } from '../../../machines/signal-control/stages/splits.ts';
+import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 
 /**

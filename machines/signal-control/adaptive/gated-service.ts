@@ -1,0 +1,49 @@
+/**
+ * Gated service, as in polling systems: a protected green serves the queue that stood when it began.
+ * A pure helper function for `green-gate.ts`.
+ *
+ * The planner underrates what it costs to cut a queue off. Its plans hold no later arrivals, so they
+ * return to that lane when nobody else waits. A busy intersection never gets there, and a turn lane,
+ * whose rate is lower than that of several through lanes, is cut off again each time.
+ *
+ * Rejected alternatives, all of which correct the model instead: later arrivals at the measured flow,
+ * a higher cost for the length of a plan, a cost for each vehicle that is left behind, and more weight
+ * for a single lane or a long wait. None gained half as much. Letting the planner choose among the
+ * stages that cut no queue, instead of holding the green, added 15 % to the delay.
+ */
+import type { Stage } from '../../../protocol/district/district.ts';
+import { lampIn, openGreenOf } from '../../intersection-model/green-times.ts';
+import { isTurnLane, isUnopposedTurn } from '../../intersection-model/turn-index.ts';
+import { isPedestrianWaiting, type TrafficView } from '../planner/planner-input.ts';
+
+/**
+ * True if the change to `next` would leave behind a vehicle of a moving queue that has waited for
+ * longer than its green has lasted. Transit calls, the long wait of a crossing and main-street
+ * priority may cut a queue off. While a pedestrian waits, only turn lanes count, because the long
+ * queues of through lanes would lengthen that wait.
+ */
+export const cutsQueue = (
+  view: TrafficView & Required<Pick<TrafficView, 'history'>>,
+  next: Stage,
+): boolean => {
+  const { intersection, stage, expected, history, transit = [], mainStreet = [] } = view;
+  const hasPriority =
+    transit.length > 0 ||
+    mainStreet.some((group) => lampIn(next, group) && !lampIn(stage, group)) ||
+    intersection.groups.some(
+      ({ id, kind }) => kind === 'pedestrian' && expected.overdue.includes(id),
+    );
+  if (hasPriority) return false;
+  const lanes = isPedestrianWaiting(view)
+    ? expected.lanes.filter(({ lane }) => isTurnLane(intersection, lane))
+    : expected.lanes;
+  return lanes.some(({ isDischarging, vehicles: [first] }) =>
+    first?.groups.some((group) => {
+      const open = openGreenOf(history.times, group);
+      if (!isDischarging || open?.lamp !== 'green' || next.green.includes(group)) return false;
+      // Its arrow is an extra: the permissive green serves such a turn as fast.
+      if (isUnopposedTurn(intersection, group)) return false;
+      return first.waitedS * 1000 > history.atMs - open.fromMs;
+    }),
+  );
+};

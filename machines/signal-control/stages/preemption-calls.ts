@@ -1,0 +1,284 @@
+/**
+ * Maintains the calls for green at an intersection that a single node controls. Pure helper
+ * functions for `phases.ts`.
+ *
+ * District preemptions come from the log (see `active-calls.ts` for their timing and ranks).
+ * Cabinet inputs stay active as long as the cabinet reports them, with or without a cluster. The
+ * lamp driver holds the state of these inputs and reports it again whenever a node connects, so an
+ * input survives a node restart. A transit call adjusts a green once and does not preempt.
+ */
+
+import type { FactOf } from '../../../protocol/cluster/event.ts';
+import type { Command, Preemption } from '../../../protocol/cluster/log-commands.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import {
+  firstActiveCall,
+  LOWEST_RANK,
+  preemptionPeriod,
+  preemptionRankOf,
+  type TimedCall,
+} from '../../intersection-model/active-calls.ts';
+import { type LogPosition, skipReplay } from '../../replicated-state/log-replay.ts';
+
+/**
+ * Maximum number of stored preemption and transit calls from the replicated log. Beyond this limit,
+ * the oldest call is dropped.
+ */
+const CALLS_MAX = 64;
+/**
+ * Under a plan, the call of a vehicle that has checked in starts this long before its arrival, so
+ * that the green extension covers the arrival.
+ */
+const TRANSIT_LEAD_MS = 8000;
+
+export interface Call extends TimedCall {
+  /**
+   * Source of the call. `manual` is an operator's stage override, which has lower priority than any
+   * preemption.
+   */
+  readonly kind: 'local' | 'district' | 'transit' | 'manual';
+  /** For a `manual` call: the id of the stage that the operator requested. */
+  readonly stage?: string;
+  /**
+   * Start time of the green interval that was last extended or shortened for this transit call, or
+   * null if none was.
+   */
+  readonly adjustedGreenStartMs: number | null;
+  /** For a transit vehicle that has checked in: its expected arrival at the stop line. */
+  readonly arrivalMs?: number;
+  /** True if the current green has served a transit vehicle that has not checked out yet. */
+  readonly isServed?: boolean;
+}
+
+export type CallEvent = FactOf<
+  'lamps.input' | 'lamps.lost' | 'replica.committed' | 'replica.restored' | 'orders.changed'
+>;
+
+/** Applies an event to the calls. Returns the same array if the event changes nothing. */
+export const applyCallEvent = (
+  calls: readonly Call[],
+  event: CallEvent,
+  intersection: Intersection,
+  storedEnd?: LogPosition,
+): readonly Call[] => {
+  switch (event.type) {
+    case 'lamps.input':
+      return event.input === 'preempt' ? applyInput(calls, event, intersection) : calls;
+    case 'lamps.lost':
+      return without(calls, ({ kind }) => kind === 'local');
+    case 'orders.changed':
+      return applyOrders(calls, event, intersection);
+    case 'replica.restored':
+    case 'replica.committed': {
+      const current = skipReplay(event, storedEnd);
+      if (!current) return calls;
+      const scope = { intersection, at: event.at };
+      return current.type === 'replica.restored'
+        ? applySnapshot(calls, current.state.preemptions ?? [], scope)
+        : applyCommand(calls, current.command, scope);
+    }
+  }
+};
+
+interface CallScope {
+  readonly intersection: Intersection;
+  readonly at: number;
+}
+
+const without = (calls: readonly Call[], matches: (call: Call) => boolean): readonly Call[] =>
+  calls.some(matches) ? calls.filter((call) => !matches(call)) : calls;
+
+const isAtIntersection = (
+  { intersection, group }: { readonly intersection: string; readonly group: string },
+  local: Intersection,
+): boolean => intersection === local.id && local.groups.some(({ id }) => id === group);
+
+const applyInput = (
+  calls: readonly Call[],
+  { group, active, at }: FactOf<'lamps.input'>,
+  intersection: Intersection,
+): readonly Call[] => {
+  const id = `local:${group}`;
+  const isActive = calls.some((call) => call.id === id && call.kind === 'local');
+  if (
+    isActive === active ||
+    !isAtIntersection({ intersection: intersection.id, group }, intersection)
+  ) {
+    return calls;
+  }
+  if (!active) return without(calls, (call) => call.id === id && call.kind === 'local');
+  const call: Call = {
+    id,
+    kind: 'local',
+    group,
+    rank: preemptionRankOf(intersection, { group, isLocal: true }),
+    fromMs: at,
+    untilMs: null,
+    adjustedGreenStartMs: null,
+  };
+  return sortAndLimit([...calls, call]);
+};
+
+const applyCommand = (
+  calls: readonly Call[],
+  command: Command,
+  scope: CallScope,
+): readonly Call[] => {
+  switch (command.kind) {
+    case 'preempt.call': {
+      if (!isAtIntersection(command, scope.intersection)) return calls;
+      const others = without(calls, isDistrictCall(command.id));
+      return sortAndLimit([...others, createDistrictCall(command, scope)]);
+    }
+    case 'preempt.clear':
+      return without(calls, isDistrictCall(command.id));
+    case 'priority.call':
+      if (!isAtIntersection(command, scope.intersection)) return calls;
+      return applyPriorityCall(calls, command, scope.at);
+    default:
+      return calls;
+  }
+};
+
+/**
+ * Adds, updates or removes a transit call. Calls without an arrival time are merged by signal
+ * group. An update does not earn a vehicle a second adjustment of the same green.
+ */
+const applyPriorityCall = (
+  calls: readonly Call[],
+  { id, group, forS, etaS, checksOut }: Extract<Command, { kind: 'priority.call' }>,
+  at: number,
+): readonly Call[] => {
+  const isSame = (call: Call) =>
+    call.kind === 'transit' &&
+    (call.arrivalMs === undefined
+      ? etaS === undefined && !checksOut && call.group === group
+      : call.id === id);
+  const others = without(calls, isSame);
+  if (checksOut) return others;
+  const call: Call = {
+    id,
+    kind: 'transit',
+    group,
+    rank: LOWEST_RANK,
+    fromMs: at,
+    untilMs: at + forS * 1000,
+    adjustedGreenStartMs: null,
+  };
+  if (etaS === undefined) return sortAndLimit([...others, call]);
+  const earlier = calls.find((other) => isSame(other) && other.group === group);
+  const { adjustedGreenStartMs = null, isServed = false } = earlier ?? {};
+  const arrivalMs = at + etaS * 1000;
+  const fromMs = Math.max(at, arrivalMs - TRANSIT_LEAD_MS);
+  return sortAndLimit([...others, { ...call, fromMs, arrivalMs, adjustedGreenStartMs, isServed }]);
+};
+
+/**
+ * Returns what remains of a transit call that a green has served: nothing, unless its vehicle will
+ * check out.
+ */
+export const markServed = (call: Call): Call[] =>
+  call.arrivalMs === undefined ? [] : [{ ...call, isServed: true }];
+
+/** Updates the transit calls at the start of a green for the signal groups `lit`. */
+export const serveTransitCalls = (
+  calls: readonly Call[],
+  lit: ReadonlySet<string>,
+  at: number,
+): Call[] =>
+  calls.flatMap((call) => {
+    if (call.kind === 'transit' && lit.has(call.group) && call.fromMs <= at)
+      return markServed(call);
+    return call.isServed ? { ...call, isServed: false } : call;
+  });
+
+/**
+ * Updates the call that represents an operator's stage override, replacing the call for any earlier
+ * override. `orders.ts` handles the expiry of overrides.
+ */
+const applyOrders = (
+  calls: readonly Call[],
+  { orders, at }: FactOf<'orders.changed'>,
+  { stages }: Intersection,
+): readonly Call[] => {
+  const { of } = orders.find(({ order }) => order === 'stage') ?? {};
+  const stage = stages.find(({ id }) => id === of);
+  if (calls.some((call) => call.kind === 'manual' && call.stage === stage?.id)) return calls;
+  const others = without(calls, ({ kind }) => kind === 'manual');
+  if (!stage) return others;
+  const id = `manual:${stage.id}`;
+  const group = stage.green[0] ?? stage.permissive?.[0] ?? '';
+  const call: Call = {
+    id,
+    kind: 'manual',
+    group,
+    stage: stage.id,
+    rank: LOWEST_RANK,
+    fromMs: at,
+    untilMs: null,
+    adjustedGreenStartMs: null,
+  };
+  return sortAndLimit([...others, call]);
+};
+
+const isDistrictCall =
+  (id: string) =>
+  (call: Call): boolean =>
+    call.kind === 'district' && call.id === id;
+
+const createDistrictCall = (preemption: Preemption, { intersection, at }: CallScope): Call => {
+  const { id, group } = preemption;
+  return {
+    id,
+    kind: 'district',
+    group,
+    rank: preemptionRankOf(intersection, preemption),
+    ...preemptionPeriod(preemption, at),
+    adjustedGreenStartMs: null,
+  };
+};
+
+/**
+ * Replaces the calls that came from the replicated log with the preemptions in a snapshot. Calls
+ * that are already known keep their start and end times. If the snapshot restores a call that has
+ * already expired on this node, the node cancels that call again.
+ */
+const applySnapshot = (
+  calls: readonly Call[],
+  preemptions: readonly Preemption[],
+  scope: CallScope,
+): readonly Call[] => {
+  const relevant = preemptions.filter((call) => isAtIntersection(call, scope.intersection));
+  const findExisting = ({ id, group }: Preemption) =>
+    calls.find((call) => isDistrictCall(id)(call) && call.group === group);
+  const others = without(calls, ({ kind }) => kind === 'district');
+  if (relevant.length === 0) return others;
+  return sortAndLimit([
+    ...others,
+    ...relevant.map((call) => findExisting(call) ?? createDistrictCall(call, scope)),
+  ]);
+};
+
+/**
+ * Sorts calls by source and keeps at most `CALLS_MAX`, not counting cabinet inputs or an operator's
+ * stage override.
+ */
+const sortAndLimit = (calls: readonly Call[]): Call[] => {
+  const ofKind = (kind: Call['kind']) => calls.filter((call) => call.kind === kind);
+  const others = calls.filter(({ kind }) => kind === 'district' || kind === 'transit');
+  return [...ofKind('local'), ...others.slice(-CALLS_MAX), ...ofKind('manual')];
+};
+
+/** Returns the active preemption that takes precedence. */
+export const activePreemption = (calls: readonly Call[], at: number): Call | undefined =>
+  firstActiveCall(
+    calls.filter(({ kind }) => kind !== 'transit'),
+    at,
+  );
+
+/** Returns the first active transit priority call. */
+export const activePriority = (calls: readonly Call[], at: number): Call | undefined =>
+  firstActiveCall(
+    calls.filter(({ kind, isServed }) => kind === 'transit' && !isServed),
+    at,
+  );
