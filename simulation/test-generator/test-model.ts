@@ -19,6 +19,7 @@ import {
   nextTimer,
   type RunState,
 } from './machine-run.ts';
+import { computeWaits, type ModelStep } from './path-timing.ts';
 import {
   type AnyStep,
   createTestPath,
@@ -70,7 +71,7 @@ export interface TestModel<Snapshot, Event extends EventObject, Input> {
 type Options = TestModelOptions<AnyMachineSnapshot, MachineEvent, unknown>;
 
 /** The end of a path, linked to its predecessor. */
-interface Visit {
+interface Visit extends ModelStep {
   readonly runState: RunState;
   readonly step: AnyStep;
   readonly key: string;
@@ -83,11 +84,6 @@ const listVisits = (last: Visit): Visit[] => {
   const visits: Visit[] = [];
   for (let visit: Visit | undefined = last; visit; visit = visit.previous) visits.push(visit);
   return visits.reverse();
-};
-
-const toPath = (last: Visit) => {
-  const [first = last.step, ...rest] = listVisits(last).map(({ step }) => step);
-  return createTestPath(first, rest);
 };
 
 class Traversal {
@@ -117,11 +113,33 @@ class Traversal {
           `the model has more than ${limit} steps; bound it with stopWhen or serializeState, or raise limit`,
         );
     }
-    return ends.filter(({ step }) => toState?.(step.state) ?? true).map(toPath);
+    return ends.filter(({ step }) => toState?.(step.state) ?? true).map((end) => this.#toPath(end));
   }
 
   followEvents(events: readonly MachineEvent[]) {
-    return toPath(events.reduce((visit, event) => this.#follow(visit, event), this.#start()));
+    return this.#toPath(events.reduce((visit, event) => this.#follow(visit, event), this.#start()));
+  }
+
+  #toPath(last: Visit) {
+    const [first = last.step, ...rest] = listVisits(last).map(({ step }) => step);
+    return createTestPath(first, rest, (marginMs) => {
+      const visits = listVisits(this.#firePendingTimers(last));
+      const waitsMs = computeWaits(visits, marginMs);
+      return visits.map(({ step }, k) => ({ step, waitMs: waitsMs[k] ?? 0 }));
+    });
+  }
+
+  /** A path ends with the event that restarts a timer, because the model has seen that state. */
+  #firePendingTimers(last: Visit): Visit {
+    const { stopWhen, limit = STEPS_MAX } = this.#options;
+    const isWaiting = ({ runState, step }: Visit) =>
+      !hasEnded(runState) &&
+      !stopWhen?.(step.state) &&
+      runState.timers.some((timer) => last.runState.timers.includes(timer));
+    let end = last;
+    for (let count = 0; count < limit && isWaiting(end); count += 1)
+      end = this.#follow(end, NEXT_TIMER);
+    return end;
   }
 
   #start(): Visit {
@@ -158,7 +176,7 @@ class Traversal {
   #follow(previous: Visit, event: MachineEvent): Visit {
     const { runState: before } = previous;
     const fail = (problem: string) =>
-      new Error(`${problem}, after the path that ${toPath(previous).description}`);
+      new Error(`${problem}, after the path that ${this.#toPath(previous).description}`);
     const isDelay = event.type.startsWith(NEXT_TIMER.type);
     const timer = isDelay ? nextTimer(before) : undefined;
     if (isDelay && !(timer && [NEXT_TIMER.type, timer.event.type].includes(event.type)))
@@ -167,7 +185,7 @@ class Traversal {
     if (after.throws !== undefined)
       throw fail(`the model throws "${after.throws}" on ${event.type}`);
     const cause = timer ? { event: timer.event, delayMs: after.nowMs - before.nowMs } : { event };
-    return { ...this.#toVisit(after, cause), previous };
+    return { ...this.#toVisit(after, cause), timer, previous };
   }
 
   #toVisit(runState: RunState, cause: Omit<AnyStep, 'state'>): Visit {
@@ -198,6 +216,7 @@ class Traversal {
  *       events: { push: () => door.push() },
  *       states: { '*': (state) => expect(door.isOpen).toBe(state.matches('open')) },
  *       advanceTime: (ms) => vi.advanceTimersByTime(ms),
+ *       timerMarginMs: 1,
  *     });
  *   });
  * }

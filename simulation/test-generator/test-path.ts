@@ -39,8 +39,15 @@ export interface TestParams<Snapshot, Event extends EventObject> {
    * run, or `*` if there is none.
    */
   readonly states?: Readonly<Record<string, (state: Snapshot) => unknown>>;
-  /** Lets time pass in the system until a timer of the model fires. */
+  /** Lets time pass in the system: without `timerMarginMs`, until a timer of the model fires. */
   readonly advanceTime?: (delayMs: number) => unknown;
+  /**
+   * Also finds timers that fire early, or that an event should have restarted. The state is asserted
+   * this long before each timer is due, time passes before events, and the timers that are pending
+   * after the last step fire too. `advanceTime` must then let exactly the given time pass. With a
+   * fake clock, use 1.
+   */
+  readonly timerMarginMs?: number;
 }
 
 /** A sequence of events through a model. */
@@ -63,6 +70,13 @@ export interface TestPath<Snapshot, Event extends EventObject> {
 }
 
 export type AnyStep = TestStep<AnyMachineSnapshot, EventObject>;
+
+/** A step, and the time that passes before it. */
+export interface TimedStep {
+  readonly step: AnyStep;
+  readonly waitMs: number;
+}
+
 interface AnyParams extends Omit<TestParams<AnyMachineSnapshot, EventObject>, 'events'> {
   readonly events?: Readonly<Record<string, (step: AnyStep) => unknown>>;
 }
@@ -83,17 +97,26 @@ const formatEvent = ({ event, delayMs }: AnyStep): string =>
 
 const formatState = ({ state }: AnyStep): string => formatStates(toStatePaths(state.value));
 
-const execute = (step: AnyStep, { events = {}, advanceTime }: AnyParams): unknown => {
+const isInternal = ({ type }: EventObject): boolean =>
+  type.startsWith('xstate.') && type !== ROUTE_EVENT;
+
+const findExecutor = ({ event, delayMs }: AnyStep, { events = {} }: AnyParams) => {
+  const isCallable = delayMs === undefined || isInternal(event);
+  return isCallable && Object.hasOwn(events, event.type) ? events[event.type] : undefined;
+};
+
+const advance = (ms: number, { advanceTime }: AnyParams): unknown => {
+  if (!advanceTime) throw new Error('the path has a delay; pass advanceTime to path.test()');
+  return advanceTime(ms);
+};
+
+const execute = (step: AnyStep, params: AnyParams): unknown => {
   const { event, delayMs } = step;
-  const executor = Object.hasOwn(events, event.type) ? events[event.type] : undefined;
-  const isInternal = event.type.startsWith('xstate.') && event.type !== ROUTE_EVENT;
-  if (delayMs !== undefined && !(isInternal && executor)) {
-    if (!advanceTime) throw new Error('the path has a delay; pass advanceTime to path.test()');
-    return advanceTime(delayMs);
-  }
-  if (!executor && !isInternal)
-    throw new Error(`the event ${event.type} has no executor; add one to events`);
-  return executor?.(step);
+  const executor = findExecutor(step, params);
+  if (executor) return executor(step);
+  if (delayMs !== undefined) return advance(delayMs, params);
+  if (isInternal(event)) return undefined;
+  throw new Error(`the event ${event.type} has no executor; add one to events`);
 };
 
 const assertState = async ({ state }: AnyStep, { states = {} }: AnyParams): Promise<void> => {
@@ -105,7 +128,45 @@ const assertState = async ({ state }: AnyStep, { states = {} }: AnyParams): Prom
   for (const key of keys.length > 0 ? keys : ['*']) await states[key]?.(state);
 };
 
-export const createTestPath = (first: AnyStep, rest: readonly AnyStep[]) => {
+/** Receives a line for each step before it runs. */
+type Trace = (line: string) => void;
+
+const runSteps = async (steps: readonly AnyStep[], params: AnyParams, trace: Trace) => {
+  for (const step of steps) {
+    trace(`${formatEvent(step)} → ${formatState(step)}`);
+    await execute(step, params);
+    await assertState(step, params);
+  }
+};
+
+const runTimedSteps = async (steps: readonly TimedStep[], params: AnyParams, trace: Trace) => {
+  const { timerMarginMs = 0 } = params;
+  const isClockDriven = (step: AnyStep) =>
+    step.delayMs !== undefined && !findExecutor(step, params);
+  for (const [k, { step, waitMs }] of steps.entries()) {
+    const [previous, next] = [steps[k - 1], steps[k + 1]];
+    const delayMs = step.delayMs === undefined ? undefined : Math.min(waitMs, timerMarginMs);
+    const holdMs = waitMs - (delayMs ?? 0);
+    if (previous && holdMs > 0) {
+      trace(`${holdMs} ms pass → still ${formatState(previous.step)}`);
+      await advance(holdMs, params);
+      await assertState(previous.step, params);
+    }
+    const rest = delayMs === undefined ? step : { ...step, delayMs };
+    trace(`${formatEvent(rest)} → ${formatState(rest)}`);
+    await execute(rest, params);
+    // A clock cannot stop between two timers that are due together.
+    const isTransient = isClockDriven(step) && next?.waitMs === 0 && isClockDriven(next.step);
+    if (!isTransient) await assertState(step, params);
+  }
+};
+
+/** @param schedule Returns the steps for a `timerMarginMs`. */
+export const createTestPath = (
+  first: AnyStep,
+  rest: readonly AnyStep[],
+  schedule: (marginMs: number) => readonly TimedStep[],
+) => {
   const steps = [first, ...rest];
   const last = rest.at(-1) ?? first;
   return {
@@ -114,13 +175,16 @@ export const createTestPath = (first: AnyStep, rest: readonly AnyStep[]) => {
     state: last.state,
     weight: rest.length,
     test: async (params: AnyParams): Promise<void> => {
+      const { timerMarginMs: marginMs } = params;
+      if (marginMs !== undefined && !(Number.isFinite(marginMs) && marginMs > 0))
+        throw new Error(`timerMarginMs must be a positive number, such as 1, not ${marginMs}`);
       let trace = '';
+      const addLine = (line: string) => {
+        trace += `\n  ${line}`;
+      };
       try {
-        for (const step of steps) {
-          trace += `\n  ${formatEvent(step)} → ${formatState(step)}`;
-          await execute(step, params);
-          await assertState(step, params);
-        }
+        if (marginMs === undefined) await runSteps(steps, params, addLine);
+        else await runTimedSteps(schedule(marginMs), params, addLine);
       } catch (error) {
         // The original error is kept, because test runners show its expected and actual values.
         if (error instanceof Error)

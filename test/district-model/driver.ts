@@ -30,7 +30,7 @@ export class DistrictDriver {
   readonly #down: string[] = [];
   /** The node whose signals the model describes. */
   #watched = '';
-  #preemption = { fromMs: 0, forMs: 0 };
+  #preemption = { fromMs: 0, forMs: 0, passedMs: 0 };
 
   constructor(system: System) {
     this.#system = system;
@@ -66,12 +66,17 @@ export class DistrictDriver {
   }
 
   async preempt(group: string, forMs: number): Promise<void> {
-    this.#preemption = { fromMs: this.#system.now(), forMs };
+    this.#preemption = { fromMs: this.#system.now(), forMs, passedMs: 0 };
     await this.#system.preempt(this.#watched, group, forMs);
   }
 
   /** Assertions take time too, so only the rest of the delay passes. */
-  async passSincePreemption(ms: number): Promise<void> {
+  advancePreemption(ms: number): Promise<void> {
+    this.#preemption.passedMs += ms;
+    return this.#passSincePreemption(this.#preemption.passedMs);
+  }
+
+  async #passSincePreemption(ms: number): Promise<void> {
     await this.#system.pass(Math.max(0, this.#preemption.fromMs + ms - this.#system.now()));
   }
 
@@ -99,7 +104,7 @@ export class DistrictDriver {
   /** Expects green throughout the second half of the preemption, which exceeds a normal green. */
   async expectPreempted(group: string): Promise<void> {
     const { fromMs, forMs } = this.#preemption;
-    await this.passSincePreemption(forMs / 2);
+    await this.#passSincePreemption(forMs / 2);
     await this.#expectLasting('a held green', () => this.#lamps[group] === 'green', fromMs + forMs);
   }
 

@@ -80,5 +80,6 @@ export const testPath = (path: Path, district: DistrictDriver) =>
       'signals.flashing': () => district.expectFlashing(),
       'signals.preempted': () => district.expectPreempted('EW'),
     },
-    advanceTime: (delayMs) => district.passSincePreemption(delayMs),
+    advanceTime: (ms) => district.advancePreemption(ms),
+    timerMarginMs: 1_000,
   });
