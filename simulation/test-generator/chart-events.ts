@@ -7,7 +7,7 @@ import { listStateNodes } from './chart-elements.ts';
 import type { Context, EventDomain, EventMove } from './event-domain.ts';
 import { serialiseValue } from './large-values.ts';
 import type { MachineEvent, RunState } from './machine-run.ts';
-import { type Fields, generateExamples } from './schema-examples.ts';
+import { type ChooseValues, type Fields, generateExamples, type Vary } from './schema-examples.ts';
 
 /**
  * The events that a child sends to its parent, by type prefix, with placeholder payloads. Children
@@ -34,10 +34,15 @@ const toEventType = (descriptor: string, descriptors: ReadonlySet<string>): stri
   return type;
 };
 
-/** Returns a function that lists the example events for a given state. */
+/**
+ * Returns a function that lists the example events for a given state.
+ *
+ * @param varyFor Chooses the combinations of `values` for an event type.
+ */
 export const createChartEvents = (
   machine: AnyStateMachine,
   { values = {}, events = [], leaves = [] }: EventDomain,
+  varyFor?: (type: string) => Vary,
 ): ((runState: RunState) => EventMove[]) => {
   const descriptors = new Set(
     listStateNodes(machine.root).flatMap((node) => [...node.transitions.keys()]),
@@ -57,12 +62,18 @@ export const createChartEvents = (
     const fields = Object.keys(values)
       .map((key) => (key.startsWith(`${type} `) ? key.slice(type.length + 1) : key))
       .filter((field) => !field.includes(' '));
+    if (leaves.includes(type)) return [];
     if (fields.length === 0) return [{ type: 'receive', event: { type } }];
     const properties = Object.fromEntries(fields.map((field) => [field, {}]));
-    return generateExamples({ properties }, (field, partialEvent) => {
+    const choose: ChooseValues = (field, partialEvent) => {
       const candidates = values[`${type} ${field}`] ?? values[field];
       return typeof candidates === 'function' ? candidates(context, partialEvent) : candidates;
-    }).map(({ object, varies }) => ({ type: 'receive', event: { type, ...object }, varies }));
+    };
+    return generateExamples({ properties }, choose, varyFor?.(type)).map(({ object, varies }) => ({
+      type: 'receive',
+      event: { type, ...object },
+      varies,
+    }));
   };
 
   const listChildEvents = (actorId: string): MachineEvent[] =>

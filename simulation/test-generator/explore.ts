@@ -11,6 +11,7 @@ import { searchAssignments } from './assignment-search.ts';
 import { classifyElements } from './coverage.ts';
 import { type ExhaustiveResult, searchExhaustively } from './exhaustive-search.ts';
 import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
+import { FURTHER_COMBINATIONS_MAX } from './schema-examples.ts';
 import {
   type ExploredStep,
   SearchContext,
@@ -57,6 +58,27 @@ const playCase = (
   if (!when) return undefined;
   const before = given.reduce((state, move) => search.apply(state, move), runState);
   return { start, given, before, when, after: search.apply(before, when) };
+};
+
+/**
+ * Lists the states that the earlier searches have expanded or found. With many combinations of
+ * events, a search from the start would reach its limit after a few events.
+ */
+const listKnownStates = (
+  roots: readonly SearchRoot[],
+  sampled: readonly ExploredStep[],
+  found: readonly ExploredStep[],
+): SearchRoot[] => {
+  const known = [
+    ...roots,
+    ...sampled.map(({ start, given, before }) => ({ start, given, runState: before })),
+    ...found.map(({ start, given, when, after }) => ({
+      start,
+      given: [...given, when],
+      runState: after,
+    })),
+  ];
+  return [...new Map(known.map((root) => [root.runState, root])).values()];
 };
 
 /** A machine that modifies a large value in place needs the slower search, which undoes that. */
@@ -107,6 +129,18 @@ const runSearches = (subject: Subject, options: { readonly summarises: boolean }
     rest.push(
       searchExhaustively(search, roots, missing, (state) => search.listMovesWithStall(state)),
     );
+  if (missing.size > 0 && search.partlyCombined.size > 0) {
+    const known = listKnownStates(
+      roots,
+      sampled,
+      rest.flatMap(({ steps }) => steps),
+    );
+    rest.push(
+      searchExhaustively(search, known, missing, (state) =>
+        search.listMovesWithCombinations(state),
+      ),
+    );
+  }
   const searches = [...samplers, ...rest];
   const explored = searches.flatMap(({ steps }) => steps);
   const steps = [...explored, ...(domain.bus ? [] : searchAssignments(search, explored))];
@@ -114,7 +148,12 @@ const runSearches = (subject: Subject, options: { readonly summarises: boolean }
   const stepLimit =
     `the search stopped at its limit of ${search.stepsMax.toLocaleString('en')} steps; raise it ` +
     `with --max-steps or ${domainName}.stepsMax, or give a path in ${domainName}.openings`;
-  const limits = [...(isAtLimit ? [stepLimit] : []), ...search.gaps.messages];
+  const combinationLimits = [...(missing.size > 0 ? search.overCombinationLimit : [])].map(
+    (type) =>
+      `the search stopped at its limit of ${FURTHER_COMBINATIONS_MAX.toLocaleString('en')} ` +
+      `combinations of the values of ${type}; add the one that is needed to ${domainName}.events`,
+  );
+  const limits = [...(isAtLimit ? [stepLimit] : []), ...combinationLimits, ...search.gaps.messages];
   return {
     run: search.run,
     initialStates,

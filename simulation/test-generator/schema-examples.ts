@@ -39,6 +39,8 @@ export type ChooseValues = (field: string, partial: Fields) => readonly unknown[
  * is varied at a time.
  */
 const COMBINATIONS_MAX = 12;
+/** The number of combinations that `listFurtherVariations` lists. */
+export const FURTHER_COMBINATIONS_MAX = 1_000;
 
 /** A matching example string for each regular expression in the protocol's schemas. */
 const PATTERN_EXAMPLES: readonly (readonly [RegExp, string])[] = [
@@ -90,6 +92,9 @@ const generateArrays = (
 
 type FieldCandidates = readonly (readonly [field: string, values: readonly unknown[]])[];
 
+/** Lists variations of the default example. Each holds only the fields that differ from it. */
+export type Vary = (candidates: FieldCandidates) => Fields[];
+
 /** An example object and the fields in which it differs from the default example. */
 export interface Example {
   readonly object: Fields;
@@ -99,7 +104,11 @@ export interface Example {
 const generateObjects = (schema: Schema, choose: ChooseValues): Fields[] =>
   generateExamples(schema, choose).map(({ object }) => object);
 
-export const generateExamples = (schema: Schema, choose: ChooseValues): Example[] => {
+export const generateExamples = (
+  schema: Schema,
+  choose: ChooseValues,
+  vary: Vary = listVariations,
+): Example[] => {
   const { properties = {}, required = [] } = schema;
   const valuesFor = (field: string, fieldSchema: Schema, partial: Fields): readonly unknown[] => {
     const chosen = choose(field, partial);
@@ -123,24 +132,36 @@ export const generateExamples = (schema: Schema, choose: ChooseValues): Example[
     return { object, candidates };
   };
   const defaultExample = build({});
-  const others = listVariations(defaultExample.candidates).map((fixed) => ({
+  const others = vary(defaultExample.candidates).map((fixed) => ({
     object: build(fixed).object,
     varies: Object.keys(fixed),
   }));
   return [{ object: defaultExample.object, varies: [] }, ...others];
 };
 
-/**
- * Lists the variations of the default example. Each variation holds only the fields that differ
- * from the default.
- */
-const listVariations = (candidates: FieldCandidates): Fields[] => {
-  const count = candidates.reduce((product, [, { length }]) => product * length, 1);
-  if (count > COMBINATIONS_MAX) {
-    return candidates.flatMap(([field, values]) =>
-      values.slice(1).map((value) => ({ [field]: value })),
-    );
-  }
+export const countCombinations = (candidates: FieldCandidates): number =>
+  candidates.reduce((product, [, { length }]) => product * length, 1);
+
+/** Yields the variations in which exactly `count` fields differ from the default. */
+function* varyFields(candidates: FieldCandidates, count: number): Generator<Fields> {
+  if (count === 0) return yield {};
+  for (const [k, [field, values]] of candidates.entries())
+    for (const value of values.slice(1))
+      for (const others of varyFields(candidates.slice(k + 1), count - 1))
+        yield { [field]: value, ...others };
+}
+
+/** Varies one field, then two, and so on, up to the limit. */
+export const listFurtherVariations: Vary = (candidates) => {
+  const variations: Fields[] = [];
+  for (let count = 1; count <= candidates.length; count += 1)
+    for (const variation of varyFields(candidates, count))
+      if (variations.push(variation) === FURTHER_COMBINATIONS_MAX - 1) return variations;
+  return variations;
+};
+
+export const listVariations: Vary = (candidates) => {
+  if (countCombinations(candidates) > COMBINATIONS_MAX) return [...varyFields(candidates, 1)];
   const all = candidates.reduce<Fields[]>(
     (partial, [field, values]) =>
       partial.flatMap((variation) =>

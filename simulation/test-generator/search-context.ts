@@ -16,6 +16,12 @@ import {
   type RunState,
 } from './machine-run.ts';
 import { inferPayload } from './placeholder-payload.ts';
+import {
+  countCombinations,
+  listFurtherVariations,
+  listVariations,
+  type Vary,
+} from './schema-examples.ts';
 import { SearchGaps } from './search-gaps.ts';
 import { assertSupportedXState } from './xstate-support.ts';
 
@@ -66,15 +72,32 @@ export interface Subject {
   readonly onProgress?: ((stepCount: number) => void) | undefined;
 }
 
+type ListEvents = (runState: RunState) => readonly Move[];
+
+/** Adds an event type to `incomplete` if `vary` leaves out some of its combinations. */
+const recordIncomplete =
+  (vary: Vary, incomplete: Set<string>) =>
+  (type: string): Vary =>
+  (candidates) => {
+    const variations = vary(candidates);
+    if (variations.length + 1 < countCombinations(candidates)) incomplete.add(type);
+    return variations;
+  };
+
 export class SearchContext {
   readonly run: MachineRun;
   readonly gaps: SearchGaps;
   readonly stepsMax: number;
   /** The number of steps applied so far. */
   stepCount = 0;
+  /** The event types of which `listMoves` has left out combinations of `values`. */
+  readonly partlyCombined = new Set<string>();
+  /** The same for `listMovesWithCombinations`. */
+  readonly overCombinationLimit = new Set<string>();
   #lastKey: { readonly runState: RunState; readonly key: string } | undefined;
   readonly #subject: Subject;
-  readonly #listEvents: (runState: RunState) => readonly Move[];
+  readonly #listEvents: ListEvents;
+  readonly #listCombinedEvents: ListEvents;
 
   constructor(subject: Subject, { summarises }: { readonly summarises: boolean }) {
     const { name, machine, domain, domainName } = subject;
@@ -94,7 +117,9 @@ export class SearchContext {
     this.stepsMax = domain.stepsMax ?? Math.floor(STEPS_MAX / fraction);
     this.#listEvents = bus
       ? createBusEvents(name, machine, domain)
-      : createChartEvents(machine, domain);
+      : createChartEvents(machine, domain, recordIncomplete(listVariations, this.partlyCombined));
+    const varyFurther = recordIncomplete(listFurtherVariations, this.overCombinationLimit);
+    this.#listCombinedEvents = createChartEvents(machine, domain, varyFurther);
   }
 
   start(start: string): RunState {
@@ -115,12 +140,17 @@ export class SearchContext {
   }
 
   /** Lists the example events and, if a timer is pending, its expiry and the stalls. */
-  listMoves(runState: RunState): readonly Move[] {
+  listMoves(runState: RunState, listEvents = this.#listEvents): readonly Move[] {
     if (hasEnded(runState)) return [];
-    const events = this.#listEvents(runState);
+    const events = listEvents(runState);
     if (runState.timers.length === 0) return events;
     const { stallsMs = [] } = this.#subject.domain;
     return [...events, { type: 'wait' }, ...stallsMs.map((ms): Move => ({ type: 'stall', ms }))];
+  }
+
+  /** Also varies several fields of an event at once. */
+  listMovesWithCombinations(runState: RunState): readonly Move[] {
+    return this.listMoves(runState, this.#listCombinedEvents);
   }
 
   /** Also lets time pass until just before the next timer, so that an event can restart it. */

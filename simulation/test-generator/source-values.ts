@@ -23,11 +23,21 @@ const isSimpleError = (value: unknown): value is Error =>
   Object.keys(value).length === 0 &&
   value.cause === undefined;
 
+/** True if `target` can be reached from the fields or elements of `value`. */
+const leadsTo = (value: unknown, target: unknown, seen = new Set<unknown>()): boolean => {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false;
+  if (seen.has(value)) return false;
+  seen.add(value);
+  const children = value instanceof Set || value instanceof Map ? [...value] : Object.values(value);
+  return children.some((child) => child === target || leadsTo(child, target, seen));
+};
+
 export class SourceValues {
   /** True if a converted value refers to `alphabets`, which the test file must then import. */
   usesAlphabets = false;
   readonly #paths: ReadonlyMap<unknown, string>;
-  readonly #ancestors = new Set<unknown>();
+  /** The variable names of the values in cycles that are being converted. */
+  readonly #variables = new Map<unknown, string>();
 
   constructor(alphabets: unknown) {
     this.#paths = indexPaths(alphabets, 'alphabets', new Map());
@@ -37,11 +47,21 @@ export class SourceValues {
     if (typeof value === 'bigint') return new Reference(`${value}n`);
     if (Object.is(value, -0)) return new Reference('-0');
     if (value === null || !['object', 'function', 'symbol'].includes(typeof value)) return value;
-    if (this.#ancestors.has(value)) return this.#refer(value);
-    this.#ancestors.add(value);
-    const converted = this.#convertObject(value);
-    this.#ancestors.delete(value);
-    return converted;
+    return leadsTo(value, value) ? this.#convertCycle(value) : this.#convertObject(value);
+  }
+
+  /** A literal would be a copy that leads into the cycle, instead of being part of it. */
+  #convertCycle(value: unknown): Reference {
+    const variable = this.#variables.get(value);
+    if (variable) return new Reference(variable);
+    if (this.#paths.has(value) || !(Array.isArray(value) || isPlainObject(value)))
+      return this.#refer(value);
+    const name = `cycle${this.#variables.size + 1}`;
+    this.#variables.set(value, name);
+    const content = formatInline(this.#convertObject(value));
+    this.#variables.delete(value);
+    const empty = Array.isArray(value) ? '[]' : '{}';
+    return new Reference(`((${name}) => Object.assign(${name}, ${content}))(${empty})`);
   }
 
   #convertObject(value: unknown): unknown {
