@@ -10,8 +10,8 @@ import {
   type SafetyViolation,
 } from './protocol/cabinet/lamp-safety-checker.ts';
 import type { SensorFrame } from './protocol/cabinet/sensor-readings.ts';
+import type { ExitReason } from './runtime/host/run-node.ts';
 import type { LampDriverAddress } from './runtime/lamp-driver-client.ts';
-import type { ExitReason } from './runtime/run-node.ts';
 import { createDistrict, type DistrictOptions } from './simulation/district/generated-district.ts';
 import type { SimulatedNode } from './simulation/district/simulated-node.ts';
 import {

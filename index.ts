@@ -28,8 +28,8 @@ export { joinCluster } from './runtime/ad-hoc/join-cluster.ts';
 export { createNode } from './runtime/create-node.ts';
 export { readDistrict } from './runtime/files/district-file.ts';
 export { OperatorError } from './runtime/files/operator-error.ts';
-export type { ExitReason, RunNodeOptions, RunningNode } from './runtime/run-node.ts';
-export { runNode } from './runtime/run-node.ts';
+export type { ExitReason, RunNodeOptions, RunningNode } from './runtime/host/run-node.ts';
+export { runNode } from './runtime/host/run-node.ts';
 export { newIncarnation, newStoreId } from './runtime/store/level-store.ts';
 export { openLevelStore } from './runtime/store/store-opening.ts';
 

@@ -7,9 +7,9 @@ import {
   runAdHocNode,
 } from '../../runtime/ad-hoc/run-ad-hoc-node.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
+import type { ExitReason } from '../../runtime/host/run-node.ts';
 import { closeLog, liveJsonPrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import type { ExitReason } from '../../runtime/run-node.ts';
 import { formatJournalLine } from '../output/journal-text.ts';
 import { formatLamps } from '../output/lamp-lines.ts';
 import { createQuietFilter } from '../output/quiet-filter.ts';

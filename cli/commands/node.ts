@@ -18,6 +18,7 @@ import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import { latchFolder } from '../../runtime/files/state-folder.ts';
+import { type RunNodeOptions, runNode } from '../../runtime/host/run-node.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 import {
   closeLog,
@@ -32,7 +33,6 @@ import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
 import { findOrStartLampDriver } from '../../runtime/lamp-driver-process.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
-import { type RunNodeOptions, runNode } from '../../runtime/run-node.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
 import { isStoredByNode, seedSimulatedDriver } from '../../runtime/stored-description.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

@@ -13,6 +13,7 @@ export const formatCreatedKeys = ({ files: [file = '', operator], key }: Created
       ? '  No operator key was created: anyone who has this file can issue commands.'
       : `  ${operator}  for operators: plan, order, contract, preempt, priority, clear, recover`,
     'These keys are shared, and the operator key cannot be revoked. For a new district, use greenwave key init.',
+    `The members of an application's cluster all take ${file} as their keyFile.`,
   ].join('\n');
 
 export const formatRotationResult = ({ step, files, seals, accepts }: RotationResult): string => {

@@ -11,7 +11,7 @@ import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { stripIntersectionLabels } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { RunNodeOptions } from '../../runtime/run-node.ts';
+import type { RunNodeOptions } from '../../runtime/host/run-node.ts';
 import { recordEvents } from '../event-log/cabinet/event-recorder.ts';
 import { cabinetFile } from '../event-log/files/cabinet-files.ts';
 import type { Status } from './controller/status.ts';
@@ -60,7 +60,7 @@ export const runNtcip = async (options: NtcipOptions): Promise<RunningNtcip> => 
   let mode: ControlMode = 'monitoring';
 
   // Monitoring needs none of a node's code. Loading it later would interrupt the polls.
-  const nodeModule = steering && (await import('../../runtime/run-node.ts'));
+  const nodeModule = steering && (await import('../../runtime/host/run-node.ts'));
   const metrics: ControllerMetrics | undefined =
     options.metrics &&
     (await (

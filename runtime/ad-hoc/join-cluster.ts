@@ -5,7 +5,6 @@
 import { type InspectionEvent, type Observer, toObserver } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/lamps.ts';
-import type { GreenwaveNode } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
@@ -20,14 +19,9 @@ import {
 } from '../../protocol/district/timing.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
-import { validateUnicastAddress } from '../../transport/host-addresses.ts';
-import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
-import { createNode } from '../create-node.ts';
-import { OperatorError } from '../files/operator-error.ts';
-import { createStoreOpener, type NodeFactory, runIncarnations } from '../incarnations.ts';
-import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
-import { assertSeeds } from '../network-options.ts';
-import type { RunNodeOptions, RunningNode } from '../run-node.ts';
+import { type HostedNode, openHost, startNode } from '../host/node-host.ts';
+import type { RunNodeOptions } from '../host/run-node.ts';
+import type { KeyOptions } from '../keys/keyring.ts';
 import { depart } from './departure.ts';
 import { createMemberEvents } from './member-events.ts';
 import { createRequestListener } from './retirement-requests.ts';
@@ -82,7 +76,9 @@ export interface JoinClusterOptions
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
 }
 
-type Member = Pick<RunningNode, 'currentNode' | 'stop'>;
+const KEY_ADVICE =
+  'give all members the same `keyFile` (`greenwave key cluster.key --no-operator` creates one), ' +
+  'or set `insecure: true`';
 
 const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () => {} });
 
@@ -115,78 +111,59 @@ const findOtherOwner = ({ id: store, recovered }: Store, id: string): string | u
  * const isLeader = member.currentNode.getSnapshot('election')?.matches('leader');
  * ```
  */
-export const joinCluster = (options: JoinClusterOptions): Promise<Member> =>
+export const joinCluster = (options: JoinClusterOptions): Promise<HostedNode> =>
   startMember(options, options.onError ?? console.error);
 
 /** Like `joinCluster`, but calls `onFailed` instead of `onError` when the member stops for good. */
 export const startMember = async (
   options: JoinClusterOptions,
   onFailed: (reason: string) => void,
-): Promise<Member> => {
-  const { id, interface: address = '127.0.0.1', peers, onError = console.error } = options;
+): Promise<HostedNode> => {
+  const { id, data, onError = console.error } = options;
   assertValid(options, hostValidator);
-  const district = toDistrict(options);
   const isObserver = typeof options.cluster !== 'string';
-  const fault = validateUnicastAddress(address);
-  if (fault !== undefined) throw new OperatorError(`interface ${address}: ${fault}`);
-  assertSeeds(peers);
-  const keys = loadKeyring(district.name, address, options);
-  if (isInsecure(address, options)) onError(INSECURE_WARNING);
-  const open = createStoreOpener(options.data, (message) => onError(message));
   const events = createMemberEvents({ id, onEvent: options.onEvent, onError });
   const inspector = options.inspect && toObserver(options.inspect);
-  let current: GreenwaveNode | undefined;
-  const create: NodeFactory = (store, next) => {
-    events.forgetPeers();
-    const node = createNode({
-      id,
-      district,
-      store,
-      transport: udpTcp({ discovery: district.discovery, interface: address, peers, keys }),
-      seal: keys,
+  const host = await openHost({
+    ...options,
+    district: toDistrict(options),
+    isObserver,
+    keyAdvice: isObserver ? undefined : KEY_ADVICE,
+    warn: (message) => onError(message),
+    ended: ({ reason }) => {
+      events.endLeadership();
+      // Deferred until the bus is idle. The store and the sockets are then free for another attempt.
+      queueMicrotask(async () => {
+        const { currentNode, stop } = await started;
+        currentNode.kill();
+        await stop();
+      });
+      onFailed(reason);
+    },
+  });
+  const owner = findOtherOwner(host.firstStore, id);
+  if (owner !== undefined)
+    onError(`${data} holds the vote of ${owner}, not of ${id}; give each id its own directory`);
+  const started: Promise<HostedNode> = startNode(host, {
+    configure: () => ({
       lamps: noLamps,
-      isObserver,
-      failed: (reason) => fail(node, reason),
       onSupervisorCreated: (supervisor) =>
         supervisor.subscribe({ complete: events.endLeadership, error: events.endLeadership }),
       ...(inspector?.next && { inspect: inspector.next }),
-      ...next,
-    });
-    if (!isObserver) node.watch(createRequestListener(node, realClock));
-    node.watch((event) => {
-      events.forward(event);
-      if (event.type === 'membership.duplicate') fail(node, event.reason);
-    });
-    current = node;
-    return node;
-  };
-  const fail = (node: GreenwaveNode, reason: string) => {
-    events.endLeadership();
-    // Deferred until the bus is idle. The store and the sockets are then free for another attempt.
-    queueMicrotask(() => {
-      node.kill();
-      void stop();
-    });
-    onFailed(reason);
-  };
-  const first = await open();
-  const owner = findOtherOwner(first, id);
-  if (owner !== undefined)
-    onError(
-      `${options.data} holds the vote of ${owner}, not of ${id}; give each id its own directory`,
-    );
-  const stop = runIncarnations(first, {
-    create,
-    open,
-    onError: (error) => onFailed(`${id} cannot restart: ${String(error)}`),
+    }),
+    onCreated: (node) => {
+      events.forgetPeers();
+      if (!isObserver) node.watch(createRequestListener(node, realClock));
+      node.watch(events.forward);
+    },
   });
-  // `runIncarnations` has created the first incarnation.
-  const getNode = () => current as GreenwaveNode;
+  const running = await started;
+  const getNode = () => running.currentNode;
   const leave = async () => {
     // Without a store, the vote never returns, and the others must not depend on it.
-    if (!isObserver && options.data === undefined)
+    if (!isObserver && data === undefined)
       await new Promise((resolve) => depart(getNode, realClock, resolve));
-    await stop();
+    await running.stop();
   };
   let left: Promise<void> | undefined;
   return {

@@ -61,6 +61,10 @@ const isLoopback = (address: string): boolean => address.startsWith('127.');
 export const isInsecure = (address: string, { keyFile }: KeyOptions): boolean =>
   keyFile === undefined && !isLoopback(address);
 
+const DISTRICT_KEY_ADVICE =
+  'pass the key of this board or person with --key-file (`greenwave key init` and ' +
+  '`greenwave key add` create them), or use --insecure';
+
 /**
  * Loads the keyring for a district, or returns undefined if no key is required. Throws an
  * `OperatorError` if a required key is missing or the key file is invalid.
@@ -69,17 +73,14 @@ export const loadKeyring = (
   district: string,
   address: string,
   { keyFile, insecure }: KeyOptions,
+  advice = DISTRICT_KEY_ADVICE,
 ): Keyring | undefined => {
   if (keyFile !== undefined) {
     if (insecure) throw new OperatorError('--key-file and --insecure are mutually exclusive');
     return loadOptionalKeyring(district, { keyFile });
   }
   if (insecure || isLoopback(address)) return undefined;
-  throw new OperatorError(
-    `a key is required because other hosts can reach ${address}: pass the key of this ` +
-      'board or person with --key-file (`greenwave key init` and `greenwave key add` create them), ' +
-      'or use --insecure',
-  );
+  throw new OperatorError(`a key is required because other hosts can reach ${address}: ${advice}`);
 };
 
 /**

@@ -16,8 +16,8 @@ import {
 import { digestOf } from '../../protocol/digest.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { GROUPS_MAX, type Intersection } from '../../protocol/district/district.ts';
+import { runNode } from '../../runtime/host/run-node.ts';
 import { lampsAt } from '../../runtime/lamp-driver-client.ts';
-import { runNode } from '../../runtime/run-node.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { crossing } from '../cabinet/crossing.ts';
 import { temporaryFolder } from '../cabinet/quick-district.ts';

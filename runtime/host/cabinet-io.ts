@@ -1,0 +1,81 @@
+/** Connects each incarnation of a cabinet's node to its lamps, its sensors and its network. */
+import { realClock } from '../../actors/bus/clock.ts';
+import type { NodeOptions } from '../../actors/node.ts';
+import type { OpenSensors } from '../../actors/sensors.ts';
+import { cabinetSocket, sensorSocket } from '../../cabinet/address.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { intersectionOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { hasWiringTable, withExpectedSensors } from '../expected-sensors.ts';
+import { isSupervised } from '../io/supervision.ts';
+import { lampsAt } from '../lamp-driver-client.ts';
+import { canRunCutOff, withLateAddress } from '../late-address.ts';
+import { sensorsAt } from '../sensor-socket.ts';
+import type { Host, Incarnation } from './node-host.ts';
+import type { RunNodeOptions } from './run-node.ts';
+
+export class CabinetIo {
+  /** The latest contents of the district file. */
+  district: District;
+  /** True while the node cannot start, because the host lacks its address. */
+  awaitsAddress = false;
+  readonly #host: Host;
+  readonly #options: RunNodeOptions;
+  readonly #intersection: Intersection;
+  readonly #sensors: OpenSensors;
+  #addressWait = new AbortController();
+
+  constructor(host: Host, options: RunNodeOptions, intersection: Intersection) {
+    const { district, id } = options;
+    const { report } = host.reporter;
+    this.district = district;
+    this.#host = host;
+    this.#options = options;
+    this.#intersection = intersection;
+    this.#sensors =
+      options.sensors ??
+      withExpectedSensors(sensorsAt(sensorSocket(district, intersection.id), report), {
+        // The sensors of `greenwave up` are simulated, and its next run may have none.
+        data: isSupervised() || host.firstStore.isVolatile ? undefined : options.data,
+        isExpected:
+          options.expectSensors === true ||
+          (!isSupervised() && hasWiringTable(options.file, intersection.id)),
+        groups: () => (intersectionOf(this.district, id) ?? intersection).groups,
+        report,
+      });
+  }
+
+  connect({
+    store,
+    transport: sockets,
+    restart,
+  }: Incarnation): Pick<NodeOptions, 'district' | 'transport' | 'lamps' | 'sensors'> {
+    const { district, id, tcpPort, lamps, through, clock = realClock } = this.#options;
+    this.close();
+    this.#addressWait = new AbortController();
+    this.awaitsAddress = false;
+    const transport = withLateAddress(sockets, {
+      address: { host: this.#host.address, port: tcpPort ?? district.discovery.tcpPort },
+      runsCutOff: canRunCutOff(this.district, id, store),
+      onAddressTaken: restart.onConfigurationChanged,
+      onBlocked: (isBlocked) => {
+        this.awaitsAddress = isBlocked;
+      },
+      report: this.#host.reporter.report,
+      signal: this.#addressWait.signal,
+    });
+    return {
+      district: this.district,
+      transport: through?.(transport) ?? transport,
+      lamps:
+        lamps ??
+        lampsAt({ door: { path: cabinetSocket(district, this.#intersection.id) }, now: clock.now }),
+      sensors: this.#sensors,
+    };
+  }
+
+  /** Ends the wait for the host's address. */
+  close(): void {
+    this.#addressWait.abort();
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * Assembles a node on a real host: its keys, its store, its sockets and its restarts. `runNode` adds
+ * the lamps, the sensors and the local sockets of a cabinet, and `joinCluster` the events of an
+ * application. Whatever both need belongs here.
+ */
+import { realClock } from '../../actors/bus/clock.ts';
+import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
+import type { Store } from '../../actors/storage.ts';
+import type { TimerLag } from '../../cabinet/process-metrics.ts';
+import { validateUnicastAddress } from '../../transport/host-addresses.ts';
+import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
+import type { Transport } from '../../transport/transport.ts';
+import { createNode } from '../create-node.ts';
+import { OperatorError } from '../files/operator-error.ts';
+import { type NodeFactory, type RestartOptions, runIncarnations } from '../incarnations.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
+import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
+import { assertSeeds } from '../network-options.ts';
+import { type KnownPeers, openKnownPeers } from '../store/known-peers.ts';
+import { findPinnedRecordsFault } from '../store/operator-key-pin.ts';
+import { StoreInUseError } from '../store/store-errors.ts';
+import { hasStore } from '../store/store-files.ts';
+import { hostUptimeMs, watchSuspension } from '../suspend-detector.ts';
+import { createNetworkWarnings } from './network-warnings.ts';
+import { adoptKeys, watchKeys } from './node-keys.ts';
+import { NodeReporter } from './node-reporter.ts';
+import { createNodeStores } from './node-stores.ts';
+import type { ExitReason, RunNodeOptions, RunningNode } from './run-node.ts';
+
+export interface HostOptions
+  extends KeyOptions,
+    Pick<NodeOptions, 'id' | 'district' | 'clock' | 'isObserver'>,
+    Pick<RunNodeOptions, 'interface' | 'ttl' | 'peers' | 'tcpPort' | 'data' | 'ended'> {
+  readonly warn: (message: string) => void;
+  /** Tells the user how to get a key, if one is required. Defaults to the advice for a district. */
+  readonly keyAdvice?: string | undefined;
+}
+
+/** What a node has before its first incarnation starts. */
+export interface Host {
+  readonly options: HostOptions;
+  /** The address of the network interface. */
+  readonly address: string;
+  readonly keyring: Keyring | undefined;
+  readonly reporter: NodeReporter;
+  readonly stores: ReturnType<typeof createNodeStores>;
+  readonly firstStore: Store;
+  readonly knownPeers: KnownPeers | undefined;
+}
+
+export interface Incarnation {
+  readonly store: Store;
+  readonly transport: Transport;
+  readonly restart: RestartOptions;
+}
+
+/** The parts in which the kinds of node differ. */
+export interface NodeParts {
+  /** Returns the further options of an incarnation. It may wrap the transport. */
+  configure(incarnation: Incarnation): Partial<NodeOptions> & Pick<NodeOptions, 'lamps'>;
+  /** Called before an incarnation starts. */
+  onCreated(node: GreenwaveNode, store: Store): void;
+  /** Records how late the host's timers fire. */
+  readonly lateness?: TimerLag;
+}
+
+export type HostedNode = Pick<RunningNode, 'currentNode' | 'stop'>;
+
+/**
+ * Checks the options, loads the keys and opens the store. Pass the result to {@link startNode}.
+ *
+ * @throws `OperatorError` if the interface, the seed peers, the store or the keys cannot be used.
+ */
+export const openHost = async (options: HostOptions): Promise<Host> => {
+  const { district, interface: address = '127.0.0.1', peers, data, clock = realClock } = options;
+  const fault = validateUnicastAddress(address);
+  if (fault !== undefined) throw new OperatorError(`interface ${address}: ${fault}`);
+  assertSeeds(peers);
+  const reporter = new NodeReporter(options.warn);
+  const keyring = loadKeyring(district.name, address, options, options.keyAdvice);
+  if (keyring) adoptKeys(keyring, options, reporter);
+  const stores = createNodeStores({ data, keyring, clock, reporter });
+  const firstStore = await stores.open();
+  const knownPeers =
+    data !== undefined && hasStore(data) && peers?.length
+      ? await openKnownPeers(data, peers, reporter.report)
+      : undefined;
+  if (isInsecure(address, options)) reporter.report(INSECURE_WARNING);
+  return { options, address, keyring, reporter, stores, firstStore, knownPeers };
+};
+
+/** Runs the incarnations of a node until it is stopped. If this throws, the store is closed. */
+export const startNode = async (host: Host, parts: NodeParts): Promise<HostedNode> => {
+  const { options, keyring, reporter, stores, firstStore } = host;
+  const { id, data, clock = realClock, ended } = options;
+  const createIncarnation = createNodeFactory(host, parts);
+  let current: GreenwaveNode | undefined;
+  let unwatchKeys = () => {};
+  const release = () => {
+    unwatchKeys();
+    stores.close();
+  };
+  try {
+    unwatchKeys = watchKeys(keyring, options, reporter);
+    const stop = runIncarnations(firstStore, {
+      create: (store, restart) => {
+        current = createIncarnation(store, restart);
+        return current;
+      },
+      open: stores.open,
+      mayRepair: () => data !== undefined && !findPinnedRecordsFault(data),
+      now: clock.now,
+      onError: (error) => ended(describeRestartError(id, error)),
+    });
+    return {
+      // `runIncarnations` has created the first incarnation.
+      get currentNode() {
+        return current as GreenwaveNode;
+      },
+      stop: async () => {
+        release();
+        await stop();
+        await host.knownPeers?.flush();
+      },
+    };
+  } catch (error) {
+    release();
+    await firstStore.close();
+    throw error;
+  }
+};
+
+const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
+  const { options, keyring, reporter, knownPeers } = host;
+  const { id, district, data, clock = realClock, ended } = options;
+  const warnings = createNetworkWarnings(reporter.report);
+  return (store, restart) => {
+    const sockets = createTransport(host);
+    const { transport = sockets, ...own } = parts.configure({ store, transport: sockets, restart });
+    const node = createNode({
+      id,
+      district,
+      store,
+      clock,
+      transport: own.journal ? transport : warnings.wrap(transport),
+      seal: keyring,
+      isObserver: options.isObserver === true,
+      suspension: (onSuspended) =>
+        watchSuspension(realClock, hostUptimeMs, onSuspended, parts.lateness),
+      failed: (reason) => ended({ why: 'failed', reason: `${id} failed: ${reason}` }),
+      ...restart,
+      ...own,
+    });
+    if (!own.journal) node.watch(warnings.record);
+    parts.onCreated(node, store);
+    node.watch((event) => {
+      knownPeers?.record(event);
+      if (event.type === 'membership.duplicate') ended({ why: 'duplicate', reason: event.reason });
+    });
+    reporter.attach(node);
+    if (store.isSubstitute) node.alarms.raise('storeFailed', `cannot persist its state in ${data}`);
+    return node;
+  };
+};
+
+const createTransport = ({ options, address, keyring, knownPeers }: Host): Transport =>
+  udpTcp({
+    discovery: options.district.discovery,
+    keys: keyring,
+    peers: knownPeers?.seeds() ?? options.peers,
+    interface: address,
+    ...(options.ttl !== undefined && { ttl: options.ttl }),
+    ...(options.tcpPort !== undefined && { tcpPort: options.tcpPort }),
+  });
+
+const describeRestartError = (id: string, error: unknown): ExitReason => {
+  const cause = error instanceof Error ? error.message : String(error);
+  const reason = `${id} cannot start its next incarnation: ${cause}`;
+  // The store was closed during the restart. If another process has opened it in the meantime,
+  // that process is running a duplicate of this node.
+  if (error instanceof StoreInUseError) return { why: 'duplicate', reason };
+  return { why: error instanceof OperatorError ? 'refused' : 'failed', reason };
+};

@@ -1,0 +1,43 @@
+/** Opens the store of each incarnation, times its writes, and keeps the key files beside it. */
+import type { Clock } from '../../actors/bus/clock.ts';
+import { createStoreOpener, type OpenStore } from '../incarnations.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
+import { pinKeyRecords, pinOperatorKey } from '../store/operator-key-pin.ts';
+import { hasStore } from '../store/store-files.ts';
+import { describeSlowDisk, monitorWrites } from '../store/write-monitor.ts';
+import type { NodeReporter } from './node-reporter.ts';
+
+interface Options {
+  readonly data: string | undefined;
+  readonly keyring: Keyring | undefined;
+  readonly clock: Clock;
+  readonly reporter: NodeReporter;
+}
+
+export const createNodeStores = ({ data, keyring, clock, reporter }: Options) => {
+  const { report } = reporter;
+  const openStore = createStoreOpener(data, (message, alarm) => {
+    // The alarm gives the latest cause.
+    if (alarm !== undefined) reporter.endAlarm(alarm);
+    report(message, alarm);
+  });
+  let unpinRecords: (() => void) | undefined;
+  const open: OpenStore = async (previous) => {
+    const store = await openStore(previous);
+    if (data === undefined) return store;
+    // `greenwave recover` checks its key against these files. A store may appear after the start.
+    if (!unpinRecords && hasStore(data)) {
+      pinOperatorKey(data, keyring, report);
+      unpinRecords = pinKeyRecords(data, keyring, report);
+    }
+    if (store.isVolatile || store.isSubstitute) return store;
+    const onChange = (state: 'slow' | 'recovered') => {
+      // After a failure, writes never complete, and the more specific alarm is already active.
+      if (reporter.isActive('storeFailed')) return;
+      if (state === 'slow') report(describeSlowDisk(data), 'storeSlow');
+      else reporter.endAlarm('storeSlow');
+    };
+    return monitorWrites(store, { clock, onChange });
+  };
+  return { open, close: () => unpinRecords?.() };
+};
