@@ -38,9 +38,13 @@ export default defineConfig([
     ...common,
     input: 'cluster.ts',
     // The error classes stay those of the main entry point, so that `instanceof` works with either.
-    plugins: ['protocol/typebox', 'protocol/assert', 'runtime/files/operator-error'].map((module) =>
-      builtSeparately(`${module}.ts`, `./${module}.js`),
-    ),
+    // Only a lamp driver loads `intersection-file`.
+    plugins: [
+      'protocol/typebox',
+      'protocol/assert',
+      'runtime/files/operator-error',
+      'runtime/files/intersection-file',
+    ].map((module) => builtSeparately(`${module}.ts`, `./${module}.js`)),
     output: { file: 'dist/cluster.js', sourcemap: true, comments },
   },
   {
