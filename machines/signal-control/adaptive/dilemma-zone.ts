@@ -1,7 +1,7 @@
 /**
  * Finds the vehicles that a stage change would catch in the dilemma zone, where some drivers stop at
  * amber and others do not. Only through traffic on fast roads is protected. Pure helper functions
- * for `green-gate.ts`.
+ * for `green-rules.ts`.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { DILEMMA_ZONE } from '../../../protocol/district/signal-rules.ts';

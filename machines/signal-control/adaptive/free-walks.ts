@@ -1,6 +1,7 @@
 /**
  * Lets a crossing that is called or on recall run beside any stage whose traffic does not cross it.
- * Pure helper functions for `sensor-control.ts`. They apply only under the adaptive planner.
+ * Pure helper functions for `green-rules.ts` and `sensor-update.ts`.
+ * They apply only under the adaptive planner.
  *
  * A crossing joins a stage only if no intergreen separates it from any group of that stage. That
  * excludes a turn that would have to yield, and in a file without an intergreen matrix also a group

@@ -1,6 +1,6 @@
 /**
  * Gated service, as in polling systems: a protected green serves the queue that stood when it began.
- * A pure helper function for `green-gate.ts`.
+ * A pure helper function for `green-rules.ts`.
  *
  * The planner underrates what it costs to cut a queue off. Its plans hold no later arrivals, so they
  * return to that lane when nobody else waits. A busy intersection never gets there, and a turn lane,
@@ -14,7 +14,7 @@
 import type { Stage } from '../../../protocol/district/district.ts';
 import { lampIn, openGreenOf } from '../../intersection-model/green-times.ts';
 import { isTurnLane, isUnopposedTurn } from '../../intersection-model/turn-index.ts';
-import { isPedestrianWaiting, type TrafficView } from '../planner/planner-input.ts';
+import { isPedestrianWaiting, type TimedView } from '../planner/planner-input.ts';
 
 /**
  * True if the change to `next` would leave behind a vehicle of a moving queue that has waited for
@@ -22,10 +22,7 @@ import { isPedestrianWaiting, type TrafficView } from '../planner/planner-input.
  * priority may cut a queue off. While a pedestrian waits, only turn lanes count, because the long
  * queues of through lanes would lengthen that wait.
  */
-export const cutsQueue = (
-  view: TrafficView & Required<Pick<TrafficView, 'history'>>,
-  next: Stage,
-): boolean => {
+export const cutsQueue = (view: TimedView, next: Stage): boolean => {
   const { intersection, stage, expected, history, transit = [], mainStreet = [] } = view;
   const hasPriority =
     transit.length > 0 ||

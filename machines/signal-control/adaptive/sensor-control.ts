@@ -11,16 +11,9 @@
  * signal green for long.
  */
 
-import type { Intersection, Stage } from '../../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import {
-  type GreenTimes,
-  hasGreenAfter,
-  lastGreenOf,
-  openGreenOf,
-} from '../../intersection-model/green-times.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { type GreenTimes, lastGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
-import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { cancelWalkEndsAfter, endWalksAtMinimum } from '../../intersection-model/walks.ts';
 import {
   advance,
@@ -29,24 +22,24 @@ import {
   planFieldOf,
 } from '../actuated/actuated-coordination.ts';
 import { chooseActuatedStage, classifyTermination } from '../actuated/actuation.ts';
-import type { TrafficView } from '../planner/planner-input.ts';
-import { listTransitArrivals } from '../plans/transit-priority.ts';
 import { GREEN_DELAY_MS_MAX } from '../stages/clearance-hold.ts';
+import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from '../stages/splits.ts';
+import type { StartedGreen } from '../stages/stage-change.ts';
+import { decideGreen, type RuleName } from './green-rules.ts';
 import {
-  type ControllerState,
-  findMainStreet,
-  plannedMinGreenMs,
-  TIMER_MARGIN_MS,
-} from '../stages/splits.ts';
-import {
-  COMMAND_LEAD_MS,
-  changeStage,
-  type StartedGreen,
-  withoutUncalled,
-} from '../stages/stage-change.ts';
-import { computeLatenessMs, findDeadlines, findMostUrgentChange } from '../stages/waiting-limit.ts';
-import { addFreeWalks, findRestingWalks, listWalkCalls } from './free-walks.ts';
-import { decideGreen } from './green-gate.ts';
+  canEndSoon,
+  canRecycle,
+  createUpdate,
+  type DueChange,
+  elapsedGreenMs,
+  isExtendedForTransit,
+  isOwnGroupOverdue,
+  keepWaitingLimit,
+  latenessOf,
+  timeChosenChange,
+  timeRecycle,
+  type Update,
+} from './sensor-update.ts';
 
 /** Length of each green extension, in multiples of `sequenceLeadMs`. */
 const EXTENSION_LEADS = 5;
@@ -55,12 +48,6 @@ const EXTENSION_LEADS = 5;
  * time for sending a lamp sequence).
  */
 const EXTEND_WITHIN_LEADS = 3;
-/**
- * Margin added to the minimum green, so that a timer that fires this much too late does not cause a
- * minimum green violation.
- */
-export const TIMER_SLACK_MS = 20;
-
 /**
  * Actuated coordination never postpones a green. Its starts also stand if another plan is adopted
  * during the change, because they have been announced to vehicles.
@@ -83,33 +70,6 @@ export interface SensorDecision {
   readonly beforeMs: number;
 }
 
-/** The state of the controller at a sensor update. */
-interface Update {
-  readonly state: ControllerState;
-  readonly view: TrafficView;
-  readonly current: Green;
-  /** The earliest time at which a lamp can change. */
-  readonly atMs: number;
-  /** The same time at the next sensor update. */
-  readonly nextAtMs: number;
-}
-
-/** A stage change that must be sent now. */
-interface DueChange {
-  readonly next: StartedGreen;
-  readonly beginMs: number;
-}
-
-const createUpdate = (state: ControllerState, current: Green, at: number): Update | null => {
-  const { intersection, expected, walks } = state;
-  if (!expected) return null;
-  const transit = listTransitArrivals(state.calls, at);
-  const atMs = at + COMMAND_LEAD_MS;
-  const mainStreet = findMainStreet(state);
-  const view = { intersection, stage: current.stage, expected, walks, transit, mainStreet };
-  return { state, view, current, atMs, nextAtMs: atMs + expected.stepS * 1000 };
-};
-
 /**
  * Decides whether to extend or end the current green. Returns null if no new sequence is needed
  * yet.
@@ -124,10 +84,8 @@ export const adaptGreen = (
   const { current, atMs, view } = update;
   const { intersection } = state;
   const isCoordinated = state.sensorMode === undefined;
-  const isExtended = (current.extendedUntilMs ?? 0) > atMs + TIMER_SLACK_MS;
-  const chosen = isExtended ? null : isCoordinated ? followPlan(update) : followTraffic(update);
-  const isDilemma = chosen === 'dilemma';
-  const change = keepWaitingLimit(update, isDilemma ? null : chosen);
+  const { change, rule } = decideChange(update);
+  const isDilemma = rule === 'dilemmaZone';
   const planField = isCoordinated && planFieldOf(state);
   if (!change) {
     // A green that began under a plan has planned walk ends, which no longer apply.
@@ -163,6 +121,14 @@ export const adaptGreen = (
     next: { ...next, ...(endedBy !== undefined && { endedBy }) },
     beforeMs: Math.min(current.untilMs, change.beginMs),
   };
+};
+
+/** Returns the change that begins now, if any. Adaptive control also names the rule that decided. */
+const decideChange = (update: Update): { change: DueChange | null; rule?: RuleName } => {
+  const { sensorMode } = update.state;
+  if (sensorMode === 'adaptive') return decideGreen(update);
+  const follow = sensorMode === undefined ? followPlan : followActuation;
+  return { change: keepWaitingLimit(update, isExtendedForTransit(update) ? null : follow(update)) };
 };
 
 /** Gives a new green a provisional end, which later sensor updates extend. */
@@ -201,111 +167,11 @@ const followPlan = ({ state, current, atMs, nextAtMs }: Update): DueChange | nul
   return green && green !== current ? { next: green, beginMs: atMs } : null;
 };
 
-/** Returns the change that actuated or adaptive control makes now, if any. */
-const followTraffic = (update: Update): DueChange | 'dilemma' | null => {
-  const { state, view } = update;
+/** Returns the change that actuated control makes now, if any. */
+const followActuation = (update: Update): DueChange | null => {
   if (!canEndSoon(update)) return null;
-  const walking = state.sensorMode === 'adaptive' && findRestingWalks(view);
-  if (walking) return timeChange(update, walking, []);
-  const { own, hasOtherDemand } = findWaitingCrossings(update);
-  const isOverdue = own.some((group) => view.expected.overdue[0] === group);
-  const changeTo = (stage: Stage) => timeChosenChange(update, stage);
-  if (!isOverdue && state.sensorMode === 'adaptive') {
-    const decision = decideGreen({ ...describeGreen(update), timeChange: changeTo });
-    if (decision) return decision;
-  } else if (!isOverdue) {
-    const chosen = chooseActuatedStage(view, (group) => elapsedGreenMs(update, group));
-    if (chosen) return changeTo(chosen);
-  }
-  // A crossing of the current stage gets another walk if nobody else is waiting (pedestrian
-  // recycle).
-  if (own.length === 0 || (hasOtherDemand && !isOverdue)) return null;
-  return timeChange(update, withoutUncalled(state, configuredStageOf(update)), own);
-};
-
-const describeGreen = ({ state, view, current, atMs }: Update) => {
-  const { times, fromMs, dilemmaMs = 0 } = current;
-  const history = { times, atMs, deadlines: findDeadlines(state, times, atMs) };
-  return { view: { ...view, history }, greenMs: atMs - fromMs, dilemmaMs };
-};
-
-/** True if the minimum green of at least one signal group ends before the next sensor update. */
-const canEndSoon = ({ state, current, nextAtMs }: Update): boolean => {
-  const endsMs = [...timingTableOf(state.intersection).groups.values()].flatMap(
-    ({ id, minGreenMs, flashingMs }) => {
-      const open = openGreenOf(current.times, id);
-      return open ? [open.sinceMs + minGreenMs - flashingMs] : [];
-    },
-  );
-  return endsMs.length === 0 || Math.min(...endsMs) + TIMER_SLACK_MS < nextAtMs;
-};
-
-const elapsedGreenMs = ({ current, atMs }: Update, group: string): number =>
-  atMs - COMMAND_LEAD_MS - (lastGreenOf(current.times, group)?.sinceMs ?? current.fromMs);
-
-/** Returns the current stage as configured, including the groups that had no call at its start. */
-const configuredStageOf = ({ state: { intersection }, current }: Update): Stage =>
-  [...intersection.stages, ...(intersection.adaptiveStages ?? [])].find(
-    ({ id }) => id === current.stage.id,
-  ) ?? current.stage;
-
-/** Finds the groups of the current stage that are red although they have a call. */
-const findWaitingCrossings = (update: Update) => {
-  const { view, current, atMs } = update;
-  const { lanes, overdue } = view.expected;
-  const isRed = (group: string) => !hasGreenAfter(current.times, group, atMs);
-  const stage = greenGroupsOf(configuredStageOf(update));
-  const calls = [...listWalkCalls(view), ...overdue].filter(isRed);
-  const isElsewhere = (group: string) => !stage.includes(group);
-  return {
-    own: stage.filter((group) => calls.includes(group)),
-    hasOtherDemand:
-      calls.some(isElsewhere) ||
-      lanes.some(({ vehicles }) => vehicles.some(({ groups }) => groups.every(isElsewhere))),
-  };
-};
-
-/**
- * Times the change to a stage. Returns null if the stage would start no later after the next sensor
- * update, because a minimum green or a pedestrian clearance is still running. The group `urgent`
- * may start before the rest of its stage, so its own start counts too.
- */
-const timeChange = (
-  { state: { intersection }, current, atMs, nextAtMs }: Update,
-  stage: Stage | null,
-  calls: readonly string[],
-  urgent?: string,
-): DueChange | null => {
-  if (!stage) return null;
-  const changeAt = (ms: number) =>
-    changeStage(intersection, current, stage, { atMs: ms, calls, marginMs: TIMER_SLACK_MS });
-  const { next, beginMs } = changeAt(atMs);
-  const later = changeAt(nextAtMs).next;
-  const startOf = ({ times }: StartedGreen) => lastGreenOf(times, urgent ?? '')?.fromMs ?? 0;
-  if (later.fromMs <= next.fromMs && startOf(later) <= startOf(next)) return null;
-  return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };
-};
-
-/** Times the change to a configured stage, with the walks that it gets. */
-const timeChosenChange = (update: Update, chosen: Stage): DueChange | null => {
-  const { state, view } = update;
-  const called = withoutUncalled(state, chosen);
-  if (!called || state.sensorMode !== 'adaptive') return timeChange(update, called, state.walks);
-  const { stage, calls } = addFreeWalks(view, called);
-  return timeChange(update, stage, calls);
-};
-
-/** Returns the time by which a decision would make the controller miss the waiting limit. */
-const latenessOf = ({ state, current, atMs, nextAtMs }: Update, change: DueChange | null) =>
-  computeLatenessMs(state, change?.next ?? current, {
-    atMs,
-    untilMs: change ? change.next.fromMs + nextAtMs - atMs : nextAtMs,
-  });
-
-/** Returns the chosen change, or the most urgent one if the choice would miss the waiting limit. */
-const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueChange | null => {
-  const { state, current, atMs } = update;
-  if (latenessOf(update, chosen) === 0) return chosen;
-  const urgent = findMostUrgentChange(state, current, atMs);
-  return urgent && timeChange(update, urgent.stage, urgent.calls, urgent.group);
+  if (isOwnGroupOverdue(update)) return timeRecycle(update);
+  const chosen = chooseActuatedStage(update.view, (group) => elapsedGreenMs(update, group));
+  if (chosen) return timeChosenChange(update, chosen);
+  return canRecycle(update) ? timeRecycle(update) : null;
 };

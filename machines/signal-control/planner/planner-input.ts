@@ -49,7 +49,9 @@ export interface TrafficView {
   readonly limits?: GreenLimits;
 }
 
-/** What `green-gate.ts` leaves to the planner or to an external controller. */
+export type TimedView = TrafficView & Required<Pick<TrafficView, 'history'>>;
+
+/** What `green-rules.ts` leaves to the planner or to an external controller. */
 export interface GreenLimits {
   /** The longest time for which the current stage may continue. It is 0 if it must end now. */
   readonly holdS: number;

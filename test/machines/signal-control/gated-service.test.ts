@@ -1,12 +1,10 @@
 /** A protected green serves the queue that stood when it began, on an invented junction. */
 import { expect, test } from 'vitest';
-import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
-import { decideGreen } from '../../../machines/signal-control/adaptive/green-gate.ts';
 import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
-import { changeStage } from '../../../machines/signal-control/stages/stage-change.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Stage } from '../../../protocol/district/district.ts';
 import { crossing, fromStages, vehicles } from './dual-ring.ts';
+import { decideAfter } from './green-decision.ts';
 import { traffic } from './traffic-estimates.ts';
 
 const movements = [{ link: 0, from: 'L', to: 'out', direction: 'l' }];
@@ -43,15 +41,9 @@ const endsArrow = (situation: Situation): boolean => {
     ...[...'0123'].map((k) => ({ lane: `M${k}`, vehicles: queue('main', 12, 60) })),
   ];
   const stage = intersection.stages[0] as Stage;
-  const history = { times: createGreenTimes(intersection, stage), atMs: greenS * 1000 };
   const expected = traffic([], [], { lanes, ...situation.estimate });
-  const decision = decideGreen({
-    view: { intersection, stage, expected, walks: [], ...situation.view, history },
-    greenMs: history.atMs,
-    dilemmaMs: 0,
-    timeChange: (to) => changeStage(intersection, { stage, ...history }, to, history),
-  });
-  return decision !== null;
+  const view = { intersection, stage, expected, walks: [], ...situation.view };
+  return decideAfter(greenS, view).change !== null;
 };
 
 test.each([

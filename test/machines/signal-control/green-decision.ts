@@ -1,0 +1,31 @@
+/** Asks the rules of adaptive control about one situation, without running a controller. */
+import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
+import { decideGreen } from '../../../machines/signal-control/adaptive/green-rules.ts';
+import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
+
+/** Decides about the view's stage, which has been green for `greenS`. */
+export const decideAfter = (
+  greenS: number,
+  view: TrafficView,
+  plan?: Parameters<typeof decideGreen>[1],
+) => {
+  const { intersection, stage, expected, walks } = view;
+  const atMs = greenS * 1000;
+  const current = {
+    stage,
+    fromMs: 0,
+    untilMs: atMs + 5000,
+    times: createGreenTimes(intersection, stage),
+  };
+  const state = {
+    intersection,
+    plan: null,
+    offsetMs: null,
+    current,
+    calls: [],
+    walks,
+    expected,
+    sensorMode: 'adaptive',
+  } as const;
+  return decideGreen({ state, view, current, atMs, nextAtMs: atMs + 1000 }, plan);
+};
