@@ -80,6 +80,7 @@ export { enrolmentMachine } from './machines/description/enrolment.ts';
 export { reloadMachine } from './machines/description/reload.ts';
 export { startupMachine } from './machines/description/startup.ts';
 export { fallbackMachine } from './machines/fallback/fallback.ts';
+export { incarnationsMachine } from './machines/incarnations.ts';
 export { keysMachine } from './machines/keys/keys.ts';
 export { detectorMachine } from './machines/membership/detector.ts';
 export { genesisMachine } from './machines/membership/genesis.ts';

@@ -23,9 +23,6 @@ import type { Stored } from '../machines/stored-state.ts';
 import type { GreenwaveNode } from './node-types.ts';
 import type { Batch, Store } from './storage.ts';
 
-/** The interval at which a node tries the disk of a failed store again. */
-export const REPAIR_CHECK_MS = 2_000;
-
 /** Values of a store. Each has its name as its key. */
 export type Additions = Pick<Stored, 'added' | 'orders' | 'followed'>;
 

@@ -235,7 +235,8 @@ describe('the layers', () => {
         )
         .map(({ path }) => path),
     );
-    expect(files.size).toBe(Object.keys(concerns).length);
+    // `incarnations.ts` belongs to the process.
+    expect(files.size).toBe(Object.keys(concerns).length + 1);
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && from !== 'machines/node.ts',

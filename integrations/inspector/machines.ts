@@ -1,5 +1,6 @@
 /** Every production machine by name: those of a node, and those of the gateways. */
 import type { AnyStateMachine } from 'xstate';
+import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
 import { departureMachine } from '../../runtime/ad-hoc/departure.ts';
 import { memberRoleMachine } from '../../runtime/ad-hoc/member-role.ts';
@@ -13,6 +14,7 @@ export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
   [
     ...Object.values(concerns),
     nodeMachine,
+    incarnationsMachine,
     departureMachine,
     memberRoleMachine,
     corridorMachine,

@@ -11,7 +11,7 @@ import { isSupervised } from '../io/supervision.ts';
 import { lampsAt } from '../lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
 import { sensorsAt } from '../sensor-socket.ts';
-import type { Host, Incarnation } from './node-host.ts';
+import type { Host, IncarnationIo } from './node-host.ts';
 import type { RunNodeOptions } from './run-node.ts';
 
 export class CabinetIo {
@@ -49,7 +49,7 @@ export class CabinetIo {
     store,
     transport: sockets,
     restart,
-  }: Incarnation): Pick<NodeOptions, 'district' | 'transport' | 'lamps' | 'sensors'> {
+  }: IncarnationIo): Pick<NodeOptions, 'district' | 'transport' | 'lamps' | 'sensors'> {
     const { district, id, tcpPort, lamps, through, clock = realClock } = this.#options;
     this.close();
     this.#addressWait = new AbortController();

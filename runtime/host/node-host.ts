@@ -4,6 +4,7 @@
  * application. Whatever both need belongs here.
  */
 import { realClock } from '../../actors/bus/clock.ts';
+import type { NodeFactory, RestartOptions } from '../../actors/incarnations.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
 import type { TimerLag } from '../../cabinet/process-metrics.ts';
@@ -12,7 +13,7 @@ import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { createNode } from '../create-node.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { type NodeFactory, type RestartOptions, runIncarnations } from '../incarnations.ts';
+import { runIncarnations } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
 import { assertSeeds } from '../network-options.ts';
@@ -48,7 +49,8 @@ export interface Host {
   readonly knownPeers: KnownPeers | undefined;
 }
 
-export interface Incarnation {
+/** What the host provides for one incarnation. */
+export interface IncarnationIo {
   readonly store: Store;
   readonly transport: Transport;
   readonly restart: RestartOptions;
@@ -57,7 +59,7 @@ export interface Incarnation {
 /** The parts in which the kinds of node differ. */
 export interface NodeParts {
   /** Returns the further options of an incarnation. It may wrap the transport. */
-  configure(incarnation: Incarnation): Partial<NodeOptions> & Pick<NodeOptions, 'lamps'>;
+  configure(io: IncarnationIo): Partial<NodeOptions> & Pick<NodeOptions, 'lamps'>;
   /** Called before an incarnation starts. */
   onCreated(node: GreenwaveNode, store: Store): void;
   /** Records how late the host's timers fire. */
@@ -93,8 +95,6 @@ export const openHost = async (options: HostOptions): Promise<Host> => {
 export const startNode = async (host: Host, parts: NodeParts): Promise<HostedNode> => {
   const { options, keyring, reporter, stores, firstStore } = host;
   const { id, data, clock = realClock, ended } = options;
-  const createIncarnation = createNodeFactory(host, parts);
-  let current: GreenwaveNode | undefined;
   let unwatchKeys = () => {};
   const release = () => {
     unwatchKeys();
@@ -102,24 +102,20 @@ export const startNode = async (host: Host, parts: NodeParts): Promise<HostedNod
   };
   try {
     unwatchKeys = watchKeys(keyring, options, reporter);
-    const stop = runIncarnations(firstStore, {
-      create: (store, restart) => {
-        current = createIncarnation(store, restart);
-        return current;
-      },
+    const incarnations = runIncarnations(firstStore, {
+      create: createNodeFactory(host, parts),
       open: stores.open,
       mayRepair: () => data !== undefined && !findPinnedRecordsFault(data),
-      now: clock.now,
+      clock,
       onError: (error) => ended(describeRestartError(id, error)),
     });
     return {
-      // `runIncarnations` has created the first incarnation.
       get currentNode() {
-        return current as GreenwaveNode;
+        return incarnations.current.node;
       },
       stop: async () => {
         release();
-        await stop();
+        await incarnations.stop();
         await host.knownPeers?.flush();
       },
     };

@@ -22,8 +22,8 @@ export const createNodeStores = ({ data, keyring, clock, reporter }: Options) =>
     report(message, alarm);
   });
   let unpinRecords: (() => void) | undefined;
-  const open: OpenStore = async (previous) => {
-    const store = await openStore(previous);
+  const open: OpenStore = async (previous, repaired) => {
+    const store = await openStore(previous, repaired);
     if (data === undefined) return store;
     // `greenwave recover` checks its key against these files. A store may appear after the start.
     if (!unpinRecords && hasStore(data)) {

@@ -7,16 +7,16 @@
  */
 
 import type { Stopwatch } from '../../actors/bus/bus.ts';
+import {
+  Incarnations,
+  type PreviousIncarnation,
+  type RestartOptions,
+} from '../../actors/incarnations.ts';
 import type { OpenLamps } from '../../actors/lamps.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
 import type { SensorListener } from '../../actors/sensors.ts';
-import {
-  REPAIR_CHECK_MS,
-  type SelectAdditions,
-  watchUnstoredOrders,
-} from '../../actors/unstored-orders.ts';
+import type { Store } from '../../actors/storage.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { AgreedDescription } from '../../machines/description/description-choice.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -98,11 +98,6 @@ export class SimulatedNode {
    * clock.
    */
   wallAheadMs = 0;
-  /**
-   * The number of consecutive times this node has restarted because its peers had seen a newer
-   * incarnation of it.
-   */
-  #incarnationBumps = 0;
   /** The virtual time at which the suspended host resumes, in milliseconds. */
   wakesMs = 0;
   /** The district file on the node's host, which the node reads when it starts. */
@@ -113,9 +108,10 @@ export class SimulatedNode {
   waitsForDistrict = false;
   /** Called with every event on the node's bus, in every incarnation. */
   onEvent: ((event: Emitted) => void) | undefined;
-  /** What the next incarnation inherits if the node restarts within its process. */
-  #agreed: AgreedDescription | undefined;
-  #selectAdditions: SelectAdditions | undefined;
+  /** Decides the restarts within the node's process. */
+  #incarnations: Incarnations | undefined;
+  /** Set between the end of an incarnation and the start of the next one in the same process. */
+  #previous: PreviousIncarnation | undefined;
 
   constructor(options: SimulatedNodeOptions) {
     this.id = options.id;
@@ -165,32 +161,49 @@ export class SimulatedNode {
    */
   start(loss: DiskLoss = {}, knownIncarnation?: number): void {
     if (this.#processState !== 'down') return;
-    const district = this.file;
-    const { id, cabinet, wall, journal, hasContents, disk, directForecasts } = this.#options;
-    const {
-      heard: onEvent,
-      failed: onFailure,
-      yielded: onClusterChanged,
-      outlived: onSuperseded,
-    } = this.#options;
+    const { wall, disk } = this.#options;
     disk.settle(loss);
-    if (knownIncarnation === undefined) this.#incarnationBumps = 0;
     const loop = new EventLoop(this.clock, this.#options.reportBusyLoop);
     const wallMs = START_WALL_MS + wall() + this.wallAheadMs;
     const store = disk.open(loop.enqueue, () => this.#handleExit(loop), {
       wallMs,
       known: knownIncarnation,
-      selectAdditions: this.#selectAdditions,
+      selectAdditions: this.#previous?.selectAdditions,
     });
-    this.#selectAdditions = undefined;
-    const keepOrders = () => {
-      if (disk.hasFailed) this.#selectAdditions = captureOrders();
-    };
-    const restart = () => {
-      this.#agreed = node.description?.agreed;
-      keepOrders();
-      this.#options.onConfigurationChanged();
-    };
+    const incarnations = (this.#previous && this.#incarnations) ?? this.#createIncarnations();
+    this.#incarnations = incarnations;
+    this.#previous = undefined;
+    this.#processState = 'running';
+    this.#loop = loop;
+    incarnations.start(store, (_, restart) => this.#createNode(loop, store, restart));
+  }
+
+  #createIncarnations(): Incarnations {
+    const { disk, yielded, outlived, onConfigurationChanged } = this.#options;
+    const incarnations: Incarnations = new Incarnations({
+      // Each incarnation has its own event loop, and no timer outlasts a restart.
+      clock: {
+        now: this.clock.now,
+        setTimeout: (fire, ms) => this.#loop?.setTimeout(fire, ms),
+        clearTimeout: (timer) => this.#loop?.clearTimeout(timer),
+      },
+      repair: ({ captureOrders }) =>
+        incarnations.endRepair({ isRepaired: disk.hasFailed && disk.canRepair(captureOrders()) }),
+      // The callbacks below kill the node, once they have notified the simulated network.
+      kill: () => {},
+      restart: (previous) => {
+        this.#previous = previous;
+        if (previous.group !== undefined) yielded(previous.group);
+        else if (previous.supersededBy !== undefined) outlived(previous.supersededBy);
+        else onConfigurationChanged();
+      },
+    });
+    return incarnations;
+  }
+
+  #createNode(loop: EventLoop, store: Store, restart: RestartOptions): GreenwaveNode {
+    const district = this.file;
+    const { id, cabinet, wall, journal, hasContents, directForecasts } = this.#options;
     const observed = this.#createObservedNode(store.incarnation);
     this.observed = observed;
     const options: NodeOptions = {
@@ -224,40 +237,16 @@ export class SimulatedNode {
         journal: (line) => journal(this.wallAheadMs === 0 ? line : { ...line, t: wall() }),
         hasContents,
       }),
-      failed: onFailure,
-      yielded: (cluster) => {
-        // A log position has no meaning in another cluster.
-        this.#agreed = node.description && { ...node.description.agreed, index: 0, term: 0 };
-        onClusterChanged(cluster);
-      },
-      onConfigurationChanged: restart,
-      ...(this.#agreed && { agreed: this.#agreed }),
-      outlived: (by, outbids = 1) => {
-        this.#incarnationBumps = outbids;
-        keepOrders();
-        onSuperseded(by);
-      },
-      outbids: this.#incarnationBumps,
+      failed: this.#options.failed,
+      ...restart,
     };
-    this.#agreed = undefined;
     const node = createNode(options, this.#options.machines);
-    const captureOrders = watchUnstoredOrders(node, store, loop.now);
-    // As in `runtime/incarnations.ts`, the node restarts once the disk of a failed store is repaired.
-    const awaitRepair = () =>
-      loop.setTimeout(() => {
-        if (disk.hasFailed && disk.canRepair(captureOrders())) restart();
-        else awaitRepair();
-      }, REPAIR_CHECK_MS);
-    if (store.isSubstitute) awaitRepair();
     node.watch((event) => {
-      if (event.type === 'storage.stalled' && disk.hasFailed && !store.isSubstitute) awaitRepair();
-      onEvent(observed, event);
+      this.#options.heard(observed, event);
       this.onEvent?.(event);
     });
-    this.#processState = 'running';
-    this.#loop = loop;
     this.#node = node;
-    node.start();
+    return node;
   }
 
   /** Kills the process, like SIGKILL. The caller must notify the simulated network first. */
@@ -273,7 +262,7 @@ export class SimulatedNode {
   stop(): void {
     if (this.#processState !== 'running') return;
     this.#processState = 'stopping';
-    this.#loop?.enqueue(() => void this.#node?.stop());
+    this.#loop?.enqueue(() => void this.#incarnations?.stop());
   }
 
   /**

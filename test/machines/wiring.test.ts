@@ -18,6 +18,7 @@ import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
 import { outboxMachine } from '../../integrations/nats/outbox.ts';
 import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
 import { electionMachine } from '../../machines/consensus/election.ts';
+import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { concerns } from '../../machines/node.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { ROOT } from '../source-text.ts';
@@ -25,6 +26,7 @@ import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 
 const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
   ...Object.entries(concerns).map(([name, machine]) => ({ file: fileOfMachine(name), machine })),
+  { file: 'machines/incarnations.ts', machine: incarnationsMachine },
   { file: 'integrations/nats/corridor/corridor.ts', machine: corridorMachine },
   { file: 'integrations/nats/outbox.ts', machine: outboxMachine },
   { file: 'integrations/rsmp/session/session.ts', machine: sessionMachine },

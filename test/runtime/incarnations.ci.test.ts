@@ -41,7 +41,7 @@ const startNode = async (data: string | undefined, known: () => number) => {
     return { show: () => {}, leave: () => {}, close: () => {} };
   };
   const open = createStoreOpener(data, (message) => reports.push(message));
-  const stop = runIncarnations(await open(), {
+  const incarnations = runIncarnations(await open(), {
     open,
     onError: (error) => reports.push(String(error)),
     create: (store, next) => {
@@ -62,7 +62,7 @@ const startNode = async (data: string | undefined, known: () => number) => {
       holds();
     }, 30_000);
   const end = async () => {
-    const ended = stop();
+    const ended = incarnations.stop();
     let isOver = false;
     void ended.then(() => {
       isOver = true;

@@ -1,12 +1,12 @@
-/** A restart request that arrives during a graceful stop. */
+/** Restarts, stops and repair attempts that overlap. */
 import { setImmediate as settle } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
+import type { NodeFactory } from '../../actors/incarnations.ts';
 import type { GreenwaveNode } from '../../actors/node.ts';
-import {
-  createStoreOpener,
-  type NodeFactory,
-  runIncarnations,
-} from '../../runtime/incarnations.ts';
+import { volatileStore } from '../../actors/storage.ts';
+import { createStoreOpener, runIncarnations } from '../../runtime/incarnations.ts';
+import type { DirectoryStore } from '../../runtime/store/store-opening.ts';
+import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 
 test('a node that merges while it stops starts no further incarnation', async () => {
   const open = createStoreOpener(undefined, () => {});
@@ -20,8 +20,53 @@ test('a node that merges while it stops starts no further incarnation', async ()
       }) as GreenwaveNode,
   );
   const onError = vi.fn();
-  await runIncarnations(await open(), { create, open, onError })();
+  await runIncarnations(await open(), { create, open, onError }).stop();
   await settle();
   expect(create).toHaveBeenCalledTimes(1);
   expect(onError).not.toHaveBeenCalled();
 });
+
+test.each(['restart', 'stop'])(
+  'a %s waits for the repair attempt in progress, and closes the store that it has opened',
+  async (request) => {
+    const steps: string[] = [];
+    const clock = new VirtualClock();
+    const createStore = (name: string): DirectoryStore => ({
+      ...volatileStore({ id: name, incarnation: 1 }),
+      close: async () => void steps.push(`close ${name}`),
+      repair: () => attempt,
+    });
+    let endAttempt = () => {};
+    const attempt = new Promise<DirectoryStore>((resolve) => {
+      endAttempt = () => resolve(createStore('repaired'));
+    });
+    const create = vi.fn<NodeFactory>(
+      ({ id }) =>
+        ({
+          start: () => void steps.push(`start on ${id}`),
+          kill: () => {},
+          watch: (_) => {},
+          getSnapshot: (_) => undefined,
+          stop: async () => {},
+        }) as GreenwaveNode,
+    );
+    const incarnations = runIncarnations(
+      { ...createStore('failed'), isSubstitute: true },
+      {
+        create,
+        clock,
+        open: async () => createStore('next'),
+        onError: (error) => steps.push(String(error)),
+      },
+    );
+    clock.run(2_000);
+    if (request === 'stop') void incarnations.stop().then(() => steps.push('stopped'));
+    else create.mock.lastCall?.[1].onConfigurationChanged();
+    await settle();
+    expect(steps).toEqual(['start on failed']);
+    endAttempt();
+    await settle();
+    const rest = request === 'stop' ? ['stopped'] : ['close failed', 'start on next'];
+    expect(steps.slice(1)).toEqual(['close repaired', ...rest]);
+  },
+);

@@ -4,6 +4,7 @@
  */
 
 import type { AnyStateMachine } from 'xstate';
+import { incarnationsMachine } from '../../../machines/incarnations.ts';
 import { nodeMachine } from '../../../machines/node.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -19,6 +20,7 @@ import { enrolment } from './enrolment.ts';
 import { fallback } from './fallback.ts';
 import { genesis } from './genesis.ts';
 import { holder } from './holder.ts';
+import { incarnations } from './incarnations.ts';
 import { keys } from './keys.ts';
 import { lease } from './lease.ts';
 import { membership } from './membership.ts';
@@ -63,6 +65,7 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   witness,
   keys,
   node,
+  incarnations,
 };
 
 export interface TestableMachine {
@@ -74,6 +77,7 @@ export interface TestableMachine {
 export const allMachines: readonly TestableMachine[] = Object.entries({
   ...compiledNodeMachines(),
   node: nodeMachine,
+  incarnations: incarnationsMachine,
 }).map(([name, machine]) => {
   const eventDomain = eventDomains[name];
   if (!eventDomain)
