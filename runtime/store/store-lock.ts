@@ -26,8 +26,8 @@ const SOCKET_PREFIXES: Partial<Record<NodeJS.Platform, string>> = {
   win32: '\\\\.\\pipe\\',
 };
 
-/** The directories that this process has locked. While one is open, no other gets its inode. */
-const locked = new Map<string, Dir | undefined>();
+/** The keys of the directories that this process has locked. */
+const locked = new Set<string>();
 
 /** Resolves to undefined if the name is taken. */
 const listen = (name: string) =>
@@ -45,18 +45,13 @@ const listen = (name: string) =>
 
 const lockName = async ({ directory, key }: ScratchOwner): Promise<Release> => {
   if (locked.has(key)) throw new StoreInUseError(directory);
-  locked.set(key, undefined);
+  locked.add(key);
   let stopListening: Release | undefined;
   const release = async () => {
     await stopListening?.();
-    await locked
-      .get(key)
-      ?.close()
-      .catch(() => {});
     locked.delete(key);
   };
   try {
-    locked.set(key, await opendir(directory));
     stopListening = await listen(`greenwave-store-${key}`);
     if (!stopListening) throw new StoreInUseError(directory);
     return release;
@@ -96,6 +91,8 @@ export class StoreLock implements ScratchOwner {
   key = '';
   /** The reason why this process lacks LevelDB's lock, after `acquire`. */
   #obstacle: unknown;
+  /** While the directory is open, no other gets its inode, and with it the socket's name. */
+  #handle: Dir | undefined;
   #releaseName: Release | undefined;
   #releaseFile: Release | undefined;
   #holderCount = 0;
@@ -125,6 +122,7 @@ export class StoreLock implements ScratchOwner {
     if (this.key !== `${dev}-${ino}`) await this.#release();
     this.key = `${dev}-${ino}`;
     if (this.#releaseFile) return;
+    this.#handle ??= await opendir(this.directory);
     this.#releaseName ??= await lockName(this);
     try {
       this.#releaseFile = await lockFile(this);
@@ -147,10 +145,26 @@ export class StoreLock implements ScratchOwner {
     await release?.().catch(() => {});
   }
 
+  /**
+   * Lets a disk be unmounted for its repair, if `error` shows that it has failed. The socket remains,
+   * and such a disk gives the inode to no other directory.
+   */
+  async releaseFailedDisk(error: unknown): Promise<void> {
+    const { code } = error as NodeJS.ErrnoException;
+    if (!this.#releaseFile && (code === 'EROFS' || code === 'EIO')) await this.#closeDirectory();
+  }
+
+  async #closeDirectory(): Promise<void> {
+    const handle = this.#handle;
+    this.#handle = undefined;
+    await handle?.close().catch(() => {});
+  }
+
   async #release(): Promise<void> {
     await this.handOver();
     const release = this.#releaseName;
     this.#releaseName = undefined;
     await release?.();
+    await this.#closeDirectory();
   }
 }

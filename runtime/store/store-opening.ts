@@ -201,7 +201,12 @@ const createRepair = (
   return async (known, accepts) => {
     const release = lock.hold();
     // An error proves nothing. The alarm names the first one, and stands until an attempt succeeds.
-    const result = await reopen(place, { known, accepts, mayBeNew }).catch(() => undefined);
+    const result = await reopen(place, { known, accepts, mayBeNew }).catch(
+      async (error: unknown) => {
+        await lock.releaseFailedDisk(error);
+        return undefined;
+      },
+    );
     await release();
     if (typeof result !== 'string') return result;
     if (result !== reported) report(`${lock.directory}: ${WAITS[result]}`, 'storeFailed');
