@@ -145,8 +145,10 @@ export const startMember = async (
   if (owner !== undefined)
     onError(`${data} holds the vote of ${owner}, not of ${id}; give each id its own directory`);
   const started: Promise<HostedNode> = startNode(host, {
-    configure: () => ({
+    configure: ({ store }) => ({
       lamps: noLamps,
+      // With a vote in memory, a restart would form a new cluster, which `data` is meant to prevent.
+      ...(store.isSubstitute && store.isVolatile && { isObserver: true }),
       onSupervisorCreated: (supervisor) =>
         supervisor.subscribe({ complete: events.endLeadership, error: events.endLeadership }),
       ...(inspector?.next && { inspect: inspector.next }),
