@@ -12,7 +12,7 @@ import {
 } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
-import { stepBounds } from '../signal-control/plans/own-program.ts';
+import { stepBounds } from '../signal-control/plans/program-run.ts';
 import { applyPriority, decideNext } from '../signal-control/plans/stage-choice.ts';
 import {
   activePreemption,

@@ -38,7 +38,7 @@ import {
 } from '../stages/stage-change.ts';
 import { computeLatenessMs, findMostUrgentChange } from '../stages/waiting-limit.ts';
 import { plannedProgramOf } from './filed-timing.ts';
-import { nextProgramGreen, startProgramAt } from './own-program.ts';
+import { nextProgramGreen, startProgramAt } from './program-run.ts';
 import { adjustForPriority, halfSlackMs } from './transit-priority.ts';
 
 /** Default green time of a stage when there is no plan. */

@@ -17,7 +17,7 @@ import {
 } from '../stages/splits.ts';
 import { COMMAND_LEAD_MS } from '../stages/stage-change.ts';
 import { computeLatenessMs } from '../stages/waiting-limit.ts';
-import { programSlack } from './own-program.ts';
+import { programSlack } from './program-run.ts';
 
 /** Maximum green extension for a transit vehicle. */
 export const TRANSIT_EXTENSION_MS = 10_000;

@@ -12,10 +12,8 @@ import {
 } from '../../../machines/intersection-model/stage-sequence.ts';
 import { transition } from '../../../machines/intersection-model/transition.ts';
 import { endWalksAtMinimum } from '../../../machines/intersection-model/walks.ts';
-import {
-  nextProgramGreen,
-  ownProgramOf,
-} from '../../../machines/signal-control/plans/own-program.ts';
+import { ownProgramOf } from '../../../machines/signal-control/plans/own-program.ts';
+import { nextProgramGreen } from '../../../machines/signal-control/plans/program-run.ts';
 import type { Call } from '../../../machines/signal-control/stages/preemption-calls.ts';
 import { preempt } from '../../../machines/signal-control/stages/preemption-stage.ts';
 import { withoutUncalled } from '../../../machines/signal-control/stages/stage-change.ts';
