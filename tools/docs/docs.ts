@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
 import { outboxMachine } from '../../integrations/nats/outbox.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
+import { GREEN_RULES } from '../../machines/signal-control/adaptive/green-rules.ts';
 import { messages } from '../../protocol/cluster/event.ts';
 import { messageTable } from '../../protocol/cluster/message-table.ts';
 import {
@@ -187,6 +188,14 @@ const conformanceTable = (): string =>
     ),
   ].join('\n');
 
+const greenRules = (): string =>
+  [
+    '| Rule | What it does | Steering and forecast |\n|---|---|---|',
+    ...GREEN_RULES.map(
+      ({ name, text, isNodeOnly }) => `| \`${name}\` | ${text} | ${isNodeOnly ? 'No' : 'Yes'} |`,
+    ),
+  ].join('\n');
+
 const outboxChart = (): string => formatMermaid(readChart('outbox', outboxMachine));
 
 const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
@@ -220,6 +229,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   rsmpCommands,
   rsmpAlarms,
   rsmpCharts,
+  greenRules,
   outboxChart,
   corridorChart: () => formatMermaid(readChart('corridor', corridorMachine)),
 };
@@ -248,6 +258,7 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/connect/rsmp.md',
   'docs/operate/cities.md',
   'docs/operate/monitoring.md',
+  'docs/operate/signal-timing.md',
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */

@@ -1,16 +1,19 @@
 /**
- * Chooses the stage under adaptive control. The planner of a Greenwave node decides, starting from
- * the phases that the controller reports.
+ * Chooses the stage under adaptive control. The rules and the planner of a Greenwave node decide,
+ * starting from the phases that the controller reports.
  *
  * Most cabinets have only presence detectors at the stop line. These show neither the length of a
  * queue nor whether it moves, so a phase without advance detectors stays green until its queue has
  * cleared. The planner then chooses what follows.
  */
 
+import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
+import { decideStage } from '../../../machines/signal-control/adaptive/green-rules.ts';
 import { planNextStage } from '../../../machines/signal-control/planner/adaptive-planner.ts';
 import { listBlockedGroups } from '../../../machines/signal-control/planner/congestion-policy.ts';
+import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { areConflicting, type MappedStage } from '../controller/phase-map.ts';
 import type { Numbers } from '../controller/status.ts';
 import { callsAtOnce, isCountOnly } from './detector-filter.ts';
@@ -156,8 +159,32 @@ const runPlanner = (
     due: estimate.due?.filter(({ group }) => canBeDue(group)) ?? [],
   };
   const mainStreet = intersection.mainStreetPriority ? situation.plan?.coordinated : undefined;
-  const next = planNextStage({ intersection, stage, expected, walks, mainStreet });
+  const next = askRules(situation, { intersection, stage, expected, walks, mainStreet });
   return safe.find(({ id }) => id === next?.id);
+};
+
+/**
+ * The planner gets no limits, because the phases end separately and a yellow trap may need a detour
+ * from the stage order. A stated maximum therefore only ends gated service. That rule needs the time
+ * for which a vehicle has waited, which only advance detectors give.
+ */
+const askRules = (situation: Situation, view: TrafficView): Stage | null => {
+  const { map, status, greenSinceMs, advanceGroups } = situation;
+  const { intersection, stage, expected } = view;
+  const greens = Object.entries(createGreenTimes(intersection, stage)).map(([id, [green]]) => {
+    const phases = map.groups.find((group) => group.id === id)?.protectedBy ?? [];
+    const fromMs = Math.min(status.atMs, ...phases.flatMap((phase) => greenSinceMs[phase] ?? []));
+    return [id, green ? [{ ...green, fromMs, sinceMs: fromMs }] : []] as const;
+  });
+  const history = { times: Object.fromEntries(greens), atMs: status.atMs };
+  const lanes = expected.lanes.map((lane) =>
+    lane.vehicles[0]?.groups.some((id) => advanceGroups.includes(id))
+      ? lane
+      : { ...lane, isDischarging: false },
+  );
+  return decideStage({ ...view, expected: { ...expected, lanes }, history }, () =>
+    planNextStage(view),
+  ).stage;
 };
 
 /**

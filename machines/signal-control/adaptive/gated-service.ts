@@ -17,30 +17,31 @@ import { isTurnLane, isUnopposedTurn } from '../../intersection-model/turn-index
 import { isPedestrianWaiting, type TimedView } from '../planner/planner-input.ts';
 
 /**
- * True if the change to `next` would leave behind a vehicle of a moving queue that has waited for
- * longer than its green has lasted. Transit calls, the long wait of a crossing and main-street
- * priority may cut a queue off. While a pedestrian waits, only turn lanes count, because the long
- * queues of through lanes would lengthen that wait.
+ * Returns the most vehicles of one moving queue that the change to `next` would leave behind, and
+ * that have waited for longer than their green has lasted. Main-street priority may cut a queue off.
+ * While a pedestrian waits, only turn lanes count, because the long queues of through lanes would
+ * lengthen that wait.
  */
-export const cutsQueue = (view: TimedView, next: Stage): boolean => {
-  const { intersection, stage, expected, history, transit = [], mainStreet = [] } = view;
-  const hasPriority =
-    transit.length > 0 ||
-    mainStreet.some((group) => lampIn(next, group) && !lampIn(stage, group)) ||
-    intersection.groups.some(
-      ({ id, kind }) => kind === 'pedestrian' && expected.overdue.includes(id),
-    );
-  if (hasPriority) return false;
+export const countGatedVehicles = (view: TimedView, next: Stage): number => {
+  const { intersection, stage, expected, history, mainStreet = [] } = view;
+  if (mainStreet.some((group) => lampIn(next, group) && !lampIn(stage, group))) return 0;
   const lanes = isPedestrianWaiting(view)
     ? expected.lanes.filter(({ lane }) => isTurnLane(intersection, lane))
     : expected.lanes;
-  return lanes.some(({ isDischarging, vehicles: [first] }) =>
-    first?.groups.some((group) => {
-      const open = openGreenOf(history.times, group);
-      if (!isDischarging || open?.lamp !== 'green' || next.green.includes(group)) return false;
-      // Its arrow is an extra: the permissive green serves such a turn as fast.
-      if (isUnopposedTurn(intersection, group)) return false;
-      return first.waitedS * 1000 > history.atMs - open.fromMs;
-    }),
-  );
+  const isCutOff = (group: string, waitedS: number) => {
+    const open = openGreenOf(history.times, group);
+    if (open?.lamp !== 'green' || next.green.includes(group)) return false;
+    // Its arrow is an extra: the permissive green serves such a turn as fast.
+    if (isUnopposedTurn(intersection, group)) return false;
+    return waitedS * 1000 > history.atMs - open.fromMs;
+  };
+  const counts = lanes
+    .filter(({ isDischarging }) => isDischarging)
+    .map(({ vehicles }) => {
+      const index = vehicles.findIndex(
+        ({ groups, waitedS }) => !groups.some((group) => isCutOff(group, waitedS)),
+      );
+      return index < 0 ? vehicles.length : index;
+    });
+  return Math.max(0, ...counts);
 };

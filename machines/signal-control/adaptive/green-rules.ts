@@ -6,6 +6,10 @@
  * may overrule their decision afterwards, because some rules depend on the stage that would follow.
  * A higher rule therefore always wins. The planner is the last entry.
  *
+ * NTCIP steering and the signal forecast leave out the rules that depend on a timed change, on the
+ * node's walks or on an external controller. A steered controller times its own changes and serves
+ * its pedestrians, and the forecast looks further ahead than those rules can.
+ *
  * What ranks above the list applies to every kind of control: `transition.ts` times each change, and
  * `phases.ts` runs overrides and preemptions without asking the list.
  */
@@ -16,10 +20,9 @@ import { lampIn } from '../../intersection-model/green-times.ts';
 import { planNextStage } from '../planner/adaptive-planner.ts';
 import type { GreenLimits, TimedView, TrafficView } from '../planner/planner-input.ts';
 import { stageTableOf } from '../planner/stage-table.ts';
-import { findDeadlines } from '../stages/waiting-limit.ts';
 import { catchesVehicle } from './dilemma-zone.ts';
 import { findRestingWalks } from './free-walks.ts';
-import { cutsQueue } from './gated-service.ts';
+import { countGatedVehicles } from './gated-service.ts';
 import { limitToMaxima, listStagesInOrder } from './green-limits.ts';
 import {
   canEndSoon,
@@ -32,6 +35,7 @@ import {
   timeChosenChange,
   timeRecycle,
   type Update,
+  withHistory,
 } from './sensor-update.ts';
 import { findRequestedStage, followRequest, isLimited } from './stage-request.ts';
 
@@ -59,11 +63,15 @@ export interface Decision {
   readonly change: DueChange | null;
 }
 
-/** The running green at a sensor update. */
-interface RunningGreen extends Update {
+/** Returns the stage that the planner wants next within the view's limits, or null to hold. */
+type Planner = typeof planNextStage;
+
+/** The running green. */
+interface RunningGreen {
   readonly view: TimedView;
-  /** Returns the stage that the planner wants next, or null to hold the green. */
-  readonly plan: typeof planNextStage;
+  readonly plan: Planner;
+  /** Set if the caller is the node that runs the lamps. Otherwise no change is timed. */
+  readonly update?: Update;
 }
 
 /** What the higher rules leave to a rule. */
@@ -72,39 +80,46 @@ interface Limits extends GreenLimits {
   readonly favoured: readonly string[];
 }
 
-interface Rule {
+/** `askBelow` returns the decision of the lower rules, within limits that it may narrow. */
+type Decide<Input> = (
+  input: Input,
+  limits: Limits,
+  askBelow: (narrowed?: Partial<Limits>) => Decision,
+) => Decision;
+
+type Rule = {
   readonly name: RuleName;
   /** What the rule does, for the manual's table of precedence. */
   readonly text: string;
-  /** `askBelow` returns the decision of the lower rules, within limits that it may narrow. */
-  readonly decide: (
-    green: RunningGreen,
-    limits: Limits,
-    askBelow: (narrowed?: Partial<Limits>) => Decision,
-  ) => Decision;
-}
+} & (
+  | { readonly isNodeOnly: false; readonly decide: Decide<RunningGreen> }
+  | { readonly isNodeOnly: true; readonly decide: Decide<Update> }
+);
 
 export const GREEN_RULES: readonly Rule[] = [
   {
     name: 'waitingLimit',
     text: 'Changes to the most urgent stage if any other decision would break the waiting limit',
-    decide: (green, _, askBelow) => {
+    isNodeOnly: true,
+    decide: (update, _, askBelow) => {
       const decision = askBelow();
-      const change = keepWaitingLimit(green, decision.change);
+      const change = keepWaitingLimit(update, decision.change);
       return change === decision.change ? decision : begin('waitingLimit', change);
     },
   },
   {
     name: 'transitExtension',
     text: 'Holds the green for up to 10 s for a transit vehicle without an arrival time',
-    decide: (green, _, askBelow) =>
-      isExtendedForTransit(green) ? hold('transitExtension') : askBelow(),
+    isNodeOnly: true,
+    decide: (update, _, askBelow) =>
+      isExtendedForTransit(update) ? hold('transitExtension') : askBelow(),
   },
   {
     name: 'minimumGreen',
     text: 'Holds the green while a minimum green or a pedestrian clearance would delay the next stage',
-    decide: (green, _, askBelow) => {
-      if (!canEndSoon(green)) return hold('minimumGreen');
+    isNodeOnly: true,
+    decide: (update, _, askBelow) => {
+      if (!canEndSoon(update)) return hold('minimumGreen');
       const decision = askBelow();
       return decision.stage && !decision.change ? hold('minimumGreen') : decision;
     },
@@ -112,31 +127,36 @@ export const GREEN_RULES: readonly Rule[] = [
   {
     name: 'freeWalk',
     text: 'Adds a walk that no traffic of the stage crosses, if that serves everybody who waits',
-    decide: (green, _, askBelow) => {
-      const stage = findRestingWalks(green.view);
-      return stage ? { rule: 'freeWalk', stage, change: timeChange(green, stage, []) } : askBelow();
+    isNodeOnly: true,
+    decide: (update, _, askBelow) => {
+      const stage = findRestingWalks(update.view);
+      return stage
+        ? { rule: 'freeWalk', stage, change: timeChange(update, stage, []) }
+        : askBelow();
     },
   },
   {
     name: 'longWait',
-    text: 'Changes to a stage for the signal group that has waited too long',
-    decide: (green, _, askBelow) => {
-      const { stage, expected } = green.view;
+    text: 'Changes to a stage for a group whose first vehicle has waited 120 s, or a pedestrian 90 s',
+    isNodeOnly: false,
+    decide: ({ view: { stage, expected }, update }, _, askBelow) => {
       if (expected.overdue.length === 0) return askBelow();
-      if (isOwnGroupOverdue(green)) return { rule: 'longWait', stage, change: timeRecycle(green) };
+      if (update && isOwnGroupOverdue(update))
+        return { rule: 'longWait', stage, change: timeRecycle(update) };
+      // The planner finds the way to that green, which may lead through another stage.
       const decision = askBelow({ favoured: expected.overdue.slice(0, 1) });
       return decision.rule === 'planner' ? { ...decision, rule: 'longWait' } : decision;
     },
   },
   {
     name: 'transitPriority',
-    text: 'Exempts the stages that serve a transit call from the rules below, and leaves the choice to the planner',
+    text: 'Lets the planner hold or choose a stage for a transit call, free of the other rules below',
+    isNodeOnly: false,
     decide: ({ view }, { favoured }, askBelow) => {
       const called = (view.transit ?? []).map(({ group }) => group);
       const decision = askBelow({ favoured: [...favoured, ...called] });
-      const isForTransit =
-        decision.rule === 'planner' && serves(decision.stage ?? view.stage, called);
-      return isForTransit && view.expected.overdue.length === 0
+      const isOwn = favoured.length === 0 && decision.rule === 'planner';
+      return isOwn && serves(decision.stage ?? view.stage, called)
         ? { ...decision, rule: 'transitPriority' }
         : decision;
     },
@@ -144,6 +164,7 @@ export const GREEN_RULES: readonly Rule[] = [
   {
     name: 'stageOrder',
     text: 'With `keepsStageOrder`, skips no stage for which traffic waits',
+    isNodeOnly: false,
     decide: ({ view }, _, askBelow) =>
       view.intersection.keepsStageOrder && isLimited(view)
         ? askBelow({ next: listStagesInOrder(view) })
@@ -152,6 +173,7 @@ export const GREEN_RULES: readonly Rule[] = [
   {
     name: 'maximumGreen',
     text: 'Ends a vehicle green at its stated maximum while conflicting traffic waits',
+    isNodeOnly: false,
     decide: ({ view }, limits, askBelow) => {
       if (!isLimited(view)) return askBelow();
       const { holdS, next } = limitToMaxima(view, limits.next);
@@ -163,6 +185,7 @@ export const GREEN_RULES: readonly Rule[] = [
   {
     name: 'dilemmaZone',
     text: 'Holds a fast through green while a vehicle is in its dilemma zone',
+    isNodeOnly: true,
     decide: ({ view, current, atMs }, { holdS, favoured }, askBelow) => {
       const decision = askBelow();
       const { stage, change } = decision;
@@ -177,27 +200,30 @@ export const GREEN_RULES: readonly Rule[] = [
   {
     name: 'pedestrianRecycle',
     text: 'Gives a called crossing of the current stage another walk if nobody else waits',
-    decide: (green, _, askBelow) => {
+    isNodeOnly: true,
+    decide: (update, _, askBelow) => {
       const decision = askBelow();
-      const change = !decision.change && canRecycle(green) && timeRecycle(green);
+      const change = !decision.change && canRecycle(update) && timeRecycle(update);
       return change ? begin('pedestrianRecycle', change) : decision;
     },
   },
   {
     name: 'gatedService',
     text: 'Holds a protected green until the queue that stood at its start has left',
-    decide: ({ view }, { holdS }, askBelow) => {
+    isNodeOnly: false,
+    decide: ({ view }, { holdS, favoured }, askBelow) => {
       const decision = askBelow();
       const { stage } = decision;
-      const isHeld = stage && holdS > 0 && !findRequestedStage(view) && cutsQueue(view, stage);
-      return isHeld ? hold('gatedService') : decision;
+      if (!stage || holdS === 0 || favoured.length > 0 || findRequestedStage(view)) return decision;
+      return countGatedVehicles(view, stage) > 0 ? hold('gatedService') : decision;
     },
   },
   {
     name: 'externalRequest',
     text: 'Holds or changes to the stage that an external controller requests',
-    decide: (green, limits, askBelow) => {
-      const { view, current, atMs } = green;
+    isNodeOnly: true,
+    decide: (update, limits, askBelow) => {
+      const { view, current, atMs } = update;
       const requested = findRequestedStage(view);
       if (!requested || limits.favoured.length > 0) return askBelow();
       const isAllowed =
@@ -206,34 +232,43 @@ export const GREEN_RULES: readonly Rule[] = [
           : limits.next.some(({ id }) => id === requested.id);
       if (!isAllowed) return askBelow({ holdS: 0 });
       const stage = followRequest(view, requested, atMs - current.fromMs);
-      return choose('externalRequest', green, stage);
+      return choose('externalRequest', update, stage);
     },
   },
   {
     name: 'planner',
     text: 'Holds or changes, whichever costs the least delay',
-    decide: (green, { holdS, next, favoured }) => {
-      const { view } = green;
+    isNodeOnly: false,
+    decide: ({ view, plan, update }, { holdS, next, favoured }) => {
       const allowed = listOtherStages(view).filter(
         (one) => next.includes(one) || serves(one, favoured),
       );
-      return choose('planner', green, green.plan({ ...view, limits: { holdS, next: allowed } }));
+      return choose('planner', update, plan({ ...view, limits: { holdS, next: allowed } }));
     },
   },
 ];
 
-/** Decides whether the current green continues, or which change begins now. */
-export const decideGreen = (update: Update, plan = planNextStage): Decision => {
-  const { state, view, current, atMs } = update;
-  const { times } = current;
-  const history = { times, atMs, deadlines: findDeadlines(state, times, atMs) };
-  const green = { ...update, view: { ...view, history }, plan };
+/** Decides whether the node's current green continues, or which change begins now. */
+export const decideGreen = (update: Update): Decision =>
+  askRules({ view: withHistory(update), plan: planNextStage, update });
+
+/**
+ * Chooses the next stage for a caller that times no change itself: NTCIP steering, or the signal
+ * forecast. It leaves out the rules that are `isNodeOnly`, and asks `plan` as the last entry.
+ */
+export const decideStage = (view: TimedView, plan: Planner): Pick<Decision, 'rule' | 'stage'> =>
+  askRules({ view, plan });
+
+const askRules = (green: RunningGreen): Decision => {
   const ask = (rank: number, limits: Limits): Decision => {
     const rule = GREEN_RULES[rank];
     assert(rule, 'the last rule decides');
-    return rule.decide(green, limits, (narrowed) => ask(rank + 1, { ...limits, ...narrowed }));
+    const askBelow = (narrowed?: Partial<Limits>) => ask(rank + 1, { ...limits, ...narrowed });
+    if (!rule.isNodeOnly) return rule.decide(green, limits, askBelow);
+    return green.update ? rule.decide(green.update, limits, askBelow) : askBelow();
   };
-  return ask(0, { holdS: Number.POSITIVE_INFINITY, next: listOtherStages(view), favoured: [] });
+  const next = listOtherStages(green.view);
+  return ask(0, { holdS: Number.POSITIVE_INFINITY, next, favoured: [] });
 };
 
 const hold = (rule: RuleName): Decision => ({ rule, stage: null, change: null });
@@ -244,10 +279,10 @@ const begin = (rule: RuleName, change: DueChange | null): Decision => ({
   change,
 });
 
-const choose = (rule: RuleName, green: RunningGreen, stage: Stage | null): Decision => ({
+const choose = (rule: RuleName, update: Update | undefined, stage: Stage | null): Decision => ({
   rule,
   stage,
-  change: stage && timeChosenChange(green, stage),
+  change: stage && update ? timeChosenChange(update, stage) : null,
 });
 
 const serves = (stage: Stage, groups: readonly string[]): boolean =>

@@ -8,7 +8,7 @@ import { hasGreenAfter, lastGreenOf, openGreenOf } from '../../intersection-mode
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { endWalksAtMinimum } from '../../intersection-model/walks.ts';
-import type { TrafficView } from '../planner/planner-input.ts';
+import type { TimedView, TrafficView } from '../planner/planner-input.ts';
 import { listTransitArrivals } from '../plans/transit-priority.ts';
 import { type ControllerState, findMainStreet } from '../stages/splits.ts';
 import {
@@ -17,7 +17,7 @@ import {
   type StartedGreen,
   withoutUncalled,
 } from '../stages/stage-change.ts';
-import { computeLatenessMs, findMostUrgentChange } from '../stages/waiting-limit.ts';
+import { computeLatenessMs, findDeadlines, findMostUrgentChange } from '../stages/waiting-limit.ts';
 import { addFreeWalks, listWalkCalls } from './free-walks.ts';
 
 /**
@@ -52,6 +52,12 @@ export const createUpdate = (state: ControllerState, current: Green, at: number)
   const view = { intersection, stage: current.stage, expected, walks, transit, mainStreet };
   return { state, view, current, atMs, nextAtMs: atMs + expected.stepS * 1000 };
 };
+
+/** Adds the greens so far and the deadlines of the waiting limit to the view. */
+export const withHistory = ({ state, view, current: { times }, atMs }: Update): TimedView => ({
+  ...view,
+  history: { times, atMs, deadlines: findDeadlines(state, times, atMs) },
+});
 
 /** True if the minimum green of at least one signal group ends before the next sensor update. */
 export const canEndSoon = ({ state, current, nextAtMs }: Update): boolean => {

@@ -106,8 +106,13 @@ export interface PlannedGreen {
  * Returns the stages of the best plan, starting with the current stage. The
  * last stage has no scheduled end, because no detected vehicle needs a further stage.
  */
-export const planAhead = (view: TrafficView): PlannedGreen[] =>
-  listBestGreens(createSearch(view), view.stage);
+export const planAhead = (view: TrafficView): PlannedGreen[] => {
+  const search = createSearch(view);
+  const overdue = chooseOverdueStage(search, view);
+  if (!overdue || overdue.id === view.stage.id) return listBestGreens(search, view.stage);
+  const choices = [search.table.stages.indexOf(overdue)];
+  return listBestGreens({ ...search, choices, holdS: 0 }, view.stage);
+};
 
 const listBestGreens = (search: Search, stage: Stage): PlannedGreen[] => {
   const best = [...searchPlans(search)].at(-1);

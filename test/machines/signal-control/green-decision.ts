@@ -1,14 +1,11 @@
 /** Asks the rules of adaptive control about one situation, without running a controller. */
 import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
 import { decideGreen } from '../../../machines/signal-control/adaptive/green-rules.ts';
+import type { Update } from '../../../machines/signal-control/adaptive/sensor-update.ts';
 import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
 
-/** Decides about the view's stage, which has been green for `greenS`. */
-export const decideAfter = (
-  greenS: number,
-  view: TrafficView,
-  plan?: Parameters<typeof decideGreen>[1],
-) => {
+/** Returns a sensor update at which the view's stage has been green for `greenS`. */
+export const createUpdateAfter = (greenS: number, view: TrafficView): Update => {
   const { intersection, stage, expected, walks } = view;
   const atMs = greenS * 1000;
   const current = {
@@ -27,5 +24,8 @@ export const decideAfter = (
     expected,
     sensorMode: 'adaptive',
   } as const;
-  return decideGreen({ state, view, current, atMs, nextAtMs: atMs + 1000 }, plan);
+  return { state, view, current, atMs, nextAtMs: atMs + 1000 };
 };
+
+export const decideAfter = (greenS: number, view: TrafficView) =>
+  decideGreen(createUpdateAfter(greenS, view));

@@ -1,9 +1,10 @@
 /** The limits of adaptive control: maximum greens, dilemma zones and the stage order. */
 import { describe, expect, test } from 'vitest';
+import { createGreenTimes } from '../../../machines/intersection-model/green-times.ts';
+import { decideStage } from '../../../machines/signal-control/adaptive/green-rules.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import { fromStages, vehicles } from './dual-ring.ts';
-import { decideAfter } from './green-decision.ts';
 import { findViolations, SensedIntersection } from './sensed-intersection.ts';
 import { junction, traffic } from './traffic-estimates.ts';
 
@@ -180,7 +181,8 @@ const limitsOf = (
   const transit = bus ? [{ group: bus, etaS: 5 }] : [];
   const view = { intersection, stage, expected: traffic([], [], { lanes }), walks: [], transit };
   const found: (number | string)[] = [];
-  decideAfter(greenS, view, ({ limits }) => {
+  const history = { times: createGreenTimes(intersection, stage), atMs: greenS * 1000 };
+  decideStage({ ...view, history }, ({ limits }) => {
     if (limits) found.push(limits.holdS, ...limits.next.map(({ id }) => id));
     return null;
   });
