@@ -6,6 +6,7 @@
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
+import { deriveFrom } from '../../machines/replicated-state/derived-commands.ts';
 import { problemsError, readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
@@ -134,9 +135,12 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
       printResult(result, options, formatPlanRelease);
       process.exit(0);
     }
-    const result = await withDistrict(district, options, (observer) => {
-      const plan = buildOperatorPlan(observer.state(), { cycleS, offsets, splits });
-      return adoptPlan(observer, plan, (problems) => planChangeError(plan, problems));
+    const result = await withDistrict(district, options, async (observer) => {
+      await observer.catchUp?.();
+      const state = observer.state();
+      const plan = buildOperatorPlan(state, { cycleS, offsets, splits });
+      const adoption = { plan, ...deriveFrom(state.plan) };
+      return adoptPlan(observer, adoption, (problems) => planChangeError(plan, problems));
     });
     finish(result, options);
   });
@@ -178,7 +182,7 @@ const adoptFile = async (
   }
   const { plan, hours, list, district } = readPlanFile(file, districtFile, options);
   const result = await withDistrict(district, options, (observer) =>
-    adoptPlan(observer, plan, (problems) =>
+    adoptPlan(observer, { plan }, (problems) =>
       problemsError(file, list(problems), 'nothing was proposed'),
     ),
   );

@@ -29,6 +29,9 @@ const formatUncoordinated = ({ uncoordinated }: PlanResult): string[] =>
 export const formatPlanResult = (result: PlanResult): string => {
   const { plan, index, term, commitMs, nodes } = result;
   const pending = findUnconfirmed(result);
+  const cause = result.replacedBy
+    ? `another operator has applied a different plan, ${result.replacedBy}, before this one was confirmed. Check whether it includes your change.`
+    : `${pending.join(', ')} did not confirm the plan in time. A node that is absent or waits at start-up adopts it later.`;
   const table = new Table({
     head: ['node', 'intersection', 'received after', 'in effect after', 'first stage'],
     style: { head: [], border: [] },
@@ -44,10 +47,6 @@ export const formatPlanResult = (result: PlanResult): string => {
     `  in effect at  ${formatNodeTimes(nodes.map(({ litMs }) => litMs))}`,
     String(table),
     ...formatUncoordinated(result),
-    ...(pending.length > 0
-      ? [
-          `Pending: ${pending.join(', ')} did not confirm the plan in time. A node that is absent or waits at start-up adopts it later.`,
-        ]
-      : []),
+    ...(pending.length > 0 ? [`Pending: ${cause}`] : []),
   ].join('\n');
 };

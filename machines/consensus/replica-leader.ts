@@ -32,6 +32,7 @@ import { lookUp, withKey } from '../collections/immutable-map.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../compatibility/register-upgrade.ts';
 import { validateCommand } from '../replicated-state/apply-command.ts';
 import { validateActiveContract } from '../replicated-state/contract-commands.ts';
+import { findOutdatedBase } from '../replicated-state/derived-commands.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
@@ -195,7 +196,7 @@ const findObstacles = (replica: Replica, command: Command): readonly string[] =>
       return [`unknown plan ${unknown.join(', ')}; the district file of ${replica.id} ${choices}`];
     }
   }
-  return findUnsupported(state, command);
+  return [...findOutdatedBase(state, command), ...findUnsupported(state, command)];
 };
 
 const isOnTimescale = (command: Command) =>

@@ -189,8 +189,11 @@ export const commandTable = {
   }),
   /** Replaces the set of voters. The new set differs from the previous set by exactly one voter. */
   'voters.change': Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
-  /** Adopts a plan for the intersections that the plan lists. */
-  'plan.adopt': Type.Object({ plan: planSchema, ...auditFields }),
+  /**
+   * Adopts a plan for the intersections that the plan lists. `basedOn` is the digest of the plan that
+   * it was derived from. The leader refuses the command if a third plan is active.
+   */
+  'plan.adopt': Type.Object({ plan: planSchema, basedOn: Type.Optional(digest), ...auditFields }),
   /**
    * Makes the current leader's clock the time reference for right-of-way leases at shared
    * intersections. The optional `to` field gives an upper bound on the offset between this clock
@@ -306,9 +309,14 @@ export const commandTable = {
   }),
   /**
    * Sets a time-of-day schedule for the plans in the district file. If `timetable` is omitted, the
-   * plans revert to the schedule in the file.
+   * plans revert to the schedule in the file. `basedOn` is as in `plan.adopt`, and the digest of `null`
+   * stands for no timetable.
    */
-  'timetable.set': Type.Object({ timetable: Type.Optional(timetableSchema), ...auditFields }),
+  'timetable.set': Type.Object({
+    timetable: Type.Optional(timetableSchema),
+    basedOn: Type.Optional(digest),
+    ...auditFields,
+  }),
   /**
    * First step of a cluster configuration change: the timing parameters in `from` remain in effect,
    * and those in `to` are pending. All nodes accept peers with either configuration.

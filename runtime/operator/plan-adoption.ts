@@ -3,7 +3,7 @@
  * effect at the node's lamps.
  */
 
-import type { State } from '../../protocol/cluster/log-commands.ts';
+import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
@@ -52,6 +52,11 @@ export interface PlanResult {
   readonly nodes: readonly NodeResult[];
   /** The plan's intersections whose control mode takes precedence over it. */
   readonly uncoordinated: readonly { readonly intersection: string; readonly control: Control }[];
+  /**
+   * The id of another operator's plan that has taken the place of this one. If the ids are equal, no
+   * node has confirmed this plan, because nodes report only the id.
+   */
+  readonly replacedBy?: string;
 }
 
 export const listUncoordinated = (
@@ -65,9 +70,13 @@ const isConfirmed = ({ takenMs, litMs, onCall, ignoresPlan }: NodeResult): boole
   onCall || litMs !== null || (ignoresPlan && takenMs !== null);
 
 /** Returns the intersections at which a committed plan has not been seen to take effect. */
-export const findUnconfirmed = ({ nodes }: PlanResult): string[] => [
-  ...new Set(nodes.filter((one) => !isConfirmed(one)).map((one) => one.intersection)),
+export const findUnconfirmed = ({ plan, nodes, replacedBy }: PlanResult): string[] => [
+  ...new Set(
+    nodes.filter((one) => replacedBy === plan || !isConfirmed(one)).map((one) => one.intersection),
+  ),
 ];
+
+type Adoption = Omit<Extract<Command, { kind: 'plan.adopt' }>, 'kind'>;
 
 /**
  * Commits the plan. Waits until it has taken effect at all lamps that follow plans, the timeout
@@ -75,10 +84,11 @@ export const findUnconfirmed = ({ nodes }: PlanResult): string[] => [
  */
 export const adoptPlan = async (
   observer: DistrictClient,
-  plan: Plan,
+  adoption: Adoption,
   createError: (problems: Problems) => Error,
   onStop: (stop: () => void) => void = onStopSignal,
 ): Promise<PlanResult> => {
+  const { plan } = adoption;
   const state = observer.state();
   const knownIntersections = [...new Map(intersectionsOf(state)).values()];
   const problems = [
@@ -106,9 +116,10 @@ export const adoptPlan = async (
     }
     check();
   });
+  const findRival = watchRivals(observer, plan, () => check());
   const startMs = performance.now();
   const committed: Committed = await observer
-    .commit({ kind: 'plan.adopt', plan })
+    .commit({ kind: 'plan.adopt', ...adoption })
     .catch((error) => {
       if (!(error instanceof UnknownOutcomeError)) throw error;
       throw new UnknownOutcomeError(
@@ -140,13 +151,16 @@ export const adoptPlan = async (
     onStop(resolve);
     const silent = new Set<string>();
     check = () =>
-      listResults().every((one) => isConfirmed(one) || silent.has(one.node)) && resolve();
+      (findRival() !== undefined ||
+        listResults().every((one) => isConfirmed(one) || silent.has(one.node))) &&
+      resolve();
     setTimeout(() => {
       for (const { node } of nodes) if (!modes.has(node)) silent.add(node);
       check();
     }, SILENCE_TIMEOUT_MS);
     check();
   });
+  const replacedBy = findRival();
   return {
     plan: plan.id,
     index: committed.index,
@@ -154,7 +168,27 @@ export const adoptPlan = async (
     commitMs: committed.ms,
     nodes: listResults(),
     uncoordinated,
+    ...(replacedBy !== undefined && { replacedBy }),
   };
+};
+
+/**
+ * Returns a function that gives the id of a plan that has replaced `plan`, or that shares its id. A
+ * leader of an earlier release commits both of two modifications, which get the same id.
+ */
+const watchRivals = (observer: DistrictClient, plan: Plan, onChange: () => void) => {
+  const isOwn = (other: Plan | undefined) => canonicalJson(other ?? null) === canonicalJson(plan);
+  const isNamesake = (other: Plan | undefined) => other?.id === plan.id && !isOwn(other);
+  let rival: string | undefined;
+  observer.onCommit((command, before) => {
+    if (command.kind !== 'plan.adopt' || isOwn(command.plan)) return;
+    // The leader's own plans have no request id.
+    const isReplacement = isOwn(before.plan) && requestIdOf(command) !== undefined;
+    if (isReplacement || isNamesake(command.plan)) rival ??= command.plan.id;
+    onChange();
+  });
+  // A snapshot can deliver a plan without its command.
+  return () => (isNamesake(observer.state().plan) ? plan.id : rival);
 };
 
 const intersectionsOf = ({ members }: State) =>

@@ -71,7 +71,8 @@ test('a member without a key and one with a key are each warned once', async () 
 test('the message about a missing key names a command whose key a member accepts', async () => {
   // The key is checked before any socket is opened.
   const refusal = await start({ id: 'a', interface: '192.0.2.1' }).catch(String);
-  const [file = '', ...flags] = /`greenwave key ([^`]+)`/.exec(`${refusal}`)?.[1]?.split(' ') ?? [];
+  const [file = '', ...flags] =
+    /`greenwave key (\w+\.key[^`]*)`/.exec(`${refusal}`)?.[1]?.split(' ') ?? [];
   const keyFile = join(createFolder(), file);
   await keyCommand.parseAsync([keyFile, ...flags], { from: 'user' });
   const { countVoters, errors } = await start({ id: 'a', keyFile });

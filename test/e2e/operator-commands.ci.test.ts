@@ -269,6 +269,24 @@ describe('greenwave plan', () => {
     expect(automatic.json().plan).toMatch(/t\d+\.[1-9]\d*$/);
   });
 
+  test('of two simultaneous modifications, none that is committed is lost', async () => {
+    const node = run.nodes.get('n1') as Process;
+    const from = node.lines.length;
+    const results = await Promise.all(
+      ['x1=2', 'x2=5'].map((offset) => greenwave('plan', run.file, '--offset', offset, '--json')),
+    );
+    const [active] = node.lines
+      .slice(from)
+      .flatMap((line) =>
+        line.kind === 'fact' && line.event.type === 'replica.committed' ? [line.event.command] : [],
+      )
+      .flatMap((command) => (command.kind === 'plan.adopt' ? [command.plan] : []))
+      .slice(-1);
+    const isInForce = [2, 5].map((offsetS, k) => active?.intersections[k]?.offsetS === offsetS);
+    expect(isInForce).toContain(true);
+    expect(results.map(({ code }) => code !== 2)).toEqual(isInForce);
+  });
+
   test('adopts a plan that stays active under the next leader', async () => {
     const next = sandbox.file('night.json', plan('night', 6));
     expect((await greenwave('plan', next, run.file)).code).toBe(0);

@@ -124,7 +124,7 @@ class LatencyRounds {
     const { observer, district } = this.#environment;
     const plan = createPlan(district, this.#commands);
     const createRejection = () => new Error(`plan ${plan.id} was rejected`);
-    const { nodes } = await adoptPlan(observer, plan, createRejection, onStop);
+    const { nodes } = await adoptPlan(observer, { plan }, createRejection, onStop);
     return planSamples(nodes, this.#isShared);
   }
 

@@ -4,6 +4,7 @@
  * way.
  */
 
+import { findOutdatedBase } from '../../../machines/replicated-state/derived-commands.ts';
 import { isEndedBy, isLampOrder } from '../../../machines/replicated-state/orders.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/cluster/orders.ts';
@@ -181,15 +182,37 @@ const toPlanContext = async ({ district, view, state }: CommandContext): Promise
   state: await state(),
 });
 
+/** Of the commands that are derived from the same value, one succeeds in each attempt. */
+const DERIVE_ATTEMPTS_MAX = 32;
+
+/**
+ * Commits a command that is built from the current state, and builds it again if that has changed
+ * meanwhile. A supervisor may change the offsets at all sites at once.
+ */
+const commitDerived = async (
+  context: CommandContext,
+  build: (planContext: PlanContext) => Command | undefined,
+): Promise<{ command: Command | undefined; state: State }> => {
+  for (let attempt = 1; ; attempt += 1) {
+    const planContext = await toPlanContext(context);
+    const command = build(planContext);
+    try {
+      if (command) await context.commit(command);
+      return { command, state: planContext.state };
+    } catch (error) {
+      const mayRetry = command && error instanceof OperatorError && attempt < DERIVE_ATTEMPTS_MAX;
+      if (!mayRetry || findOutdatedBase(await context.state(), command).length === 0) throw error;
+    }
+  }
+};
+
 /** Selects or changes a plan, which is then subject to the timeout of M0023. */
 const forcePlan = async (
   context: CommandContext,
   build: (planContext: PlanContext) => Command | undefined,
 ) => {
-  const planContext = await toPlanContext(context);
-  const command = build(planContext);
-  const plan = command?.kind === 'plan.adopt' ? command.plan : planContext.state.plan;
-  if (command) await context.commit(command);
+  const { command, state } = await commitDerived(context, build);
+  const plan = command?.kind === 'plan.adopt' ? command.plan : state.plan;
   if (plan) context.bandTimeout.recordForced(plan, context.supervisor);
 };
 
@@ -367,10 +390,12 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
       const offsetS = invertOffset(Number(status), cycleSecondsOf(activePlan, intersection));
       return { offsets: [{ intersection, offsetS }] };
     }),
-  M0016: async (context, { status = '' }) =>
-    context.commit(buildWeekTableCommand(status, await toPlanContext(context))),
-  M0017: async (context, { status = '' }) =>
-    context.commit(buildTimeTablesCommand(status, await toPlanContext(context))),
+  M0016: async (context, { status = '' }) => {
+    await commitDerived(context, (planContext) => buildWeekTableCommand(status, planContext));
+  },
+  M0017: async (context, { status = '' }) => {
+    await commitDerived(context, (planContext) => buildTimeTablesCommand(status, planContext));
+  },
   M0018: (context, { plan, status }) =>
     changePlan(context, plan, () => ({ cycleS: Number(status) })),
   M0019: (context, { status, input, inputValue }) =>

@@ -5,6 +5,7 @@
  */
 import { applyPlanChanges, type PlanChanges } from '../../../machines/coordination/plan-changes.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
+import { deriveFrom } from '../../../machines/replicated-state/derived-commands.ts';
 import { isAutomaticPlan, markPlanReleased } from '../../../machines/replicated-state/plan-ids.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
@@ -82,5 +83,5 @@ export const buildChangePlanCommand = (number: number, change: PlanChangeRequest
   );
   const [problem] = checkPlan(changed, intersections);
   if (problem) throw new OperatorError(`Invalid time plan: ${problem.message}`);
-  return adopt(changed);
+  return { kind: 'plan.adopt', plan: changed, ...deriveFrom(plan) };
 };

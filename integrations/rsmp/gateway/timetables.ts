@@ -2,6 +2,7 @@
  * Reads and sets the plan timetable on behalf of a supervisor. Until a timetable has been set, it
  * is derived from the plan schedule in the district file.
  */
+import { deriveFrom } from '../../../machines/replicated-state/derived-commands.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -37,7 +38,7 @@ export const getCurrentTables = (
 
 const buildTimetableCommand = (
   { week, tables }: WeekTables,
-  { district, numbers }: PlanContext,
+  { district, numbers, state }: PlanContext,
 ): Command => {
   const toNamedEntry = ({ minute, plan: number }: TimeTableEntry) => {
     if (number === undefined) return { minute };
@@ -49,7 +50,8 @@ const buildTimetableCommand = (
     number,
     switches: switches.map(toNamedEntry),
   }));
-  return { kind: 'timetable.set', timetable: { week: [...week], tables: all } };
+  const timetable = { week: [...week], tables: all };
+  return { kind: 'timetable.set', timetable, ...deriveFrom(state.timetable) };
 };
 
 const tablesOf = ({ district, numbers, state }: PlanContext) =>

@@ -1,6 +1,7 @@
 /** `greenwave plan` waits only for what a node's control mode lets it confirm. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Control } from '../../../protocol/district/district.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
 import type { DistrictClient, LampStatus } from '../../../runtime/operator/district-client.ts';
 import { adoptPlan, findUnconfirmed } from '../../../runtime/operator/plan-adoption.ts';
 import { crossroads, plan } from '../../machines/signal-control/two-stage-intersection.ts';
@@ -9,27 +10,44 @@ beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] }
 afterEach(() => void vi.useRealTimers());
 
 /** Adopts a plan at one node, which reports only the given moment. */
-const adopt = async (control: Control, mode: string, moment: LampStatus['moment']) => {
+const adopt = async (
+  control: Control,
+  mode: string,
+  moment: LampStatus['moment'],
+  concurrent?: Plan,
+) => {
   const members = [{ node: 'n1', store: 's', links: [], intersection: { ...crossroads, control } }];
   const listeners: ((status: LampStatus) => void)[] = [];
+  let onCommit: Parameters<DistrictClient['onCommit']>[0] = () => {};
   const client: DistrictClient = {
     state: () => ({ voters: [], members }),
     leader: () => 'n1',
-    commit: async () => {
+    commit: async (command) => {
+      onCommit(command, client.state());
+      const before = { ...client.state(), plan: plan(30, 30) };
+      if (concurrent) onCommit({ kind: 'plan.adopt', plan: concurrent, requestId: 'r' }, before);
       const status = { from: 'n1', intersection: 'x', plan: 'p', mode, moment } as LampStatus;
       for (const listener of listeners) listener(status);
       return { index: 2, term: 1, ms: 1 };
     },
     onLampStatus: (listener) => listeners.push(listener),
     acknowledge: () => {},
-    onCommit: () => {},
+    onCommit: (listener) => {
+      onCommit = listener;
+    },
     survey: () => {},
     close: () => {},
   };
   const startMs = performance.now();
-  const adoption = adoptPlan(client, plan(30, 30), () => new Error('invalid'), vi.fn()).then(
-    (result) => ({ unconfirmed: findUnconfirmed(result), waitedMs: performance.now() - startMs }),
-  );
+  const adoption = adoptPlan(
+    client,
+    { plan: plan(30, 30) },
+    () => new Error('invalid'),
+    vi.fn(),
+  ).then((result) => ({
+    unconfirmed: findUnconfirmed(result),
+    waitedMs: performance.now() - startMs,
+  }));
   await vi.runAllTimersAsync();
   return adoption;
 };
@@ -50,4 +68,16 @@ test.each<[Control, string]>([
 ])('%s control in mode %s confirms a plan only at its lamps', async (control, mode) => {
   expect(await adopt(control, mode, 'taken')).toEqual({ unconfirmed: ['x'], waitedMs: 180_000 });
   expect(await adopt(control, mode, 'lit')).toEqual({ unconfirmed: [], waitedMs: 0 });
+});
+
+test('a confirmation does not count if an earlier leader has committed another plan under the id', async () => {
+  const adoptWith = (other: Plan) => adopt('coordinated', 'coordinated', 'lit', other);
+  expect(await adoptWith(plan(20, 40))).toEqual({ unconfirmed: ['x'], waitedMs: 0 });
+  expect(await adoptWith(plan(30, 30))).toEqual({ unconfirmed: [], waitedMs: 0 });
+});
+
+test('a command stops waiting once another operator has replaced its plan', async () => {
+  const other = { ...plan(20, 40), id: 'q' };
+  const result = await adopt('coordinated', 'coordinated', 'taken', other);
+  expect(result).toEqual({ unconfirmed: ['x'], waitedMs: 0 });
 });

@@ -1,5 +1,5 @@
 /** Tests the effect of SXL commands on the replicated state, against the text of SXL 1.2.1. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type {
   Arguments,
   SupportedCommand,
@@ -209,4 +209,28 @@ test('commands are executed in order, and one that has waited too long is droppe
   );
   expect(executed).toEqual([1, 2]);
   expect(results[2]).toMatchObject({ status: 'rejected' });
+});
+
+test('simultaneous changes of the plan, and of the timetable, all take effect', async () => {
+  const { site, send } = createSite();
+  await Promise.all([
+    send('M0015', { plan: '1', status: '0' }),
+    send('M0018', { plan: '1', status: '40' }),
+    send('M0017', { status: '2-1-7-30' }),
+    send('M0017', { status: '3-1-9-0' }),
+  ]);
+  expect(site.state.plan).toMatchObject({ cycleS: 40, intersections: [{ offsetS: 0 }, {}] });
+  expect(site.state.timetable?.tables.map(({ number }) => number)).toEqual(
+    expect.arrayContaining([2, 3]),
+  );
+});
+
+test('a change with an unknown outcome is not derived again, although the plan has changed', async () => {
+  const { site, context, send } = createSite();
+  const commit = vi.spyOn(context, 'commit').mockImplementation(async () => {
+    site.apply({ kind: 'plan.adopt', plan: district.plans[0]! });
+    throw new UncertainOutcomeError('no answer');
+  });
+  await expect(send('M0015', { plan: '1', status: '0' })).rejects.toThrow('no answer');
+  expect(commit).toHaveBeenCalledOnce();
 });

@@ -9,6 +9,7 @@ import { AlarmInputs } from '../../../../integrations/rsmp/gateway/alarm-inputs.
 import { DistrictAccess } from '../../../../integrations/rsmp/gateway/district-access.ts';
 import { IntersectionView } from '../../../../integrations/rsmp/gateway/intersection-view.ts';
 import { apply, validateCommand } from '../../../../machines/replicated-state/apply-command.ts';
+import { findOutdatedBase } from '../../../../machines/replicated-state/derived-commands.ts';
 import type { InboundMessage, InboundMessageOf } from '../../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { withDefaults } from '../../../../protocol/district/resolved-district.ts';
@@ -70,7 +71,10 @@ export class SampleSite {
 
   apply(command: Command): void {
     if (this.failure) throw this.failure;
-    const problems = validateCommand(this.state, command);
+    const problems = [
+      ...validateCommand(this.state, command),
+      ...findOutdatedBase(this.state, command),
+    ];
     if (problems.length > 0) throw new OperatorError(problems.join());
     this.state = apply(this.state, command);
   }
